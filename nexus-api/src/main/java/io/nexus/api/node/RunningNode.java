@@ -189,7 +189,7 @@ final class RunningNode implements AutoCloseable {
                 new RecordMetrics(base.meters()),
                 base.setup().records());
         puller = new SegmentPuller(channels, raft.groups(), view, progress, listeners, feedMetrics);
-        auditor = new Auditor(new Auditor.Ports(
+        auditor = new Auditor(new Auditor.Dependencies(
                 base.store(),
                 new NexusIndexRule(),
                 raft::inspect,
@@ -258,7 +258,7 @@ final class RunningNode implements AutoCloseable {
         peerServer.add(base.audits());
         base.audits()
                 .open(new ClusterAudit(
-                        new ClusterAudit.Ports(auditor, base.store(), hub, membership.view(), channels)));
+                        new ClusterAudit.Dependencies(auditor, base.store(), hub, membership.view(), channels)));
         scrubber.start();
         base.watches().start(repairs);
         gate.open(new StartupGate.Components(

@@ -33,10 +33,10 @@ record WriterHandoff(
 
     @Override
     public CompletableFuture<Void> createEmpty(int segment) {
-        List<NodeEntry> initialMembers = reconciler.get().founders(segment);
+        List<NodeEntry> initialMembers = reconciler.get().initialMembers(segment);
         return initialMembers != null
                 ? createGroup(segment, initialMembers)
-                        .thenRun(() -> reconciler.get().founded(segment))
+                        .thenRun(() -> reconciler.get().recordGroupCreated(segment))
                 : feed.get()
                         .unfollow(segment)
                         .thenCompose(free -> groups.createEmpty(segment))

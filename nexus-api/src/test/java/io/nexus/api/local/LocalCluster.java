@@ -213,7 +213,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private ClusterAudit audit() {
-        Auditor auditor = new Auditor(new Auditor.Ports(
+        Auditor auditor = new Auditor(new Auditor.Dependencies(
                 store,
                 new NexusIndexRule(),
                 (segment, instance, unit) -> null,
@@ -222,7 +222,7 @@ public final class LocalCluster implements AutoCloseable {
                 new AuditMetrics(new Meters())));
         FeedHub hub = new FeedHub(SEGMENTS + 1, store, new FeedMetrics(new Meters()));
         return new ClusterAudit(
-                new ClusterAudit.Ports(auditor, store, hub, new SteadyCluster(NODE, plan()), new NoPeers()));
+                new ClusterAudit.Dependencies(auditor, store, hub, new SteadyCluster(NODE, plan()), new NoPeers()));
     }
 
     public static long deadline() {

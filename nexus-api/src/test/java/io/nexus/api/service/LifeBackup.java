@@ -62,24 +62,25 @@ final class LifeBackup {
         List<CompletableFuture<?>> calls = new ArrayList<>();
         for (PoolEntry pool : pools.values()) {
             CountersRow counted = counters.getOrDefault(pool.instance(), new CountersRow(0, 0, 0, 0, 0));
-            PoolRestorer.Backed backed = new PoolRestorer.Backed(ORIGIN, NUMBER, pool, counted, 0, false);
-            calls.add(into.pool(backed, PoolRestorer.Demand.NONE, Long.MAX_VALUE)
-                    .thenCompose(placed -> rows(into, new PoolRestorer.Share(NUMBER, pool, placed.entry()))));
+            PoolRestorer.BackupPool backed = new PoolRestorer.BackupPool(ORIGIN, NUMBER, pool, counted, 0, false);
+            calls.add(into.restorePool(backed, PoolRestorer.Precondition.NONE, Long.MAX_VALUE)
+                    .thenCompose(placed -> rows(into, new PoolRestorer.PoolMapping(NUMBER, pool, placed.entry()))));
         }
         return calls;
     }
 
-    private CompletableFuture<?> rows(PoolRestorer into, PoolRestorer.Share share) {
+    private CompletableFuture<?> rows(PoolRestorer into, PoolRestorer.PoolMapping share) {
         CompletableFuture<?> call = CompletableFuture.completedFuture(null);
         long entered = 0;
         for (Part part : parts) {
-            if (part.pool == share.from()) {
+            if (part.pool == share.source()) {
                 long first = entered;
                 entered += part.rows.size();
-                call = call.thenCompose(done -> into.rows(share, first, part.rows, Stage.FILLING, Long.MAX_VALUE));
+                call = call.thenCompose(
+                        done -> into.restoreRows(share, first, part.rows, Stage.FILLING, Long.MAX_VALUE));
             }
         }
         long all = entered;
-        return call.thenCompose(done -> into.rows(share, all, List.of(), Stage.COMPLETE, Long.MAX_VALUE));
+        return call.thenCompose(done -> into.restoreRows(share, all, List.of(), Stage.COMPLETE, Long.MAX_VALUE));
     }
 }

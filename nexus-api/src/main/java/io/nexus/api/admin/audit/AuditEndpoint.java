@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * runs at most one cluster-wide verification and two local audits at a time, on its own threads.
  */
 public final class AuditEndpoint extends AuditServiceGrpc.AuditServiceImplBase implements AutoCloseable {
-    private static final int AUDITS_MAX = 2;
-    private static final long CLOSE_SECONDS = 5;
+    private static final int MAX_CONCURRENT_AUDITS = 2;
+    private static final long CLOSE_TIMEOUT_SECONDS = 5;
     /** Far above the number of nodes in a cluster; the semaphores are the effective limit. */
     private static final int MAX_THREADS = 4_096;
 
@@ -41,7 +41,7 @@ public final class AuditEndpoint extends AuditServiceGrpc.AuditServiceImplBase i
     private final ExecutorService executor = Threads.daemons("audit").onDemandPool(MAX_THREADS);
 
     private final Semaphore verifications = new Semaphore(1);
-    private final Semaphore audits = new Semaphore(AUDITS_MAX);
+    private final Semaphore audits = new Semaphore(MAX_CONCURRENT_AUDITS);
     private volatile @Nullable ClusterAudit cluster;
 
     /** Starts accepting requests. Called when the node has joined a cluster. */
@@ -55,28 +55,32 @@ public final class AuditEndpoint extends AuditServiceGrpc.AuditServiceImplBase i
      * @param segments the segments to verify; empty for all
      * @throws ProblemException if the verification cannot start, in which case the observer is not called
      */
-    void verify(List<Integer> segments, AuditCaller<VerifyResponse> caller) {
-        begin(segments, verifications, caller, (running, wanted) -> running.verify(wanted, executor, caller::answered));
+    void verify(List<Integer> segments, AuditObserver<VerifyResponse> observer) {
+        submit(
+                segments,
+                verifications,
+                observer,
+                (running, requested) -> running.verify(requested, executor, observer::onResponse));
     }
 
     @Override
     public void verify(VerifyRequest request, StreamObserver<VerifyResponse> responses) {
-        Outlet<VerifyResponse> out = new Outlet<>(responses);
-        orRefused(out, () -> verify(request.getSegmentsList(), out));
+        GrpcObserver<VerifyResponse> out = new GrpcObserver<>(responses);
+        startOrReject(out, () -> verify(request.getSegmentsList(), out));
     }
 
     @Override
     public void audit(AuditRequest request, StreamObserver<AuditResponse> responses) {
-        Outlet<AuditResponse> out = new Outlet<>(responses);
-        orRefused(
+        GrpcObserver<AuditResponse> out = new GrpcObserver<>(responses);
+        startOrReject(
                 out,
-                () -> begin(
+                () -> submit(
                         request.getSegmentsList(),
                         audits,
                         out,
-                        (running, segments) -> running.auditHere(
+                        (running, segments) -> running.auditLocalReplicas(
                                 segments,
-                                audit -> out.answered(AuditResponse.newBuilder()
+                                audit -> out.onResponse(AuditResponse.newBuilder()
                                         .setAudit(audit)
                                         .build()))));
     }
@@ -85,7 +89,7 @@ public final class AuditEndpoint extends AuditServiceGrpc.AuditServiceImplBase i
     public void digests(DigestsRequest request, StreamObserver<DigestsResponse> responses) {
         ClusterAudit running = cluster;
         if (running == null) {
-            responses.onError(GrpcErrors.of(starting().problem()));
+            responses.onError(GrpcErrors.of(nodeStarting().problem()));
         } else {
             responses.onNext(running.digests(request));
             responses.onCompleted();
@@ -93,24 +97,24 @@ public final class AuditEndpoint extends AuditServiceGrpc.AuditServiceImplBase i
     }
 
     @FunctionalInterface
-    private interface Work {
+    private interface AuditTask {
         void run(ClusterAudit running, Collection<Integer> segments);
     }
 
-    private static void orRefused(AuditCaller<?> caller, Runnable start) {
+    private static void startOrReject(AuditObserver<?> observer, Runnable start) {
         try {
             start.run();
         } catch (ProblemException e) {
-            caller.ended(e.problem());
+            observer.onFinished(e.problem());
         }
     }
 
-    private void begin(List<Integer> wanted, Semaphore permits, AuditCaller<?> caller, Work work) {
+    private void submit(List<Integer> requested, Semaphore permits, AuditObserver<?> observer, AuditTask task) {
         ClusterAudit running = cluster;
         if (running == null) {
-            throw starting();
+            throw nodeStarting();
         }
-        Collection<Integer> segments = segments(running, wanted);
+        Collection<Integer> segments = segments(running, requested);
         if (!permits.tryAcquire()) {
             throw Problem.retry(
                             Reason.OVERLOADED,
@@ -121,13 +125,13 @@ public final class AuditEndpoint extends AuditServiceGrpc.AuditServiceImplBase i
         executor.execute(Context.current().wrap(() -> {
             Problem failure = null;
             try {
-                work.run(running, segments);
+                task.run(running, segments);
             } catch (RuntimeException e) {
                 failure = problem(e);
             } finally {
                 permits.release();
             }
-            caller.ended(failure);
+            observer.onFinished(failure);
         }));
     }
 
@@ -140,16 +144,16 @@ public final class AuditEndpoint extends AuditServiceGrpc.AuditServiceImplBase i
                 : Problems.of(cause);
     }
 
-    private static Collection<Integer> segments(ClusterAudit running, List<Integer> wanted) {
+    private static Collection<Integer> segments(ClusterAudit running, List<Integer> requested) {
         try {
-            return running.segments(wanted);
+            return running.segments(requested);
         } catch (IllegalArgumentException e) {
             throw Problem.field("segments", "%s", String.valueOf(e.getMessage()))
                     .exception();
         }
     }
 
-    private static ProblemException starting() {
+    private static ProblemException nodeStarting() {
         return Problem.retry(
                         Reason.NODE_STARTING,
                         Duration.ofSeconds(1),
@@ -163,17 +167,17 @@ public final class AuditEndpoint extends AuditServiceGrpc.AuditServiceImplBase i
     public void close() {
         executor.shutdownNow();
         try {
-            boolean unused = executor.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
+            boolean unused = executor.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
     /** Forwards responses to a gRPC stream that the client may cancel. */
-    private static final class Outlet<T> implements AuditCaller<T> {
+    private static final class GrpcObserver<T> implements AuditObserver<T> {
         private final StreamObserver<T> responses;
 
-        Outlet(StreamObserver<T> responses) {
+        GrpcObserver(StreamObserver<T> responses) {
             this.responses = responses;
             if (responses instanceof ServerCallStreamObserver<T> server) {
                 // With a cancel handler, gRPC drops late responses instead of throwing. The audit sees the cancellation
@@ -183,12 +187,12 @@ public final class AuditEndpoint extends AuditServiceGrpc.AuditServiceImplBase i
         }
 
         @Override
-        public synchronized void answered(T answer) {
-            responses.onNext(answer);
+        public synchronized void onResponse(T response) {
+            responses.onNext(response);
         }
 
         @Override
-        public synchronized void ended(@Nullable Problem failure) {
+        public synchronized void onFinished(@Nullable Problem failure) {
             if (failure == null) {
                 responses.onCompleted();
             } else {

@@ -9,10 +9,10 @@ import io.nexus.statemachine.storage.Recount;
 final class AuditMapper {
     private AuditMapper() {}
 
-    static SegmentAudit audit(String nodeId, int segment, Audit audit) {
+    static SegmentAudit toMessage(String nodeId, int segment, Audit audit) {
         AuditResult rows = audit.result();
         Recount recount = rows.recount();
-        SegmentAudit.Builder told = SegmentAudit.newBuilder()
+        SegmentAudit.Builder message = SegmentAudit.newBuilder()
                 .setNodeId(nodeId)
                 .setSegment(segment)
                 .setIncarnation(recount.position().incarnation())
@@ -31,9 +31,9 @@ final class AuditMapper {
                         .sum())
                 .setAction(audit.action());
         audit.violations()
-                .forEach(violation -> told.addViolations(Violation.newBuilder()
+                .forEach(violation -> message.addViolations(Violation.newBuilder()
                         .setKind(AuditMetrics.name(violation.kind()))
                         .setDetail(violation.detail())));
-        return told.build();
+        return message.build();
     }
 }

@@ -14,19 +14,19 @@ public final class AuditMetrics {
     private static final String VIOLATIONS = "nexus_invariant_violations_total";
     private static final String AUDITS = "nexus_audits_total";
     private static final String ROWS = "nexus_audited_rows_total";
-    private static final String MENDED = "nexus_index_entries_mended_total";
+    private static final String REPAIRED_ENTRIES = "nexus_index_entries_mended_total";
 
     /** The help text of each metric, by name. */
     public static final Map<String, String> HELP = Map.ofEntries(
             entry(VIOLATIONS, "Invariant violations found by audits, by kind; alert if above 0"),
             entry(AUDITS, "Completed replica audits"),
             entry(ROWS, "Rows audited"),
-            entry(MENDED, "Subscriber index entries repaired"));
+            entry(REPAIRED_ENTRIES, "Subscriber index entries repaired"));
 
     private final Map<Kind, Counter> violations = new EnumMap<>(Kind.class);
     private final Counter audits;
     private final Counter rows;
-    private final Counter mended;
+    private final Counter repairedEntries;
 
     /** Registers a counter for every kind of violation, so that alerts can see it before the first violation occurs. */
     public AuditMetrics(Meters meters) {
@@ -35,17 +35,17 @@ public final class AuditMetrics {
         }
         audits = meters.counter(AUDITS);
         rows = meters.counter(ROWS);
-        mended = meters.counter(MENDED);
+        repairedEntries = meters.counter(REPAIRED_ENTRIES);
     }
 
     static String name(Kind kind) {
         return kind.name().toLowerCase(Locale.ROOT);
     }
 
-    void audited(long read, Map<Kind, Long> found) {
+    void recordAudit(long rowsRead, Map<Kind, Long> violationCounts) {
         audits.inc();
-        rows.inc(read);
-        found.forEach((kind, count) -> {
+        rows.inc(rowsRead);
+        violationCounts.forEach((kind, count) -> {
             Counter counter = violations.get(kind);
             if (counter != null) {
                 counter.inc(count);
@@ -53,7 +53,7 @@ public final class AuditMetrics {
         });
     }
 
-    void mended(long entries) {
-        mended.inc(entries);
+    void recordIndexRepairs(long entries) {
+        repairedEntries.inc(entries);
     }
 }

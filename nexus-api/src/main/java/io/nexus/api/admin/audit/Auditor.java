@@ -37,74 +37,75 @@ import org.slf4j.LoggerFactory;
  */
 public final class Auditor implements Scrubber.SegmentVerifier {
     private static final Logger LOG = LoggerFactory.getLogger(Auditor.class);
-    private static final int LOGGED_MAX = 20;
+    private static final int MAX_LOGGED_VIOLATIONS = 20;
 
-    private final Ports ports;
-    private final Map<Integer, Audit> unclean = new ConcurrentSkipListMap<>();
+    private final Dependencies dependencies;
+    private final Map<Integer, Audit> failedAudits = new ConcurrentSkipListMap<>();
 
     /**
      * Copies a range of the in-memory allocator state of a Raft group on this node. Returns null if nothing is left to
      * copy.
      */
     @FunctionalInterface
-    public interface Allocators {
+    public interface AllocatorInspector {
         @Nullable
         Inspection inspect(int segment, int instance, long unit);
     }
 
     /** Stops a Raft group on this node. Returns false if this node does not host the group. */
     @FunctionalInterface
-    public interface Stop {
-        boolean condemn(int segment, String because);
+    public interface GroupStopper {
+        boolean stopGroup(int segment, String reason);
     }
 
     /**
      * The collaborators of an auditor.
      *
      * @param rule the rule that derives the store's index from its rows
-     * @param wrong starts the repair of rows that do not match the digest of their position
+     * @param onCorruptRows starts the repair of rows that do not match the digest of their position
      */
-    public record Ports(
+    public record Dependencies(
             NodeStore store,
             IndexRule rule,
-            Allocators allocators,
-            Stop stop,
-            Consumer<Recount> wrong,
+            AllocatorInspector allocators,
+            GroupStopper groupStopper,
+            Consumer<Recount> onCorruptRows,
             AuditMetrics metrics) {}
 
-    public Auditor(Ports ports) {
-        this.ports = ports;
+    public Auditor(Dependencies dependencies) {
+        this.dependencies = dependencies;
     }
 
     @Override
-    public @Nullable Recount verify(int segment, IntConsumer pace) {
-        Audit audit = audit(segment, pace);
+    public @Nullable Recount verify(int segment, IntConsumer throttle) {
+        Audit audit = audit(segment, throttle);
         return audit == null ? null : audit.result().recount();
     }
 
     /**
      * Audits a segment and responds to any violations.
      *
-     * @param pace receives the size in bytes of everything that is read; it may block, or throw to abort the audit
+     * @param throttle receives the size in bytes of everything that is read; it may block, or throw to abort the audit
      * @return null if this node has no rows of the segment yet
      */
-    public @Nullable Audit audit(int segment, IntConsumer pace) {
+    public @Nullable Audit audit(int segment, IntConsumer throttle) {
         AuditResult rows;
-        try (SegmentStore.StoreSnapshot snapshot = ports.store.segment(segment).snapshot()) {
+        try (SegmentStore.StoreSnapshot snapshot =
+                dependencies.store.segment(segment).snapshot()) {
             if (snapshot == null) {
                 return null;
             }
-            rows = SegmentAudit.run(snapshot, ports.rule, pace);
+            rows = SegmentAudit.run(snapshot, dependencies.rule, throttle);
         }
-        AllocatorAudit allocator = compareAllocator(segment, pace);
+        AllocatorAudit allocator = compareAllocator(segment, throttle);
         Map<Kind, Long> counts = new EnumMap<>(Kind.class);
         counts.putAll(rows.counts());
         allocator.counts().forEach((kind, count) -> counts.merge(kind, count, Long::sum));
         List<Violation> violations = new ArrayList<>(rows.violations());
         violations.addAll(allocator.violations());
-        String action = counts.isEmpty() ? "" : act(segment, rows, counts, violations);
+        String action = counts.isEmpty() ? "" : respondToViolations(segment, rows, counts, violations);
         Audit audit = new Audit(rows, allocator.units(), counts, violations, action);
-        ports.metrics.audited(rows.recount().rows(), counts);
+        dependencies.metrics.recordAudit(rows.recount().rows(), counts);
         report(segment, audit);
         return audit;
     }
@@ -112,16 +113,16 @@ public final class Auditor implements Scrubber.SegmentVerifier {
     /**
      * Compares the allocator with the rows in ranges of units. Each range comes with a row snapshot of the same moment.
      */
-    private AllocatorAudit compareAllocator(int segment, IntConsumer pace) {
+    private AllocatorAudit compareAllocator(int segment, IntConsumer throttle) {
         AllocatorAudit audit = new AllocatorAudit();
         int instance = 0;
         long unit = 0;
         boolean more = true;
         while (more) {
-            try (Inspection next = ports.allocators.inspect(segment, instance, unit)) {
+            try (Inspection next = dependencies.allocators.inspect(segment, instance, unit)) {
                 more = next != null;
                 if (next != null) {
-                    audit.compare(next.belief(), next.rows(), pace);
+                    audit.compare(next.belief(), next.rows(), throttle);
                     instance = next.belief().instance();
                     unit = next.belief().end();
                 }
@@ -130,20 +131,22 @@ public final class Auditor implements Scrubber.SegmentVerifier {
         return audit;
     }
 
-    private String act(int segment, AuditResult rows, Map<Kind, Long> counts, List<Violation> violations) {
+    private String respondToViolations(
+            int segment, AuditResult rows, Map<Kind, Long> counts, List<Violation> violations) {
         if (!rows.recount().intact()) {
             // Corrupt rows may have caused all other violations, so only the repair is started.
-            ports.wrong.accept(rows.recount());
+            dependencies.onCorruptRows.accept(rows.recount());
             return "the rows are being compared with another node's and repaired";
         }
         List<String> actions = new ArrayList<>();
         if (!rows.damagedIndex().isEmpty()) {
-            ports.store.segment(segment).mendIndex(rows.damagedIndex());
-            ports.metrics.mended(rows.damagedIndex().size());
+            dependencies.store.segment(segment).mendIndex(rows.damagedIndex());
+            dependencies.metrics.recordIndexRepairs(rows.damagedIndex().size());
             actions.add(rows.damagedIndex().size() + " index entries were rebuilt from the rows");
         }
         if (counts.keySet().stream().anyMatch(kind -> kind.remedy() == Remedy.STOP)) {
-            boolean hosted = ports.stop.condemn(segment, text(segment, counts) + " " + first(violations));
+            boolean hosted = dependencies.groupStopper.stopGroup(
+                    segment, summary(segment, counts) + " " + firstFatalDetail(violations));
             actions.add(
                     hosted
                             ? "the segment's Raft group is stopping on this node"
@@ -152,7 +155,7 @@ public final class Auditor implements Scrubber.SegmentVerifier {
         return String.join("; ", actions);
     }
 
-    private static String first(List<Violation> violations) {
+    private static String firstFatalDetail(List<Violation> violations) {
         return violations.stream()
                 .filter(violation -> violation.kind().remedy() == Remedy.STOP)
                 .map(Violation::detail)
@@ -162,24 +165,24 @@ public final class Auditor implements Scrubber.SegmentVerifier {
 
     private void report(int segment, Audit audit) {
         if (audit.isClean()) {
-            unclean.remove(segment);
+            failedAudits.remove(segment);
             return;
         }
-        unclean.put(segment, audit);
+        failedAudits.put(segment, audit);
         LOG.atError()
                 .addKeyValue("segment", segment)
                 .addKeyValue("position", audit.result().recount().position())
                 .addKeyValue("action", audit.action())
-                .log(text(segment, audit.counts()));
+                .log(summary(segment, audit.counts()));
         audit.violations().stream()
-                .limit(LOGGED_MAX)
+                .limit(MAX_LOGGED_VIOLATIONS)
                 .forEach(violation -> LOG.atError()
                         .addKeyValue("segment", segment)
                         .addKeyValue("kind", AuditMetrics.name(violation.kind()))
                         .log(violation.detail()));
     }
 
-    private static String text(int segment, Map<Kind, Long> counts) {
+    private static String summary(int segment, Map<Kind, Long> counts) {
         return "The audit of segment " + segment + " found violations: "
                 + counts.entrySet().stream()
                         .map(found -> AuditMetrics.name(found.getKey()) + " " + found.getValue())
@@ -190,8 +193,8 @@ public final class Auditor implements Scrubber.SegmentVerifier {
 
     /** Returns an operator warning for each segment whose last audit found violations. */
     public List<String> warnings() {
-        return unclean.entrySet().stream()
-                .map(found -> text(found.getKey(), found.getValue().counts())
+        return failedAudits.entrySet().stream()
+                .map(found -> summary(found.getKey(), found.getValue().counts())
                         + (found.getValue().action().isEmpty()
                                 ? ""
                                 : " Action: " + found.getValue().action() + "."))

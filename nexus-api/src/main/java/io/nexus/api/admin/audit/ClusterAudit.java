@@ -40,30 +40,30 @@ public final class ClusterAudit {
     /** Faster than the background scrub because a client is waiting, but slow enough to protect other requests. */
     private static final long BYTES_PER_SECOND = 64L << 20;
 
-    private static final long DIGESTS_SECONDS = 5;
-    private static final long AUDIT_MINUTES = 60;
+    private static final long DIGESTS_TIMEOUT_SECONDS = 5;
+    private static final long AUDIT_TIMEOUT_MINUTES = 60;
 
-    private final Ports ports;
+    private final Dependencies dependencies;
     private final LocalDigests digests;
 
     /** The collaborators of a cluster audit. */
-    public record Ports(Auditor auditor, NodeStore store, FeedHub hub, ClusterView cluster, Peers peers) {}
+    public record Dependencies(Auditor auditor, NodeStore store, FeedHub hub, ClusterView cluster, Peers peers) {}
 
-    public ClusterAudit(Ports ports) {
-        this.ports = ports;
+    public ClusterAudit(Dependencies dependencies) {
+        this.dependencies = dependencies;
         this.digests = new LocalDigests(
-                ports.cluster.selfId(),
-                this::streams,
-                segment -> ports.store.segment(segment).position(),
-                ports.hub::digestAt);
+                dependencies.cluster.selfId(),
+                this::groupCount,
+                segment -> dependencies.store.segment(segment).position(),
+                dependencies.hub::digestAt);
     }
 
-    private int streams() {
-        return ports.cluster.plan().groupCount();
+    private int groupCount() {
+        return dependencies.cluster.plan().groupCount();
     }
 
     DigestsResponse digests(DigestsRequest request) {
-        return digests.answer(request);
+        return digests.respond(request);
     }
 
     /**
@@ -71,32 +71,32 @@ public final class ClusterAudit {
      *
      * @throws IllegalArgumentException if a requested segment does not exist
      */
-    List<Integer> segments(Collection<Integer> wanted) {
-        for (int segment : wanted) {
-            if (segment < 0 || segment >= streams()) {
+    List<Integer> segments(Collection<Integer> requested) {
+        for (int segment : requested) {
+            if (segment < 0 || segment >= groupCount()) {
                 throw new IllegalArgumentException("Segment " + Integer.toUnsignedString(segment)
-                        + " does not exist. Use a number from 0 to " + (streams() - 1) + ".");
+                        + " does not exist. Use a number from 0 to " + (groupCount() - 1) + ".");
             }
         }
-        return wanted.isEmpty()
-                ? IntStream.range(0, streams()).boxed().toList()
-                : wanted.stream().distinct().sorted().toList();
+        return requested.isEmpty()
+                ? IntStream.range(0, groupCount()).boxed().toList()
+                : requested.stream().distinct().sorted().toList();
     }
 
     /** Audits this node's replicas one after another. */
-    void auditHere(Collection<Integer> segments, Consumer<SegmentAudit> each) {
+    void auditLocalReplicas(Collection<Integer> segments, Consumer<SegmentAudit> consumer) {
         Context caller = Context.current();
-        ReadRateLimiter reading = new ReadRateLimiter(BYTES_PER_SECOND);
-        IntConsumer pace = bytes -> {
-            reading.accept(bytes);
+        ReadRateLimiter rateLimiter = new ReadRateLimiter(BYTES_PER_SECOND);
+        IntConsumer throttle = bytes -> {
+            rateLimiter.accept(bytes);
             if (caller.isCancelled()) {
                 throw new CancellationException("The client cancelled the audit");
             }
         };
         for (int segment : segments) {
-            Audit audit = ports.auditor.audit(segment, pace);
+            Audit audit = dependencies.auditor.audit(segment, throttle);
             if (audit != null) {
-                each.accept(AuditMapper.audit(ports.cluster.selfId(), segment, audit));
+                consumer.accept(AuditMapper.toMessage(dependencies.cluster.selfId(), segment, audit));
             }
         }
     }
@@ -108,8 +108,8 @@ public final class ClusterAudit {
      * @param out receives progress and the final report, on several threads but never concurrently
      */
     void verify(Collection<Integer> segments, Executor executor, Consumer<VerifyResponse> out) {
-        long since = System.nanoTime();
-        List<NodeEntry> nodes = ports.cluster.plan().nodes();
+        long startNanos = System.nanoTime();
+        List<NodeEntry> nodes = dependencies.cluster.plan().nodes();
         VerifyRun run = new VerifyRun(nodes, segments, out);
         List<CompletableFuture<Void>> audits = new ArrayList<>();
         Context caller = Context.current();
@@ -117,19 +117,19 @@ public final class ClusterAudit {
             audits.add(CompletableFuture.runAsync(caller.wrap(() -> auditNode(node, segments, run)), executor));
         }
         CompletableFuture.allOf(audits.toArray(CompletableFuture[]::new)).join();
-        compareCopies(run, segments);
-        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since);
+        compareReplicas(run, segments);
+        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
         VerifyReport report = run.report(millis);
         out.accept(VerifyResponse.newBuilder().setReport(report).build());
     }
 
     private void auditNode(NodeEntry node, Collection<Integer> segments, VerifyRun run) {
-        if (node.nodeId().equals(ports.cluster.selfId())) {
-            auditHere(segments, run::audited);
+        if (node.nodeId().equals(dependencies.cluster.selfId())) {
+            auditLocalReplicas(segments, run::audited);
             run.finished(node);
             return;
         }
-        Channel channel = ports.peers.bulk(node.nodeId());
+        Channel channel = dependencies.peers.bulk(node.nodeId());
         if (channel == null) {
             run.notReached(node, "it is no longer a member of the cluster");
             return;
@@ -137,27 +137,27 @@ public final class ClusterAudit {
         AuditRequest request =
                 AuditRequest.newBuilder().addAllSegments(segments).build();
         try {
-            var answers = AuditServiceGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(AUDIT_MINUTES, TimeUnit.MINUTES)
+            var responses = AuditServiceGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(AUDIT_TIMEOUT_MINUTES, TimeUnit.MINUTES)
                     .audit(request);
-            while (answers.hasNext()) {
-                AuditResponse answer = answers.next();
-                run.audited(answer.getAudit());
+            while (responses.hasNext()) {
+                AuditResponse response = responses.next();
+                run.audited(response.getAudit());
             }
             run.finished(node);
         } catch (StatusRuntimeException e) {
-            run.notReached(node, text(e));
+            run.notReached(node, describe(e));
         }
     }
 
-    private void compareCopies(VerifyRun run, Collection<Integer> segments) {
+    private void compareReplicas(VerifyRun run, Collection<Integer> segments) {
         Map<String, Function<DigestsRequest, DigestsResponse>> reached = new TreeMap<>();
         for (NodeEntry node : run.reached()) {
-            Channel channel = ports.peers.live(node.nodeId());
-            if (node.nodeId().equals(ports.cluster.selfId())) {
+            Channel channel = dependencies.peers.live(node.nodeId());
+            if (node.nodeId().equals(dependencies.cluster.selfId())) {
                 reached.put(node.nodeId(), this::digests);
             } else if (channel != null) {
-                reached.put(node.nodeId(), question -> ask(node, channel, question, run));
+                reached.put(node.nodeId(), request -> requestDigests(node, channel, request, run));
             }
         }
         ReplicaComparisons comparisons = new ReplicaComparisons(reached, segments);
@@ -165,21 +165,22 @@ public final class ClusterAudit {
         run.compared(comparisons);
     }
 
-    private static DigestsResponse ask(NodeEntry node, Channel channel, DigestsRequest question, VerifyRun run) {
+    private static DigestsResponse requestDigests(
+            NodeEntry node, Channel channel, DigestsRequest request, VerifyRun run) {
         try {
             return AuditServiceGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(DIGESTS_SECONDS, TimeUnit.SECONDS)
-                    .digests(question);
+                    .withDeadlineAfter(DIGESTS_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .digests(request);
         } catch (StatusRuntimeException e) {
-            run.notReached(node, text(e));
+            run.notReached(node, describe(e));
             return DigestsResponse.getDefaultInstance();
         }
     }
 
-    private static String text(StatusRuntimeException failure) {
+    private static String describe(StatusRuntimeException failure) {
         Status status = failure.getStatus();
-        String said = status.getDescription();
-        String what = said == null ? status.getCode().name() : said;
-        return status.getCode() == Status.Code.UNAVAILABLE ? "it is unreachable: " + what : what;
+        String description = status.getDescription();
+        String detail = description == null ? status.getCode().name() : description;
+        return status.getCode() == Status.Code.UNAVAILABLE ? "it is unreachable: " + detail : detail;
     }
 }

@@ -15,43 +15,44 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reports the digests of this node's replicas, at their current position or a recent one. Thread-safe and non-blocking.
  *
- * @param streams the number of segments, including the meta group
+ * @param groupCount the number of segments, including the meta group
  * @param positions the current position of each replica; null if this node has no rows of the segment
- * @param past the digests at recent positions
+ * @param history the digests at recent positions
  */
-record LocalDigests(String selfId, IntSupplier streams, IntFunction<@Nullable Position> positions, Past past) {
+record LocalDigests(
+        String selfId, IntSupplier groupCount, IntFunction<@Nullable Position> positions, DigestHistory history) {
     @FunctionalInterface
-    interface Past {
+    interface DigestHistory {
         /** Returns null if the replica has not reached the position, or no longer remembers its digest. */
         @Nullable
         Digest at(int segment, int incarnation, long seq);
     }
 
-    DigestsResponse answer(DigestsRequest request) {
+    DigestsResponse respond(DigestsRequest request) {
         DigestsResponse.Builder response = DigestsResponse.newBuilder();
         if (request.getPositionsCount() == 0) {
-            IntStream.range(0, streams.getAsInt()).forEach(segment -> response.addCopies(now(segment)));
+            IntStream.range(0, groupCount.getAsInt()).forEach(segment -> response.addCopies(currentState(segment)));
         } else {
             request.getPositionsList().stream()
-                    .filter(position -> position.getSegment() >= 0 && position.getSegment() < streams.getAsInt())
-                    .forEach(position -> response.addCopies(then(position)));
+                    .filter(position -> position.getSegment() >= 0 && position.getSegment() < groupCount.getAsInt())
+                    .forEach(position -> response.addCopies(stateAt(position)));
         }
         return response.build();
     }
 
-    private CopyState now(int segment) {
-        Position here = positions.apply(segment);
-        CopyDigest.Builder copy = CopyDigest.newBuilder().setNodeId(selfId);
-        if (here != null) {
-            copy.setIncarnation(here.incarnation())
-                    .setSeq(here.seq())
-                    .setDigest(here.digest().hex());
+    private CopyState currentState(int segment) {
+        Position current = positions.apply(segment);
+        CopyDigest.Builder replica = CopyDigest.newBuilder().setNodeId(selfId);
+        if (current != null) {
+            replica.setIncarnation(current.incarnation())
+                    .setSeq(current.seq())
+                    .setDigest(current.digest().hex());
         }
-        return CopyState.newBuilder().setSegment(segment).setCopy(copy).build();
+        return CopyState.newBuilder().setSegment(segment).setCopy(replica).build();
     }
 
-    private CopyState then(CopyPosition position) {
-        Digest digest = past.at(position.getSegment(), position.getIncarnation(), position.getSeq());
+    private CopyState stateAt(CopyPosition position) {
+        Digest digest = history.at(position.getSegment(), position.getIncarnation(), position.getSeq());
         return CopyState.newBuilder()
                 .setSegment(position.getSegment())
                 .setCopy(CopyDigest.newBuilder()

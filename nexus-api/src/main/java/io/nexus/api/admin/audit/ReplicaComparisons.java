@@ -21,13 +21,13 @@ import java.util.function.Function;
  * reached, and asks each node for the digest that it had there. Single-threaded; blocks on the requests.
  */
 final class ReplicaComparisons {
-    private static final int ATTEMPTS = 5;
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final int MAX_ATTEMPTS = 5;
+    private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final Map<String, Function<DigestsRequest, DigestsResponse>> nodes;
     private final Collection<Integer> segments;
     private final List<CopyComparison> compared = new ArrayList<>();
-    private final Map<Integer, CopyComparison> open = new TreeMap<>();
+    private final Map<Integer, CopyComparison> unresolved = new TreeMap<>();
 
     /**
      * Prepares the comparison.
@@ -37,7 +37,7 @@ final class ReplicaComparisons {
     ReplicaComparisons(Map<String, Function<DigestsRequest, DigestsResponse>> nodes, Collection<Integer> segments) {
         this.nodes = nodes;
         this.segments = segments;
-        segments.forEach(segment -> open.put(segment, CopyComparison.getDefaultInstance()));
+        segments.forEach(segment -> unresolved.put(segment, CopyComparison.getDefaultInstance()));
     }
 
     /** Returns the completed comparisons, ordered by segment. */
@@ -47,14 +47,14 @@ final class ReplicaComparisons {
     }
 
     /** Returns the segments for which no common position was found, each with the last responses. */
-    Map<Integer, CopyComparison> open() {
-        return open;
+    Map<Integer, CopyComparison> unresolved() {
+        return unresolved;
     }
 
     void run() {
-        for (int attempt = 0; attempt < ATTEMPTS && !open.isEmpty(); attempt++) {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS && !unresolved.isEmpty(); attempt++) {
             if (attempt > 0) {
-                LockSupport.parkNanos(PAUSE_NANOS);
+                LockSupport.parkNanos(RETRY_DELAY_NANOS);
             }
             attempt();
         }
@@ -62,33 +62,37 @@ final class ReplicaComparisons {
 
     private void attempt() {
         Map<Integer, CopyPosition> common = new TreeMap<>();
-        nodes.forEach((node, ask) -> ask.apply(DigestsRequest.getDefaultInstance()).getCopiesList().stream()
-                .filter(copy -> open.containsKey(copy.getSegment()))
-                .forEach(copy -> common.merge(copy.getSegment(), position(copy), ReplicaComparisons::earlier)));
+        nodes.forEach((node, requestDigests) ->
+                requestDigests.apply(DigestsRequest.getDefaultInstance()).getCopiesList().stream()
+                        .filter(replica -> unresolved.containsKey(replica.getSegment()))
+                        .forEach(replica -> common.merge(
+                                replica.getSegment(), position(replica), ReplicaComparisons::commonPosition)));
         if (common.isEmpty()) {
             return;
         }
-        DigestsRequest question =
+        DigestsRequest request =
                 DigestsRequest.newBuilder().addAllPositions(common.values()).build();
-        Map<Integer, CopyComparison.Builder> answers = new TreeMap<>();
-        nodes.forEach((node, ask) -> {
-            for (CopyState copy : ask.apply(question).getCopiesList()) {
-                answers.computeIfAbsent(
-                                copy.getSegment(), segment -> comparison(Objects.requireNonNull(common.get(segment))))
-                        .addCopies(copy.getCopy());
+        Map<Integer, CopyComparison.Builder> responses = new TreeMap<>();
+        nodes.forEach((node, requestDigests) -> {
+            for (CopyState replica : requestDigests.apply(request).getCopiesList()) {
+                responses
+                        .computeIfAbsent(
+                                replica.getSegment(),
+                                segment -> comparison(Objects.requireNonNull(common.get(segment))))
+                        .addCopies(replica.getCopy());
             }
         });
-        answers.forEach((segment, answer) -> {
-            if (answer.getCopiesList().stream()
-                    .noneMatch(copy -> copy.getDigest().isEmpty())) {
-                long different = answer.getCopiesList().stream()
+        responses.forEach((segment, comparison) -> {
+            if (comparison.getCopiesList().stream()
+                    .noneMatch(replica -> replica.getDigest().isEmpty())) {
+                long distinctDigests = comparison.getCopiesList().stream()
                         .map(CopyDigest::getDigest)
                         .distinct()
                         .count();
-                compared.add(answer.setEqual(different <= 1).build());
-                open.remove(segment);
+                compared.add(comparison.setEqual(distinctDigests <= 1).build());
+                unresolved.remove(segment);
             } else {
-                open.put(segment, answer.build());
+                unresolved.put(segment, comparison.build());
             }
         });
     }
@@ -100,11 +104,11 @@ final class ReplicaComparisons {
                 .setSeq(at.getSeq());
     }
 
-    private static CopyPosition position(CopyState copy) {
+    private static CopyPosition position(CopyState replica) {
         return CopyPosition.newBuilder()
-                .setSegment(copy.getSegment())
-                .setIncarnation(copy.getCopy().getIncarnation())
-                .setSeq(copy.getCopy().getSeq())
+                .setSegment(replica.getSegment())
+                .setIncarnation(replica.getCopy().getIncarnation())
+                .setSeq(replica.getCopy().getSeq())
                 .build();
     }
 
@@ -112,7 +116,7 @@ final class ReplicaComparisons {
      * Returns the lower position of one incarnation. Of two incarnations it returns the newer, which all replicas will
      * reach.
      */
-    private static CopyPosition earlier(CopyPosition a, CopyPosition b) {
+    private static CopyPosition commonPosition(CopyPosition a, CopyPosition b) {
         if (a.getIncarnation() != b.getIncarnation()) {
             return a.getIncarnation() > b.getIncarnation() ? a : b;
         }

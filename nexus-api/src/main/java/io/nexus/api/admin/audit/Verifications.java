@@ -46,23 +46,23 @@ public final class Verifications {
     /** Returns the state of the latest verification, or null if there has been none since the node started. */
     public @Nullable Progress last() {
         Run run = last;
-        return run == null ? null : run.now;
+        return run == null ? null : run.state;
     }
 
-    private static final class Run implements AuditCaller<VerifyResponse> {
-        volatile Progress now = new Progress(VerifyProgress.getDefaultInstance(), null, null);
+    private static final class Run implements AuditObserver<VerifyResponse> {
+        volatile Progress state = new Progress(VerifyProgress.getDefaultInstance(), null, null);
 
         @Override
-        public void answered(VerifyResponse answer) {
-            now = answer.hasReport()
-                    ? new Progress(now.progress, answer.getReport(), null)
-                    : new Progress(answer.getProgress(), null, null);
+        public void onResponse(VerifyResponse response) {
+            state = response.hasReport()
+                    ? new Progress(state.progress, response.getReport(), null)
+                    : new Progress(response.getProgress(), null, null);
         }
 
         @Override
-        public void ended(@Nullable Problem failure) {
+        public void onFinished(@Nullable Problem failure) {
             if (failure != null) {
-                now = new Progress(now.progress, null, failure);
+                state = new Progress(state.progress, null, failure);
             }
         }
     }

@@ -21,16 +21,16 @@ import java.util.stream.Collectors;
 
 /** Collects the audits and replica comparisons of one verification, and builds its report. Thread-safe. */
 final class VerifyRun {
-    private static final int ALL = -1;
+    private static final int ALL_SEGMENTS = -1;
 
     private final List<NodeEntry> nodes;
     private final Collection<Integer> segments;
     private final Consumer<VerifyResponse> out;
     private final List<SegmentAudit> audits = new ArrayList<>();
     private final List<CopyComparison> comparisons = new ArrayList<>();
-    private final List<NotCompared> missing = new ArrayList<>();
+    private final List<NotCompared> notCompared = new ArrayList<>();
     private final Set<String> finished = new TreeSet<>();
-    private final Map<String, String> unreached = new HashMap<>();
+    private final Map<String, String> unreachable = new HashMap<>();
     private long rows;
 
     VerifyRun(List<NodeEntry> nodes, Collection<Integer> segments, Consumer<VerifyResponse> out) {
@@ -54,24 +54,24 @@ final class VerifyRun {
 
     synchronized void finished(NodeEntry node) {
         finished.add(node.nodeId());
-        Set<Integer> read = audits.stream()
+        Set<Integer> auditedSegments = audits.stream()
                 .filter(audit -> audit.getNodeId().equals(node.nodeId()))
                 .map(SegmentAudit::getSegment)
                 .collect(Collectors.toSet());
         segments.stream()
-                .filter(segment -> !read.contains(segment))
-                .forEach(segment -> missing(node, segment, "it has no replica of the segment"));
+                .filter(segment -> !auditedSegments.contains(segment))
+                .forEach(segment -> addNotCompared(node, segment, "it has no replica of the segment"));
     }
 
     synchronized void notReached(NodeEntry node, String reason) {
         finished.remove(node.nodeId());
-        if (unreached.putIfAbsent(node.nodeId(), reason) == null) {
-            missing(node, ALL, reason);
+        if (unreachable.putIfAbsent(node.nodeId(), reason) == null) {
+            addNotCompared(node, ALL_SEGMENTS, reason);
         }
     }
 
-    private void missing(NodeEntry node, int segment, String reason) {
-        missing.add(NotCompared.newBuilder()
+    private void addNotCompared(NodeEntry node, int segment, String reason) {
+        notCompared.add(NotCompared.newBuilder()
                 .setNodeId(node.nodeId())
                 .setNodeName(node.name())
                 .setSegment(segment)
@@ -86,15 +86,15 @@ final class VerifyRun {
 
     synchronized void compared(ReplicaComparisons all) {
         comparisons.addAll(all.compared());
-        all.open().forEach((segment, last) -> {
-            Set<String> silent = last.getCopiesList().stream()
-                    .filter(copy -> copy.getDigest().isEmpty())
+        all.unresolved().forEach((segment, last) -> {
+            Set<String> withoutDigest = last.getCopiesList().stream()
+                    .filter(replica -> replica.getDigest().isEmpty())
                     .map(CopyDigest::getNodeId)
                     .collect(Collectors.toSet());
             nodes.stream()
                     .filter(node -> finished.contains(node.nodeId()))
-                    .filter(node -> silent.contains(node.nodeId()))
-                    .forEach(node -> missing(
+                    .filter(node -> withoutDigest.contains(node.nodeId()))
+                    .forEach(node -> addNotCompared(
                             node,
                             segment,
                             "it has no digest for position " + last.getIncarnation() + "." + last.getSeq()
@@ -109,10 +109,10 @@ final class VerifyRun {
         boolean equal = comparisons.stream().allMatch(CopyComparison::getEqual);
         return VerifyReport.newBuilder()
                 .setClean(violations == 0 && equal)
-                .setComplete(missing.isEmpty())
+                .setComplete(notCompared.isEmpty())
                 .addAllAudits(audits)
                 .addAllComparisons(comparisons)
-                .addAllNotCompared(missing)
+                .addAllNotCompared(notCompared)
                 .setNodes(finished.size())
                 .setSegments(segments.size())
                 .setRows(rows)

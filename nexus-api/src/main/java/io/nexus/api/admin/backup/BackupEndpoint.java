@@ -41,18 +41,18 @@ import java.util.function.IntPredicate;
 
 /**
  * Implements {@code nexus.v1.BackupService}, which streams segments and records from store snapshots. At most
- * {@value #READERS} streams run at a time. A slow client gets {@value BackupStreamWriter#TIMEOUT_MINUTES} minutes per
+ * {@value #MAX_STREAMS} streams run at a time. A slow client gets {@value BackupStreamWriter#TIMEOUT_MINUTES} minutes per
  * stream, because an open snapshot keeps compaction from freeing space.
  */
 public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBase implements AutoCloseable {
-    private static final int READERS = 2;
+    private static final int MAX_STREAMS = 2;
     private static final int PAGE_BYTES = 64 << 10;
     private static final Duration RETRY_AFTER = Duration.ofSeconds(2);
 
     private final NodeStore store;
     private final ClusterView cluster;
     private final Records records;
-    private final ThreadPoolExecutor readers = Threads.named("backup").onDemandPool(READERS);
+    private final ThreadPoolExecutor readers = Threads.named("backup").onDemandPool(MAX_STREAMS);
     private final IntPredicate intact;
 
     /**
@@ -70,7 +70,7 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
     }
 
     /** Returns the highest segment number. Segment 0 is the meta group. */
-    private int segments() {
+    private int lastSegment() {
         return cluster.plan().groupCount() - 1;
     }
 
@@ -81,15 +81,16 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
         DescribeBackupResponse.Builder response = DescribeBackupResponse.newBuilder()
                 .setClusterId(cluster.plan().clusterId())
                 .setNodeId(cluster.selfId())
-                .setSegments(segments())
+                .setSegments(lastSegment())
                 .setFeatureLevel(cluster.plan().featureLevel())
                 .setPools(pools[0]);
-        for (int segment = 0; segment <= segments(); segment++) {
-            long age = cluster.stalenessMillis(segment); // Read first, so that the position is at least this fresh.
+        for (int segment = 0; segment <= lastSegment(); segment++) {
+            long stalenessMillis =
+                    cluster.stalenessMillis(segment); // Read first, so that the position is at least this fresh.
             Position position = store.segment(segment).position();
             if (position != null) {
                 response.addPositions(ByteString.copyFrom(PositionCodec.encode(position)))
-                        .addAgesMs(age);
+                        .addAgesMs(stalenessMillis);
             }
         }
         observer.onNext(response.build());
@@ -100,9 +101,9 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
     public void readSegment(ReadSegmentRequest request, StreamObserver<SegmentRows> observer) {
         ServerCallStreamObserver<SegmentRows> out = (ServerCallStreamObserver<SegmentRows>) observer;
         int segment = request.getSegment();
-        if (segment > segments()) {
+        if (segment > lastSegment()) {
             out.onError(GrpcErrors.of(Problem.field(
-                    "segment", "The segment does not exist. The highest segment number is %d.", segments())));
+                    "segment", "The segment does not exist. The highest segment number is %d.", lastSegment())));
             return;
         }
         start(out, () -> read(segment, out));
@@ -137,12 +138,12 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
                     Reason.OVERLOADED,
                     RETRY_AFTER,
                     "This node is already serving %d backup streams. Retry later, or use another node.",
-                    READERS)));
+                    MAX_STREAMS)));
         }
     }
 
     private void read(int segment, ServerCallStreamObserver<SegmentRows> out) {
-        long age = cluster.stalenessMillis(segment);
+        long stalenessMillis = cluster.stalenessMillis(segment);
         try (StoreSnapshot snapshot =
                 intact.test(segment) ? store.segment(segment).snapshot() : null) {
             if (snapshot == null) {
@@ -153,12 +154,12 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
                                 segment)
                         .exception();
             }
-            BackupStreamWriter<SegmentRows> reader = new BackupStreamWriter<>(
+            BackupStreamWriter<SegmentRows> writer = new BackupStreamWriter<>(
                     out, rows -> SegmentRows.newBuilder().setRows(rows).build());
-            snapshot.scan(new byte[0], (key, value) -> reader.add(new RowChange(key.clone(), value.clone())));
-            reader.end(SegmentRows.newBuilder()
+            snapshot.scan(new byte[0], (key, value) -> writer.add(new RowChange(key.clone(), value.clone())));
+            writer.end(SegmentRows.newBuilder()
                     .setPosition(ByteString.copyFrom(PositionCodec.encode(snapshot.position())))
-                    .setAgeMs(age)
+                    .setAgeMs(stalenessMillis)
                     .build());
         }
     }
@@ -166,40 +167,40 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
     /** Streams the live records. It omits tombstones and causal contexts, which only replication needs. */
     private void read(ServerCallStreamObserver<RecordRows> out) {
         records.freshness().requireComplete();
-        long age = records.freshness().stalenessMillis();
+        long stalenessMillis = records.freshness().stalenessMillis();
         try (RecordSnapshot snapshot = records.snapshot()) {
-            BackupStreamWriter<RecordRows> reader = new BackupStreamWriter<>(
+            BackupStreamWriter<RecordRows> writer = new BackupStreamWriter<>(
                     out, rows -> RecordRows.newBuilder().setRows(rows).build());
             Digest digest = Digest.ZERO;
-            RecordChecksum sum = new RecordChecksum();
+            RecordChecksum checksum = new RecordChecksum();
             RecordSnapshot.Cursor cursor = snapshot.all();
             for (List<Revision> page = cursor.next(PAGE_BYTES); !page.isEmpty(); page = cursor.next(PAGE_BYTES)) {
                 for (Revision revision : page) {
-                    sum.add(revision);
+                    checksum.add(revision);
                     if (revision.live()) {
                         byte[] key = revision.key().getBytes(StandardCharsets.UTF_8);
                         byte[] value = RevisionCodec.encode(revision.withContext(VersionVector.EMPTY));
                         digest = digest.plus(Digest.of(key, value));
-                        reader.add(new RowChange(key, value));
+                        writer.add(new RowChange(key, value));
                     }
                 }
             }
-            if (!sum.matches(snapshot.state())) {
-                throw damaged();
+            if (!checksum.matches(snapshot.state())) {
+                throw corruptRecords();
             }
-            reader.end(RecordRows.newBuilder()
+            writer.end(RecordRows.newBuilder()
                     .setDigest(ByteString.copyFrom(ByteBuffer.allocate(16)
                             .putLong(digest.hi())
                             .putLong(digest.lo())
                             .array()))
-                    .setAgeMs(age)
+                    .setAgeMs(stalenessMillis)
                     .build());
         } catch (CorruptBytes e) {
-            throw damaged();
+            throw corruptRecords();
         }
     }
 
-    private static ProblemException damaged() {
+    private static ProblemException corruptRecords() {
         return Problem.of(
                         Reason.STALE_READ,
                         "The records on this node's disk are corrupt. Back up another node, and see 'Corrupt"

@@ -50,38 +50,38 @@ public final class CatalogueRestorer {
     }
 
     /** Restores the pool groups, then the ISPs, and returns those that were skipped. */
-    public CompletableFuture<List<Conflict>> groupsAndIsps(
-            List<GroupEntry> backedGroups, List<IspEntry> backedIsps, long deadlineNanos) {
-        return groupsAndIsps(backedGroups, backedIsps, Idempotency.NONE, deadlineNanos);
+    public CompletableFuture<List<Conflict>> restoreGroupsAndIsps(
+            List<GroupEntry> backupGroups, List<IspEntry> backupIsps, long deadlineNanos) {
+        return restoreGroupsAndIsps(backupGroups, backupIsps, Idempotency.NONE, deadlineNanos);
     }
 
-    public CompletableFuture<List<Conflict>> groupsAndIsps(
-            List<GroupEntry> backedGroups, List<IspEntry> backedIsps, Idempotency idempotency, long deadlineNanos) {
+    public CompletableFuture<List<Conflict>> restoreGroupsAndIsps(
+            List<GroupEntry> backupGroups, List<IspEntry> backupIsps, Idempotency idempotency, long deadlineNanos) {
         List<Conflict> conflicts = new ArrayList<>();
         CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
-        for (GroupEntry group : backedGroups) {
-            all = all.thenCompose(before ->
-                    enter("group " + group.id(), new RestoreGroup(group), idempotency, conflicts, deadlineNanos));
+        for (GroupEntry group : backupGroups) {
+            all = all.thenCompose(before -> restoreEntry(
+                    "group " + group.id(), new RestoreGroup(group), idempotency, conflicts, deadlineNanos));
         }
-        for (IspEntry isp : backedIsps) {
+        for (IspEntry isp : backupIsps) {
             all = all.thenCompose(before ->
-                    enter("isp " + isp.spec().id(), new RestoreIsp(isp), idempotency, conflicts, deadlineNanos));
+                    restoreEntry("isp " + isp.spec().id(), new RestoreIsp(isp), idempotency, conflicts, deadlineNanos));
         }
         return all.thenApply(done -> conflicts);
     }
 
-    private CompletableFuture<Void> enter(
-            String what, Command command, Idempotency idempotency, List<Conflict> conflicts, long deadlineNanos) {
+    private CompletableFuture<Void> restoreEntry(
+            String subject, Command command, Idempotency idempotency, List<Conflict> conflicts, long deadlineNanos) {
         return catalogue
-                .call("restore", what, idempotency, deadlineNanos)
+                .call("restore", subject, idempotency, deadlineNanos)
                 .submit(command)
-                .thenAccept(decided -> {
-                    if (Outcome.Replayed.unwrap(decided.outcome()) instanceof Outcome.Rejected rejected) {
+                .thenAccept(result -> {
+                    if (Outcome.Replayed.unwrap(result.outcome()) instanceof Outcome.Rejected rejected) {
                         if (StatusTable.row(rejected.reason()).retryable()
                                 || rejected.reason() == Reason.RETRY_EXPIRED) {
                             throw Outcomes.problem(rejected);
                         }
-                        conflicts.add(new Conflict(what, "", rejected.detail()));
+                        conflicts.add(new Conflict(subject, "", rejected.detail()));
                     }
                 });
     }
@@ -90,25 +90,27 @@ public final class CatalogueRestorer {
      * Restores the bindings of subscribers whose allocation is outside the pool group's home segment. An existing
      * binding is kept.
      *
-     * @param claims the bound allocations, as the home segment stored them
+     * @param bindings the bound allocations, as the home segment stored them
      */
-    public CompletableFuture<List<Conflict>> claims(String groupId, List<Allocation> claims, long deadlineNanos) {
+    public CompletableFuture<List<Conflict>> restoreBindings(
+            String groupId, List<Allocation> bindings, long deadlineNanos) {
         return groups.poolResolver()
                 .fetchGroup(groupId, deadlineNanos)
                 .thenCompose(group -> groups.resolve(
                         group.orElseThrow(() -> Problem.field("claims_of", "Pool group %s does not exist.", groupId)
                                 .exception()),
                         deadlineNanos))
-                .thenCompose(found -> claim(found, claims, deadlineNanos));
+                .thenCompose(found -> bindAll(found, bindings, deadlineNanos));
     }
 
-    private CompletableFuture<List<Conflict>> claim(ResolvedGroup group, List<Allocation> claims, long deadlineNanos) {
+    private CompletableFuture<List<Conflict>> bindAll(
+            ResolvedGroup group, List<Allocation> bindings, long deadlineNanos) {
         List<CompletableFuture<Void>> all = new ArrayList<>();
-        for (Allocation claimed : claims) {
-            Allocation here = here(group, claimed);
-            if (here != null) {
-                all.add(groups.claim(group, here.owner(), null, here, deadlineNanos)
-                        .thenAccept(told -> {}));
+        for (Allocation bound : bindings) {
+            Allocation translated = translate(group, bound);
+            if (translated != null) {
+                all.add(groups.claim(group, translated.owner(), null, translated, deadlineNanos)
+                        .thenAccept(ignored -> {}));
             }
         }
         return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).thenApply(done -> List.of());
@@ -118,14 +120,14 @@ public final class CatalogueRestorer {
      * Translates a bound allocation to the restored pool's instance and unit. Returns null if the pool is in the home
      * segment and so needs no binding, has left the pool group, or no longer contains the address.
      */
-    private static @Nullable Allocation here(ResolvedGroup group, Allocation claimed) {
+    private static @Nullable Allocation translate(ResolvedGroup group, Allocation bound) {
         PoolEntry pool = group.pools().stream()
-                .filter(each -> each.spec().id().equals(claimed.poolId()))
+                .filter(each -> each.spec().id().equals(bound.poolId()))
                 .findFirst()
                 .orElse(null);
         OptionalLong unit = pool == null || group.isHome(pool)
                 ? OptionalLong.empty()
-                : AddressPlan.of(pool.spec()).unit(claimed.prefix());
+                : AddressPlan.of(pool.spec()).unit(bound.prefix());
         return pool == null || unit.isEmpty()
                 ? null
                 : new Allocation(
@@ -133,18 +135,18 @@ public final class CatalogueRestorer {
                         pool.spec().space(),
                         pool.instance(),
                         unit.getAsLong(),
-                        claimed.prefix(),
-                        claimed.owner(),
-                        claimed.mac(),
-                        claimed.type(),
-                        claimed.allocatedAtMillis(),
-                        claimed.renewedAtMillis(),
-                        claimed.expiresAtMillis(),
-                        claimed.causalLength(),
+                        bound.prefix(),
+                        bound.owner(),
+                        bound.mac(),
+                        bound.type(),
+                        bound.allocatedAtMillis(),
+                        bound.renewedAtMillis(),
+                        bound.expiresAtMillis(),
+                        bound.causalLength(),
                         1,
                         0,
-                        claimed.commandId(),
-                        claimed.stage(),
-                        claimed.attachment());
+                        bound.commandId(),
+                        bound.stage(),
+                        bound.attachment());
     }
 }

@@ -42,13 +42,14 @@ public final class PoolRestorer {
     private final PoolResolver poolResolver;
     private final CommandRouter router;
     private final CommandIds ids;
-    private final SingleReplicaPools lone;
+    private final SingleReplicaPools singleReplicaPools;
 
-    public PoolRestorer(PoolResolver poolResolver, CommandRouter router, CommandIds ids, SingleReplicaPools lone) {
+    public PoolRestorer(
+            PoolResolver poolResolver, CommandRouter router, CommandIds ids, SingleReplicaPools singleReplicaPools) {
         this.poolResolver = poolResolver;
         this.router = router;
         this.ids = ids;
-        this.lone = lone;
+        this.singleReplicaPools = singleReplicaPools;
     }
 
     /**
@@ -58,10 +59,10 @@ public final class PoolRestorer {
      * @param backup the unique id of the backup
      * @param entry the pool's entry in the backup's catalogue
      * @param historyFromMillis the backup may lack history entries that ended before this time; 0 if it lacks none
-     * @param ended true if the pool had already been deleted at the time of the backup
+     * @param deleted true if the pool had already been deleted at the time of the backup
      */
-    public record Backed(
-            long origin, long backup, PoolEntry entry, CountersRow counters, long historyFromMillis, boolean ended) {}
+    public record BackupPool(
+            long origin, long backup, PoolEntry entry, CountersRow counters, long historyFromMillis, boolean deleted) {}
 
     /**
      * A pool that is ready to receive rows.
@@ -69,86 +70,90 @@ public final class PoolRestorer {
      * @param entry the pool's entry in this cluster
      * @param differs true if the pool already existed with different settings
      */
-    public record Placed(PoolEntry entry, boolean differs, Restoration restoration) {}
+    public record TargetPool(PoolEntry entry, boolean differs, Restoration restoration) {}
 
     /**
      * Maps a pool of a backup to the pool that receives its rows.
      *
-     * @param from the pool's entry in the backup
-     * @param here the pool's entry in this cluster
+     * @param source the pool's entry in the backup
+     * @param target the pool's entry in this cluster
      */
-    public record Share(long backup, PoolEntry from, PoolEntry here) {}
+    public record PoolMapping(long backup, PoolEntry source, PoolEntry target) {}
 
     /** An item of the backup that was skipped, and the reason. */
-    public record Conflict(String what, String subscriber, String why) {}
+    public record Conflict(String subject, String subscriber, String skipReason) {}
 
     /**
      * The result of restoring a batch of rows.
      *
-     * @param entered the number of the pool's rows processed so far
+     * @param processedRows the number of the pool's rows processed so far
      */
-    public record Entered(long entered, List<Conflict> conflicts) {
-        public Entered {
+    public record RowsResult(long processedRows, List<Conflict> conflicts) {
+        public RowsResult {
             conflicts = List.copyOf(conflicts);
         }
     }
 
     /** States whether the pool may already exist. */
-    public enum Demand {
+    public enum Precondition {
         NONE,
         NEW,
         /**
          * Like {@code NEW}, but for a retry: a pool that came from a backup is accepted, as the first attempt may have
          * created it.
          */
-        NEW_BUT_FOR_A_REPETITION
+        NEW_OR_RETRIED
     }
 
     /**
      * Creates the pool unless it exists, and begins its restore. A new pool allocates nothing until its allocations are
      * restored.
      *
-     * @param demand the call fails with {@code POOL_EXISTS} if this is not met
+     * @param precondition the call fails with {@code POOL_EXISTS} if this is not met
      */
-    public CompletableFuture<Placed> pool(Backed backed, Demand demand, long deadlineNanos) {
-        return pool(backed, demand, Idempotency.NONE, deadlineNanos);
+    public CompletableFuture<TargetPool> restorePool(
+            BackupPool backupPool, Precondition precondition, long deadlineNanos) {
+        return restorePool(backupPool, precondition, Idempotency.NONE, deadlineNanos);
     }
 
     /**
      * Like the overload above, but a retry gets the instance of its first attempt, so it cannot recreate a pool that
      * was deleted since.
      */
-    public CompletableFuture<Placed> pool(Backed backed, Demand demand, Idempotency idempotency, long deadlineNanos) {
+    public CompletableFuture<TargetPool> restorePool(
+            BackupPool backupPool, Precondition precondition, Idempotency idempotency, long deadlineNanos) {
         CatalogueCalls.Call call = new CatalogueCalls(router, ids)
                 .call(
                         "restore pool",
-                        backed.origin() + "/" + backed.entry().instance(),
+                        backupPool.origin() + "/" + backupPool.entry().instance(),
                         idempotency,
                         deadlineNanos,
-                        backed.backup());
-        CompletableFuture<Void> checked = demand != Demand.NONE && !backed.ended()
-                ? requireNone(backed.entry().spec().id(), demand, deadlineNanos)
+                        backupPool.backup());
+        CompletableFuture<Void> checked = precondition != Precondition.NONE && !backupPool.deleted()
+                ? requireAbsent(backupPool.entry().spec().id(), precondition, deadlineNanos)
                 : CompletableFuture.completedFuture(null);
-        return checked.thenCompose(none -> call.submit(place(backed))).thenCompose(placed -> {
-            PoolEntry here = Objects.requireNonNull(((Outcome.Accepted) Outcomes.accepted(placed)).pool());
-            if (!backed.ended() && !Outcomes.isReplay(placed)) {
-                poolResolver.cachePool(here.spec().id(), here);
+        return checked.thenCompose(none -> call.submit(place(backupPool))).thenCompose(placed -> {
+            PoolEntry target = Objects.requireNonNull(((Outcome.Accepted) Outcomes.accepted(placed)).pool());
+            if (!backupPool.deleted() && !Outcomes.isReplay(placed)) {
+                poolResolver.cachePool(target.spec().id(), target);
             }
-            return begin(backed, here, deadlineNanos);
+            return begin(backupPool, target, deadlineNanos);
         });
     }
 
-    private PlacePool place(Backed backed) {
-        List<String> nodes = lone.candidateNodes(backed.entry().spec(), "");
-        return new PlacePool(backed.origin(), backed.entry(), backed.ended(), nodes);
+    private PlacePool place(BackupPool backupPool) {
+        List<String> nodes =
+                singleReplicaPools.candidateNodes(backupPool.entry().spec(), "");
+        return new PlacePool(backupPool.origin(), backupPool.entry(), backupPool.deleted(), nodes);
     }
 
-    private CompletableFuture<Void> requireNone(String id, Demand demand, long deadlineNanos) {
+    private CompletableFuture<Void> requireAbsent(String id, Precondition precondition, long deadlineNanos) {
         return router.submit(META_SEGMENT, ids.next(), new Command.FindPool(id), deadlineNanos)
-                .thenAccept(decided -> {
-                    PoolEntry there = decided.outcome() instanceof Outcome.Accepted accepted ? accepted.pool() : null;
-                    boolean mayBeOurs = there != null && there.returning() && demand == Demand.NEW_BUT_FOR_A_REPETITION;
-                    if (there != null && !mayBeOurs) {
+                .thenAccept(result -> {
+                    PoolEntry existing = result.outcome() instanceof Outcome.Accepted accepted ? accepted.pool() : null;
+                    boolean mayBeOurs =
+                            existing != null && existing.returning() && precondition == Precondition.NEW_OR_RETRIED;
+                    if (existing != null && !mayBeOurs) {
                         throw Problem.of(
                                         Reason.POOL_EXISTS,
                                         "Pool %s already exists. Add --again to restore its missing rows and keep the newer ones.",
@@ -158,29 +163,29 @@ public final class PoolRestorer {
                 });
     }
 
-    private CompletableFuture<Placed> begin(Backed backed, PoolEntry here, long deadlineNanos) {
-        CountersRow counters = backed.counters();
+    private CompletableFuture<TargetPool> begin(BackupPool backupPool, PoolEntry target, long deadlineNanos) {
+        CountersRow counters = backupPool.counters();
         BeginRestore begin = new BeginRestore(
-                here,
-                backed.ended(),
-                backed.backup(),
+                target,
+                backupPool.deleted(),
+                backupPool.backup(),
                 counters.floor(),
                 counters.cursor(),
                 counters.crossed(),
-                backed.historyFromMillis());
-        return submit(here.segment(), begin, deadlineNanos).thenApply(begun -> {
+                backupPool.historyFromMillis());
+        return submit(target.segment(), begin, deadlineNanos).thenApply(begun -> {
             boolean differs =
-                    !here.spec().asAsked().equals(backed.entry().spec().asAsked());
-            return new Placed(here, differs, ((Outcome.Restored) begun).restoration());
+                    !target.spec().asAsked().equals(backupPool.entry().spec().asAsked());
+            return new TargetPool(target, differs, ((Outcome.Restored) begun).restoration());
         });
     }
 
     private CompletableFuture<Outcome> submit(int segment, Command command, long deadlineNanos) {
-        return router.submit(segment, ids.next(), command, deadlineNanos).thenApply(decided -> {
-            if (decided.outcome() instanceof Outcome.Rejected rejected) {
+        return router.submit(segment, ids.next(), command, deadlineNanos).thenApply(result -> {
+            if (result.outcome() instanceof Outcome.Rejected rejected) {
                 throw Outcomes.problem(rejected);
             }
-            return decided.outcome();
+            return result.outcome();
         });
     }
 
@@ -190,39 +195,40 @@ public final class PoolRestorer {
      * @param first the number of the pool's rows that precede this batch
      * @param rows ALLOCATION, RESERVATION, HISTORY and PAST_RESERVATION rows
      */
-    public CompletableFuture<Entered> rows(
-            Share share, long first, List<RowChange> rows, Restoration.Stage then, long deadlineNanos) {
-        PoolEntry here = share.here();
-        Draft draft = new Draft(share.from(), here);
-        rows.forEach(draft::add);
+    public CompletableFuture<RowsResult> restoreRows(
+            PoolMapping mapping, long first, List<RowChange> rows, Restoration.Stage nextStage, long deadlineNanos) {
+        PoolEntry target = mapping.target();
+        RowTranslator translator = new RowTranslator(mapping.source(), target);
+        rows.forEach(translator::add);
         long next = first + rows.size();
-        RestoreRows command = new RestoreRows(here.instance(), share.backup(), first, next, draft.translated, then);
-        return submit(here.segment(), command, deadlineNanos).thenApply(outcome -> {
+        RestoreRows command =
+                new RestoreRows(target.instance(), mapping.backup(), first, next, translator.translated, nextStage);
+        return submit(target.segment(), command, deadlineNanos).thenApply(outcome -> {
             Outcome.Restored restored = (Outcome.Restored) outcome;
-            restored.leftOut().forEach(draft::leftOut);
-            return new Entered(restored.restoration().entered(), draft.conflicts);
+            restored.leftOut().forEach(translator::addSkipped);
+            return new RowsResult(restored.restoration().entered(), translator.conflicts);
         });
     }
 
     /** Translates a batch of rows to the instance and units of the target pool, and collects the conflicts. */
-    private static final class Draft {
-        private final PoolEntry from;
-        private final PoolEntry here;
+    private static final class RowTranslator {
+        private final PoolEntry source;
+        private final PoolEntry target;
         private final AddressPlan plan;
         private final List<RowChange> translated = new ArrayList<>();
         private final List<Conflict> conflicts = new ArrayList<>();
 
-        Draft(PoolEntry from, PoolEntry here) {
-            this.from = from;
-            this.here = here;
-            this.plan = AddressPlan.of(here.spec());
+        RowTranslator(PoolEntry source, PoolEntry target) {
+            this.source = source;
+            this.target = target;
+            this.plan = AddressPlan.of(target.spec());
         }
 
         void add(RowChange row) {
             byte kind = RowKeys.kind(row.key());
-            Prefix prefix = AddressPlan.prefix(from.spec(), RowKeys.unit(row.key()));
+            Prefix prefix = AddressPlan.prefix(source.spec(), RowKeys.unit(row.key()));
             boolean isUnit =
-                    prefix.length() == here.spec().unitLength(); // A smaller prefix must not grow into a whole unit.
+                    prefix.length() == target.spec().unitLength(); // A smaller prefix must not grow into a whole unit.
             OptionalLong unit = isUnit ? plan.unitOnceContaining(prefix) : OptionalLong.empty();
             if (unit.isEmpty()) {
                 conflicts.add(
@@ -230,12 +236,12 @@ public final class PoolRestorer {
                 return;
             }
             byte[] key = switch (kind) {
-                case RowKeys.ALLOCATION -> RowKeys.allocation(here.instance(), unit.getAsLong());
-                case RowKeys.RESERVATION -> RowKeys.reservation(here.instance(), unit.getAsLong());
+                case RowKeys.ALLOCATION -> RowKeys.allocation(target.instance(), unit.getAsLong());
+                case RowKeys.RESERVATION -> RowKeys.reservation(target.instance(), unit.getAsLong());
                 case RowKeys.HISTORY ->
-                    RowKeys.history(here.instance(), unit.getAsLong(), RowKeys.endedAtMillis(row.key()));
+                    RowKeys.history(target.instance(), unit.getAsLong(), RowKeys.endedAtMillis(row.key()));
                 case RowKeys.PAST_RESERVATION ->
-                    RowKeys.pastReservation(here.instance(), unit.getAsLong(), RowKeys.endedAtMillis(row.key()));
+                    RowKeys.pastReservation(target.instance(), unit.getAsLong(), RowKeys.endedAtMillis(row.key()));
                 default ->
                     throw Problem.field(
                                     "rows",
@@ -246,21 +252,21 @@ public final class PoolRestorer {
             translated.add(new RowChange(key, row.value()));
         }
 
-        void leftOut(LeftOut left) {
-            RowChange row = translated.get(left.row());
+        void addSkipped(LeftOut skipped) {
+            RowChange row = translated.get(skipped.row());
             String prefix = plan.prefix(RowKeys.unit(row.key())).toString();
-            conflicts.add(new Conflict(prefix, subscriber(row), why(left)));
+            conflicts.add(new Conflict(prefix, subscriber(row), skipReason(skipped)));
         }
 
-        private static String why(LeftOut left) {
-            return switch (left.why()) {
-                case TAKEN -> "the address is now held by " + left.by();
-                case HAS_OTHER -> "the subscriber now holds " + left.by() + ", so this address is quarantined";
+        private static String skipReason(LeftOut skipped) {
+            return switch (skipped.why()) {
+                case TAKEN -> "the address is now held by " + skipped.by();
+                case HAS_OTHER -> "the subscriber now holds " + skipped.by() + ", so this address is quarantined";
                 case ENDED -> "the allocation has ended since the backup";
                 case RESERVED ->
-                    left.by().isEmpty()
+                    skipped.by().isEmpty()
                             ? "the address can no longer be reserved"
-                            : "the address is now reserved for " + left.by();
+                            : "the address is now reserved for " + skipped.by();
                 case KNOWN_OTHERWISE -> "the existing history shows another holder or reservation for that time";
                 case UNUSABLE -> "the row cannot be decoded";
             };

@@ -49,10 +49,10 @@ public final class RecordRestorer {
     /**
      * The result of restoring a batch of records.
      *
-     * @param known true if the backup's records had been restored before, so nothing was written
+     * @param alreadyRestored true if the backup's records had been restored before, so nothing was written
      * @param count the number of records that now match the backup
      */
-    public record Restored(boolean known, int count, List<Conflict> conflicts) {
+    public record Restored(boolean alreadyRestored, int count, List<Conflict> conflicts) {
         public Restored {
             conflicts = List.copyOf(conflicts);
         }
@@ -67,15 +67,15 @@ public final class RecordRestorer {
      */
     public CompletableFuture<Restored> restore(
             long backup, List<Revision> revisions, boolean complete, boolean again, long deadlineNanos) {
-        return note(backup, false, deadlineNanos).thenCompose(isNew -> {
+        return registerRestore(backup, false, deadlineNanos).thenCompose(isNew -> {
             if (!isNew && !again) {
                 return CompletableFuture.completedFuture(new Restored(true, 0, List.of()));
             }
-            CompletableFuture<Restored> written = CompletableFuture.supplyAsync(() -> start(revisions), readers)
-                    .thenCompose(RecordRestorer::all);
+            CompletableFuture<Restored> written = CompletableFuture.supplyAsync(() -> startWrites(revisions), readers)
+                    .thenCompose(RecordRestorer::collectResults);
             return complete
                     ? written.thenCompose(
-                            done -> note(backup, true, deadlineNanos).thenApply(noted -> done))
+                            done -> registerRestore(backup, true, deadlineNanos).thenApply(ignored -> done))
                     : written;
         });
     }
@@ -84,30 +84,31 @@ public final class RecordRestorer {
      * Registers the restore in the catalogue. The result is false if the backup's records were completely restored
      * before.
      */
-    private CompletableFuture<Boolean> note(long backup, boolean complete, long deadlineNanos) {
+    private CompletableFuture<Boolean> registerRestore(long backup, boolean complete, long deadlineNanos) {
         return router.submit(META_SEGMENT, ids.next(), new NoteRecords(backup, complete), deadlineNanos)
-                .thenApply(decided -> {
-                    if (decided.outcome() instanceof Outcome.Rejected rejected) {
+                .thenApply(result -> {
+                    if (result.outcome() instanceof Outcome.Rejected rejected) {
                         throw Outcomes.problem(rejected);
                     }
-                    return ((Outcome.Accepted) decided.outcome()).changed();
+                    return ((Outcome.Accepted) result.outcome()).changed();
                 });
     }
 
     /** Starts the writes. Returns one future per revision, which yields null if the record now matches the backup. */
-    private List<CompletableFuture<@Nullable Conflict>> start(List<Revision> revisions) {
+    private List<CompletableFuture<@Nullable Conflict>> startWrites(List<Revision> revisions) {
         List<CompletableFuture<@Nullable Conflict>> writes = new ArrayList<>();
-        for (Revision backed : revisions) {
-            RecordService.View view = RecordService.view(backed);
-            Revision here = records.get(backed.key());
-            boolean isSame = here != null && Arrays.equals(here.value(), backed.value());
-            writes.add(isSame ? CompletableFuture.completedFuture(null) : write(backed, view));
+        for (Revision backupRevision : revisions) {
+            RecordService.View view = RecordService.view(backupRevision);
+            Revision current = records.get(backupRevision.key());
+            boolean isSame = current != null && Arrays.equals(current.value(), backupRevision.value());
+            writes.add(isSame ? CompletableFuture.completedFuture(null) : write(backupRevision, view));
         }
         return writes;
     }
 
-    private CompletableFuture<@Nullable Conflict> write(Revision backed, RecordService.View view) {
-        return records.write(new RecordWrite(backed.key(), backed.hlc(), before -> backed.value()))
+    private CompletableFuture<@Nullable Conflict> write(Revision backupRevision, RecordService.View view) {
+        return records.write(
+                        new RecordWrite(backupRevision.key(), backupRevision.hlc(), before -> backupRevision.value()))
                 .handle((written, thrown) -> {
                     Problem problem = thrown == null ? null : Problems.of(thrown);
                     if (problem == null) {
@@ -123,7 +124,7 @@ public final class RecordRestorer {
                 });
     }
 
-    private static CompletableFuture<Restored> all(List<CompletableFuture<@Nullable Conflict>> writes) {
+    private static CompletableFuture<Restored> collectResults(List<CompletableFuture<@Nullable Conflict>> writes) {
         return CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new)).thenApply(done -> {
             List<Conflict> conflicts = new ArrayList<>();
             for (CompletableFuture<@Nullable Conflict> write : writes) {

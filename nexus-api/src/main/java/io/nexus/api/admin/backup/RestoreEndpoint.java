@@ -38,11 +38,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Implements {@code nexus.v1.RestoreService}: decodes each request and passes it to a restorer. It never blocks, and
- * each call times out after {@value #SECONDS_MAX} seconds.
+ * each call times out after {@value #TIMEOUT_SECONDS} seconds.
  */
 public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImplBase {
-    private static final int ROWS_MAX = 500;
-    private static final int SECONDS_MAX = 20;
+    private static final int MAX_ROWS_PER_REQUEST = 500;
+    private static final int TIMEOUT_SECONDS = 20;
     private static final CountersRow NO_COUNTERS = new CountersRow(0, 0, 0, 0, 0);
 
     private final PoolRestorer pools;
@@ -57,23 +57,23 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
 
     @Override
     public void restorePool(RestorePoolRequest request, StreamObserver<RestorePoolResponse> observer) {
-        answer(
+        respond(
                 observer,
-                () -> pools.pool(
-                        new PoolRestorer.Backed(
+                () -> pools.restorePool(
+                        new PoolRestorer.BackupPool(
                                 request.getOrigin(),
                                 request.getBackup(),
                                 pool(request.getPool()),
                                 request.getCounters().isEmpty()
                                         ? NO_COUNTERS
-                                        : read("counters", request.getCounters(), CountersRow::decode),
+                                        : decodeField("counters", request.getCounters(), CountersRow::decode),
                                 historyFrom(request.getHistoryFromMs()),
                                 request.getEnded()),
                         request.getMustBeNew()
                                 ? request.getRepeated()
-                                        ? PoolRestorer.Demand.NEW_BUT_FOR_A_REPETITION
-                                        : PoolRestorer.Demand.NEW
-                                : PoolRestorer.Demand.NONE,
+                                        ? PoolRestorer.Precondition.NEW_OR_RETRIED
+                                        : PoolRestorer.Precondition.NEW
+                                : PoolRestorer.Precondition.NONE,
                         Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
                         deadline()),
                 RestoreEndpoint::response);
@@ -87,7 +87,7 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
         return millis;
     }
 
-    private static RestorePoolResponse response(PoolRestorer.Placed placed) {
+    private static RestorePoolResponse response(PoolRestorer.TargetPool placed) {
         Restoration restoration = placed.restoration();
         return RestorePoolResponse.newBuilder()
                 .setPool(ByteString.copyFrom(PoolEntryCodec.encode(placed.entry())))
@@ -100,25 +100,25 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
 
     @Override
     public void restoreRows(RestoreRowsRequest request, StreamObserver<RestoreRowsResponse> observer) {
-        answer(
+        respond(
                 observer,
                 () -> {
-                    requireFew("rows", request.getRowsCount());
+                    checkBatchSize("rows", request.getRowsCount());
                     List<RowChange> rows = request.getRowsList().stream()
                             .map(row -> new RowChange(
                                     row.getKey().toByteArray(), row.getValue().toByteArray()))
                             .toList();
-                    return pools.rows(
-                            new PoolRestorer.Share(
+                    return pools.restoreRows(
+                            new PoolRestorer.PoolMapping(
                                     request.getBackup(), pool(request.getFrom()), pool(request.getPool())),
                             request.getFirst(),
                             rows,
                             stage(request.getThen()),
                             deadline());
                 },
-                entered -> RestoreRowsResponse.newBuilder()
-                        .setEntered(entered.entered())
-                        .addAllConflicts(conflicts(entered.conflicts()))
+                result -> RestoreRowsResponse.newBuilder()
+                        .setEntered(result.processedRows())
+                        .addAllConflicts(conflicts(result.conflicts()))
                         .build());
     }
 
@@ -132,20 +132,20 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
 
     @Override
     public void restoreCatalogue(RestoreCatalogueRequest request, StreamObserver<RestoreCatalogueResponse> observer) {
-        answer(
+        respond(
                 observer,
                 () -> {
-                    requireFew("claims", request.getClaimsCount());
+                    checkBatchSize("claims", request.getClaimsCount());
                     return request.getClaimsOf().isEmpty()
-                            ? catalogue.groupsAndIsps(
-                                    all("groups", request.getGroupsList(), GroupEntryCodec::decode),
-                                    all("isps", request.getIspsList(), IspEntryCodec::decode),
+                            ? catalogue.restoreGroupsAndIsps(
+                                    decodeAll("groups", request.getGroupsList(), GroupEntryCodec::decode),
+                                    decodeAll("isps", request.getIspsList(), IspEntryCodec::decode),
                                     Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
                                     deadline())
-                            : catalogue.claims(
+                            : catalogue.restoreBindings(
                                     request.getClaimsOf(),
                                     request.getClaimsList().stream()
-                                            .map(claim -> read("claims", claim, SeatRow::decode)
+                                            .map(claim -> decodeField("claims", claim, SeatRow::decode)
                                                     .claimed())
                                             .toList(),
                                     deadline());
@@ -157,29 +157,29 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
 
     @Override
     public void restoreRecords(RestoreRecordsRequest request, StreamObserver<RestoreRecordsResponse> observer) {
-        answer(
+        respond(
                 observer,
                 () -> {
-                    requireFew("records", request.getRecordsCount());
+                    checkBatchSize("records", request.getRecordsCount());
                     return records.restore(
                             request.getBackup(),
                             request.getRecordsList().stream()
-                                    .map(record -> read("records", record, RestoreEndpoint::revision))
+                                    .map(record -> decodeField("records", record, RestoreEndpoint::revision))
                                     .toList(),
                             request.getComplete(),
                             request.getAgain(),
                             deadline());
                 },
                 restored -> RestoreRecordsResponse.newBuilder()
-                        .setKnown(restored.known())
+                        .setKnown(restored.alreadyRestored())
                         .setRestored(restored.count())
                         .addAllConflicts(conflicts(restored.conflicts()))
                         .build());
     }
 
-    private static void requireFew(String field, int count) {
-        if (count > ROWS_MAX) {
-            throw Problem.field(field, "A request may contain at most %d entries.", ROWS_MAX)
+    private static void checkBatchSize(String field, int count) {
+        if (count > MAX_ROWS_PER_REQUEST) {
+            throw Problem.field(field, "A request may contain at most %d entries.", MAX_ROWS_PER_REQUEST)
                     .exception();
         }
     }
@@ -191,16 +191,16 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
     }
 
     private static PoolEntry pool(ByteString bytes) {
-        return read("pool", bytes, value -> PoolEntryCodec.decode(ByteBuffer.wrap(value)));
+        return decodeField("pool", bytes, value -> PoolEntryCodec.decode(ByteBuffer.wrap(value)));
     }
 
-    private static <T> List<T> all(String field, List<ByteString> values, Function<ByteBuffer, T> decode) {
+    private static <T> List<T> decodeAll(String field, List<ByteString> values, Function<ByteBuffer, T> decode) {
         return values.stream()
-                .map(each -> read(field, each, value -> decode.apply(ByteBuffer.wrap(value))))
+                .map(each -> decodeField(field, each, value -> decode.apply(ByteBuffer.wrap(value))))
                 .toList();
     }
 
-    private static <T> T read(String field, ByteString bytes, Function<byte[], T> decode) {
+    private static <T> T decodeField(String field, ByteString bytes, Function<byte[], T> decode) {
         try {
             return decode.apply(bytes.toByteArray());
         } catch (RuntimeException e) {
@@ -212,18 +212,18 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
     private static List<RestoreConflict> conflicts(List<PoolRestorer.Conflict> conflicts) {
         return conflicts.stream()
                 .map(conflict -> RestoreConflict.newBuilder()
-                        .setWhat(conflict.what())
+                        .setWhat(conflict.subject())
                         .setSubscriberId(conflict.subscriber())
-                        .setWhy(conflict.why())
+                        .setWhy(conflict.skipReason())
                         .build())
                 .toList();
     }
 
     private static long deadline() {
-        return System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS_MAX);
+        return System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     }
 
-    private static <T, R> void answer(
+    private static <T, R> void respond(
             StreamObserver<R> observer, Supplier<CompletableFuture<T>> call, Function<T, R> response) {
         CompletableFuture<T> future;
         try {

@@ -25,16 +25,16 @@ import org.slf4j.LoggerFactory;
 final class GroupSwitch {
     private static final Logger LOG = LoggerFactory.getLogger(GroupSwitch.class);
 
-    private final RecoveryContext ports;
+    private final RecoveryContext context;
     private final NodeLogs logs;
     private final StagedCopies staged;
     /** For each segment, the incarnation for which {@link #cleanUp} last ran. */
     private final Map<Integer, Integer> cleaned = new HashMap<>();
 
-    GroupSwitch(RecoveryContext ports) {
-        this.ports = ports;
-        this.logs = new NodeLogs(ports.raftDirectory(), ports.files());
-        this.staged = new StagedCopies(ports.files());
+    GroupSwitch(RecoveryContext context) {
+        this.context = context;
+        this.logs = new NodeLogs(context.raftDirectory(), context.files());
+        this.staged = new StagedCopies(context.files());
     }
 
     /**
@@ -53,7 +53,7 @@ final class GroupSwitch {
     }
 
     /**
-     * Writes the allocations in the tail of a retired log to {@link LatePages}, unless the recovery replayed that tail.
+     * Writes the allocations in the tail of a retired log to {@link LateOrphanFiles}, unless the recovery replayed that tail.
      * Runs while the segment has no writer, before the new incarnation changes the rows. A failure is only logged, so
      * that the replica can still catch up.
      */
@@ -77,17 +77,17 @@ final class GroupSwitch {
     }
 
     private void saveTail(int segment, int incarnation, RaftLogFiles log) throws IOException, InterruptedException {
-        Position stored = ports.store().segment(segment).position();
-        Position rows = stored == null ? ports.genesis().apply(segment) : stored;
+        Position stored = context.store().segment(segment).position();
+        Position rows = stored == null ? context.genesis().apply(segment) : stored;
         LogSummary summary = LogSummary.read(incarnation, log.firstIndex(), log::read);
         if (summary == null || !summary.extendsRows(rows) || wasReplayed(segment, summary)) {
             return;
         }
         try (ScratchCopy copy = copyOwnRows(rows)) {
             copy.replay(summary, log::read, summary.lastIndex());
-            LatePages pages = LatePages.ofLog(ports.files(), copy.position());
-            copy.allocationsAfter(rows, found -> pages.add(found, ports.selfId()));
-            pages.end();
+            LateOrphanFiles pages = LateOrphanFiles.ofLog(context.files(), copy.position());
+            copy.allocationsAfter(rows, found -> pages.add(found, context.selfId()));
+            pages.finish();
             LOG.atInfo()
                     .addKeyValue("segment", segment)
                     .addKeyValue("allocations", pages.count())
@@ -97,22 +97,23 @@ final class GroupSwitch {
 
     private ScratchCopy copyOwnRows(Position rows) throws IOException, InterruptedException {
         if (rows.seq() == 0) {
-            return ScratchCopy.of(ports.files().newScratchDirectory(), rows, () -> null);
+            return ScratchCopy.of(context.files().newScratchDirectory(), rows, () -> null);
         }
-        String clusterId = ports.layout().current().clusterId();
+        String clusterId = context.topology().current().clusterId();
         try (ReplicaRowCursor own =
-                ReplicaRowCursor.open(ports.selfId(), rows.stream(), clusterId, ports.peers(), ports.store())) {
-            return ScratchCopy.of(ports.files().newScratchDirectory(), rows, own::next);
+                ReplicaRowCursor.open(context.selfId(), rows.stream(), clusterId, context.peers(), context.store())) {
+            return ScratchCopy.of(context.files().newScratchDirectory(), rows, own::next);
         }
     }
 
     /** True if this node took part in the recovery, and the recovered rows include the last entry of its log. */
     private boolean wasReplayed(int segment, LogSummary log) {
-        Incarnation decided = ports.incarnations().of(segment);
+        Incarnation decided = context.incarnations().of(segment);
         return decided != null
                 && decided.parent().term() == log.lastTerm()
                 && decided.parent().index() >= log.lastIndex()
-                && PendingOrphanStore.kept(ports.files(), segment).contains(PendingOrphanStore.Rebuilt.as(decided));
+                && PendingOrphanStore.savedRecoveries(context.files(), segment)
+                        .contains(PendingOrphanStore.RecoveryId.of(decided));
     }
 
     /**
@@ -120,10 +121,10 @@ final class GroupSwitch {
      * is created.
      */
     void installStagedCopy(int segment) {
-        Incarnation decided = ports.incarnations().of(segment);
+        Incarnation decided = context.incarnations().of(segment);
         try {
             if (decided != null) {
-                staged.install(decided, ports.store().segment(segment), ports.listener());
+                staged.install(decided, context.store().segment(segment), context.listener());
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -132,7 +133,7 @@ final class GroupSwitch {
 
     /** Deletes the retired logs and staged copies that the durable rows have made obsolete. */
     void cleanUp(int segment) {
-        SegmentStore rows = ports.store().segment(segment);
+        SegmentStore rows = context.store().segment(segment);
         Position durable = rows.flushedPosition();
         try {
             if (durable != null && durable.incarnation() > cleaned.getOrDefault(segment, 1)) {

@@ -42,64 +42,64 @@ public final class IncarnationReconciler implements AutoCloseable {
     public static final Map<String, String> HELP =
             Map.of(UNSETTLED, "Recovered segments on this node that block new allocations until they are settled");
 
-    private static final long LOOK_MILLIS = 250;
-    private static final long BEGIN_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long OPERATION_SECONDS = 60;
+    private static final long POLL_INTERVAL_MILLIS = 250;
+    private static final long PROPOSAL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long RETRY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long OPERATION_TIMEOUT_SECONDS = 60;
 
-    private final RecoveryContext ports;
-    private final TopologyTracker layout;
-    private final LateOrphans late;
+    private final RecoveryContext context;
+    private final TopologyTracker topology;
+    private final LateOrphanAdopter lateOrphans;
     private final GroupSwitch groupSwitch;
-    private final ScheduledExecutorService thread =
+    private final ScheduledExecutorService executor =
             Threads.named("incarnation-reconciler").scheduler();
-    private CompletableFuture<?> running = CompletableFuture.completedFuture(null);
-    private volatile long notBefore = System.nanoTime();
+    private CompletableFuture<?> operationInFlight = CompletableFuture.completedFuture(null);
+    private volatile long retryAtNanos = System.nanoTime();
     private volatile List<Integer> unsettled = List.of();
-    private long begunNanos = System.nanoTime() - BEGIN_NANOS;
+    private long lastProposalNanos = System.nanoTime() - PROPOSAL_INTERVAL_NANOS;
 
-    public IncarnationReconciler(RecoveryContext ports) {
-        this.ports = ports;
-        this.layout = ports.layout();
-        this.late = new LateOrphans(ports);
-        this.groupSwitch = new GroupSwitch(ports);
+    public IncarnationReconciler(RecoveryContext context) {
+        this.context = context;
+        this.topology = context.topology();
+        this.lateOrphans = new LateOrphanAdopter(context);
+        this.groupSwitch = new GroupSwitch(context);
     }
 
     /** Keeps the logs of replaced Raft groups, which the start of the Raft server deletes. Blocks on disk. */
     public void beforeGroupsStart() throws IOException {
-        ports.files().deleteScratchDirectories();
-        layout.current().groups().forEach(segment -> {
-            groupSwitch.retireLogs(segment, ports.incarnations().number(segment));
+        context.files().deleteScratchDirectories();
+        topology.current().groups().forEach(segment -> {
+            groupSwitch.retireLogs(segment, context.incarnations().number(segment));
             groupSwitch.saveRetiredTails(segment);
         });
     }
 
     /** Installs the rows from which a rebuilt segment starts, if they are staged here. The segment has no writer. */
     public CompletableFuture<Void> beforeGroupIsCreated(int segment) {
-        return CompletableFuture.runAsync(() -> groupSwitch.installStagedCopy(segment), thread);
+        return CompletableFuture.runAsync(() -> groupSwitch.installStagedCopy(segment), executor);
     }
 
     /** Runs the removal of a Raft group. If a recovery replaced the group, the entries of its log are not lost. */
     public CompletableFuture<Void> removeKeepingLog(int segment, Supplier<CompletableFuture<Void>> removal) {
-        return CompletableFuture.runAsync(() -> groupSwitch.retireLogs(segment, newest(segment)), thread)
+        return CompletableFuture.runAsync(() -> groupSwitch.retireLogs(segment, newestIncarnation(segment)), executor)
                 .thenCompose(retired -> removal.get())
-                .thenRunAsync(() -> groupSwitch.saveRetiredTails(segment), thread);
+                .thenRunAsync(() -> groupSwitch.saveRetiredTails(segment), executor);
     }
 
-    private int newest(int segment) {
-        return Math.max(ports.incarnations().number(segment), heard(segment));
+    private int newestIncarnation(int segment) {
+        return Math.max(context.incarnations().number(segment), newestPeerIncarnation(segment));
     }
 
     public void start(Meters meters) {
         meters.gauge(UNSETTLED, () -> unsettled.size());
-        late.start();
-        ScheduledFuture<?> unused =
-                thread.scheduleWithFixedDelay(this::lookSafely, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        lateOrphans.start();
+        ScheduledFuture<?> unused = executor.scheduleWithFixedDelay(
+                this::reconcileSafely, POLL_INTERVAL_MILLIS, POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void lookSafely() {
+    private void reconcileSafely() {
         try {
-            look();
+            reconcile();
         } catch (RuntimeException e) {
             LOG.atError().setCause(e).log("Reconciling rebuilt segments failed; will retry");
         }
@@ -114,96 +114,96 @@ public final class IncarnationReconciler implements AutoCloseable {
                 .toList();
     }
 
-    void look() {
-        unsettled = layout.current()
+    void reconcile() {
+        unsettled = topology.current()
                 .groups()
-                .filter(segment ->
-                        ports.incarnations().of(segment) != null && PendingOrphanStore.is(ports.store(), segment))
+                .filter(segment -> context.incarnations().of(segment) != null
+                        && PendingOrphanStore.isUnsettled(context.store(), segment))
                 .boxed()
                 .toList();
-        layout.current().segments().filter(this::isFounded).forEach(ports.files()::found);
-        if (!running.isDone() || System.nanoTime() - notBefore < 0) {
+        topology.current().segments().filter(this::isBootstrapped).forEach(context.files()::markBootstrapped);
+        if (!operationInFlight.isDone() || System.nanoTime() - retryAtNanos < 0) {
             return;
         }
-        for (int segment = 0; segment < layout.current().groupCount(); segment++) {
-            Supplier<CompletableFuture<Void>> operation = operation(segment);
+        for (int segment = 0; segment < topology.current().groupCount(); segment++) {
+            Supplier<CompletableFuture<Void>> operation = nextOperation(segment);
             if (operation != null) {
                 run(segment, operation);
                 return;
             }
-            begin(segment);
+            proposeFirstEntry(segment);
             groupSwitch.cleanUp(segment);
         }
     }
 
-    private @Nullable Supplier<CompletableFuture<Void>> operation(int segment) {
-        int here = ports.logs().incarnation(segment);
-        Incarnation known = ports.incarnations().of(segment);
+    private @Nullable Supplier<CompletableFuture<Void>> nextOperation(int segment) {
+        int hosted = context.logs().incarnation(segment);
+        Incarnation known = context.incarnations().of(segment);
         int decided = known == null ? 1 : known.number();
-        if (here > 0 && here < newest(segment)) {
-            return () -> ports.control().removeGroup(segment);
+        if (hosted > 0 && hosted < newestIncarnation(segment)) {
+            return () -> context.control().removeGroup(segment);
         }
-        if (known == null && here == 1 && isToFound(segment)) {
-            return foundAgain(segment);
+        if (known == null && hosted == 1 && shouldBootstrap(segment)) {
+            return repeatBootstrap(segment);
         }
-        if (known == null || ports.files().made(segment, decided)) {
+        if (known == null || context.files().isGroupCreated(segment, decided)) {
             return null;
         }
-        if (here == decided) {
-            ports.files().make(segment, decided);
+        if (hosted == decided) {
+            context.files().markGroupCreated(segment, decided);
             return null;
         }
-        List<NodeEntry> founders = founders(segment);
-        if (founders != null) {
-            return () -> make(segment, decided, ports.control().createGroup(segment, founders));
+        List<NodeEntry> initialMembers = initialMembers(segment);
+        if (initialMembers != null) {
+            return () -> recordAfter(segment, decided, context.control().createGroup(segment, initialMembers));
         }
-        boolean seated = layout.current().seats().get(segment).contains(ports.selfId())
-                && (segment != 0 || ports.incarnations().assignsMetaReplica(decided, ports.selfId()));
-        return seated ? () -> make(segment, decided, ports.control().createEmpty(segment)) : null;
+        boolean assigned = topology.current().seats().get(segment).contains(context.selfId())
+                && (segment != 0 || context.incarnations().assignsMetaReplica(decided, context.selfId()));
+        return assigned ? () -> recordAfter(segment, decided, context.control().createEmpty(segment)) : null;
     }
 
     /**
      * True once the first Raft group of a single-replica segment has committed its first entry, which holds its
      * configuration.
      */
-    private boolean isFounded(int segment) {
-        return isToFound(segment)
-                && ports.incarnations().of(segment) == null
-                && ports.groups().group(segment).leaderReady();
+    private boolean isBootstrapped(int segment) {
+        return shouldBootstrap(segment)
+                && context.incarnations().of(segment) == null
+                && context.groups().group(segment).leaderReady();
     }
 
     /**
      * Returns an operation that repeats the bootstrap if a restart left the Raft group without a configuration;
      * otherwise null.
      */
-    private @Nullable Supplier<CompletableFuture<Void>> foundAgain(int segment) {
-        List<NodeEntry> founders = founders(segment);
-        boolean isEmpty = ports.groups().group(segment).members().isEmpty();
-        return isEmpty && founders != null ? () -> ports.control().createGroup(segment, founders) : null;
+    private @Nullable Supplier<CompletableFuture<Void>> repeatBootstrap(int segment) {
+        List<NodeEntry> initialMembers = initialMembers(segment);
+        boolean isEmpty = context.groups().group(segment).members().isEmpty();
+        return isEmpty && initialMembers != null ? () -> context.control().createGroup(segment, initialMembers) : null;
     }
 
     /**
      * Returns the initial configuration of the segment's Raft group, if this node belongs to it and has not created its
      * member yet. Otherwise returns null, and the node can join the group only through a membership change.
      */
-    public @Nullable List<NodeEntry> founders(int segment) {
-        Incarnation known = ports.incarnations().of(segment);
-        if (known == null && isToFound(segment)) {
-            return layout.current().nodes().stream()
-                    .filter(node -> node.nodeId().equals(ports.selfId()))
+    public @Nullable List<NodeEntry> initialMembers(int segment) {
+        Incarnation known = context.incarnations().of(segment);
+        if (known == null && shouldBootstrap(segment)) {
+            return topology.current().nodes().stream()
+                    .filter(node -> node.nodeId().equals(context.selfId()))
                     .toList();
         }
         if (known == null
-                || !known.members().contains(ports.selfId())
-                || ports.files().made(segment, known.number())) {
+                || !known.members().contains(context.selfId())
+                || context.files().isGroupCreated(segment, known.number())) {
             return null;
         }
-        ClusterPlan plan = layout.current();
-        List<NodeEntry> founders = known.members().stream()
+        ClusterPlan plan = topology.current();
+        List<NodeEntry> initialMembers = known.members().stream()
                 .flatMap(member ->
                         plan.nodes().stream().filter(node -> node.nodeId().equals(member)))
                 .toList();
-        return founders.size() == known.members().size() ? founders : null;
+        return initialMembers.size() == known.members().size() ? initialMembers : null;
     }
 
     /**
@@ -211,58 +211,58 @@ public final class IncarnationReconciler implements AutoCloseable {
      * so, and only once. A node that took over the replica assignment, or lost the Raft group's files, would otherwise
      * start a second, empty history.
      */
-    private boolean isToFound(int segment) {
-        return layout.current().isLone(segment)
-                && !ports.files().founded(segment)
-                && ports.selfId().equals(ports.incarnations().founder(segment));
+    private boolean shouldBootstrap(int segment) {
+        return topology.current().isLone(segment)
+                && !context.files().isBootstrapped(segment)
+                && context.selfId().equals(context.incarnations().bootstrapNode(segment));
     }
 
-    /** Records that the Raft group was created with the members from {@link #founders}. Blocks on disk. */
-    public void founded(int segment) {
-        Incarnation known = ports.incarnations().of(segment);
+    /** Records that the Raft group was created with the members from {@link #initialMembers}. Blocks on disk. */
+    public void recordGroupCreated(int segment) {
+        Incarnation known = context.incarnations().of(segment);
         if (known != null) {
-            ports.files().make(segment, known.number());
+            context.files().markGroupCreated(segment, known.number());
         }
     }
 
-    private CompletableFuture<Void> make(int segment, int incarnation, CompletableFuture<Void> creation) {
-        return creation.thenRunAsync(() -> ports.files().make(segment, incarnation), thread);
+    private CompletableFuture<Void> recordAfter(int segment, int incarnation, CompletableFuture<Void> creation) {
+        return creation.thenRunAsync(() -> context.files().markGroupCreated(segment, incarnation), executor);
     }
 
-    private int heard(int segment) {
-        return ports.reports().reports().stream()
+    private int newestPeerIncarnation(int segment) {
+        return context.reports().reports().stream()
                 .map(report -> report.replicas().get(segment))
-                .filter(copy -> copy != null)
+                .filter(replica -> replica != null)
                 .mapToInt(PeerReport.Replica::incarnation)
                 .max()
                 .orElse(0);
     }
 
-    private void begin(int segment) {
-        Incarnation known = ports.incarnations().of(segment);
+    private void proposeFirstEntry(int segment) {
+        Incarnation known = context.incarnations().of(segment);
         if (known == null
-                || ports.logs().incarnation(segment) != known.number()
-                || !ports.logs().leads(segment)) {
+                || context.logs().incarnation(segment) != known.number()
+                || !context.logs().leads(segment)) {
             return;
         }
-        Position position = ports.store().segment(segment).position();
+        Position position = context.store().segment(segment).position();
         boolean begun = position != null && position.incarnation() >= known.number();
-        if (!begun && System.nanoTime() - begunNanos > BEGIN_NANOS) {
-            begunNanos = System.nanoTime();
+        if (!begun && System.nanoTime() - lastProposalNanos > PROPOSAL_INTERVAL_NANOS) {
+            lastProposalNanos = System.nanoTime();
             LOG.atInfo()
                     .addKeyValue("segment", segment)
                     .addKeyValue("incarnation", known.number())
                     .addKeyValue("parent", known.parent())
                     .log("Proposing the first entry of a rebuilt Raft group");
-            ports.logs().begin(known);
+            context.logs().begin(known);
         }
     }
 
     private void run(int segment, Supplier<CompletableFuture<Void>> operation) {
         LOG.atInfo()
                 .addKeyValue("segment", segment)
-                .addKeyValue("hosted", ports.logs().incarnation(segment))
-                .addKeyValue("decided", ports.incarnations().number(segment))
+                .addKeyValue("hosted", context.logs().incarnation(segment))
+                .addKeyValue("decided", context.incarnations().number(segment))
                 .log("Switching the Raft group of a segment to its current incarnation");
         CompletableFuture<Void> started;
         try {
@@ -270,22 +270,23 @@ public final class IncarnationReconciler implements AutoCloseable {
         } catch (RuntimeException e) {
             started = CompletableFuture.failedFuture(e);
         }
-        running = started.orTimeout(OPERATION_SECONDS, TimeUnit.SECONDS).handle((done, failure) -> {
-            if (failure != null) {
-                notBefore = System.nanoTime() + RETRY_NANOS;
-                LOG.atWarn()
-                        .addKeyValue("segment", segment)
-                        .setCause(failure)
-                        .log("Switching the Raft group of a segment failed; will retry");
-            }
-            return done;
-        });
+        operationInFlight = started.orTimeout(OPERATION_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .handle((done, failure) -> {
+                    if (failure != null) {
+                        retryAtNanos = System.nanoTime() + RETRY_DELAY_NANOS;
+                        LOG.atWarn()
+                                .addKeyValue("segment", segment)
+                                .setCause(failure)
+                                .log("Switching the Raft group of a segment failed; will retry");
+                    }
+                    return done;
+                });
     }
 
     /** Interrupts the background threads without waiting for them. */
     @Override
     public void close() {
-        late.close();
-        thread.shutdownNow();
+        lateOrphans.close();
+        executor.shutdownNow();
     }
 }

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 public final class Incarnations {
     private final SegmentStore catalogue;
     private final RecoveryFiles files;
-    private Map<Integer, Incarnation> known = Map.of();
-    private @Nullable Position readAt;
+    private Map<Integer, Incarnation> cached = Map.of();
+    private @Nullable Position cachedPosition;
 
     /**
      * Creates the view.
@@ -39,14 +39,14 @@ public final class Incarnations {
     /** Returns the latest recovery decision for the segment, or null if it was never rebuilt. */
     public synchronized @Nullable Incarnation of(int segment) {
         Position position = catalogue.position();
-        if (position != null && !position.equals(readAt)) {
-            readAt = position;
-            known = read();
+        if (position != null && !position.equals(cachedPosition)) {
+            cachedPosition = position;
+            cached = read();
         }
-        Incarnation decided = known.get(segment);
-        Incarnation agreed = segment == META_SEGMENT ? files.meta() : null;
-        boolean newer = agreed != null && (decided == null || agreed.number() > decided.number());
-        return newer ? agreed : decided;
+        Incarnation decided = cached.get(segment);
+        Incarnation accepted = segment == META_SEGMENT ? files.acceptedMetaIncarnation() : null;
+        boolean newer = accepted != null && (decided == null || accepted.number() > decided.number());
+        return newer ? accepted : decided;
     }
 
     /** Returns the segment's current incarnation number, which is 1 if it was never rebuilt. */
@@ -75,7 +75,7 @@ public final class Incarnations {
      * Returns the id of the node that bootstraps a single-replica segment, or null for other segments. Blocks on disk.
      */
     @Nullable
-    String founder(int segment) {
+    String bootstrapNode(int segment) {
         byte[] row = catalogue.get(CatalogueKeys.founder(segment));
         return row == null ? null : new String(row, StandardCharsets.UTF_8);
     }

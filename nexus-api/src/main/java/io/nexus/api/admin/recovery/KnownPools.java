@@ -17,7 +17,7 @@ import java.util.Map;
  */
 final class KnownPools {
     /** Instance numbers to skip, because the lost nodes may have assigned numbers that no survivor has seen. */
-    private static final int INSTANCES_SPARE = 1_024;
+    private static final int INSTANCE_NUMBER_GAP = 1_024;
 
     /** Half the size limit of a command, which leaves room for one large pool. */
     private static final int PAGE_BYTES = 256 << 10;
@@ -28,30 +28,30 @@ final class KnownPools {
      * Returns the pools in pages that each fit into one command. A pool that any replica has sealed is left out:
      * sealing is permanent, so the other replicas are merely behind.
      *
-     * @param recovery a unique id for this sequence of pages
+     * @param recoveryId a unique id for this sequence of pages
      */
-    static List<PoolsPage> of(Collection<InspectReply> replies, long recovery) {
+    static List<PoolsPage> of(Collection<InspectReply> replies, long recoveryId) {
         Map<Integer, PoolEntry> pools = new LinkedHashMap<>();
-        int instances = 1;
+        int nextInstance = 1;
         for (InspectReply reply : replies) {
-            instances = Math.max(instances, reply.getInstances());
+            nextInstance = Math.max(nextInstance, reply.getInstances());
             reply.getPoolsList().stream()
                     .map(ByteString::asReadOnlyByteBuffer)
                     .map(PoolEntryCodec::decode)
-                    .forEach(pool -> pools.merge(pool.instance(), pool, KnownPools::later));
+                    .forEach(pool -> pools.merge(pool.instance(), pool, KnownPools::newer));
         }
         replies.forEach(reply -> pools.keySet().removeAll(reply.getSealedList()));
-        List<List<PoolEntry>> parts = parts(pools.values());
+        List<List<PoolEntry>> parts = split(pools.values());
         List<PoolsPage> pages = new ArrayList<>();
         for (List<PoolEntry> part : parts) {
-            AdoptPools adopt = new AdoptPools(part, instances + INSTANCES_SPARE);
-            pages.add(new PoolsPage(recovery, pages.size() + 1, parts.size(), adopt));
+            AdoptPools adopt = new AdoptPools(part, nextInstance + INSTANCE_NUMBER_GAP);
+            pages.add(new PoolsPage(recoveryId, pages.size() + 1, parts.size(), adopt));
         }
         return pages;
     }
 
     /** Splits the pools by encoded size. Returns at least one part. */
-    private static List<List<PoolEntry>> parts(Collection<PoolEntry> pools) {
+    private static List<List<PoolEntry>> split(Collection<PoolEntry> pools) {
         List<List<PoolEntry>> parts = new ArrayList<>();
         List<PoolEntry> part = new ArrayList<>();
         int bytes = 0;
@@ -70,7 +70,7 @@ final class KnownPools {
     }
 
     /** Returns the newer of two entries for one pool. A segment completes a shrink without raising the revision. */
-    private static PoolEntry later(PoolEntry known, PoolEntry other) {
+    private static PoolEntry newer(PoolEntry known, PoolEntry other) {
         return other.revision() > known.revision() || other.equals(known.shrunk()) ? other : known;
     }
 }

@@ -28,7 +28,7 @@ import java.util.function.IntPredicate;
 /** Describes this node's replicas to the node that coordinates a recovery. Thread-safe; blocks on disk. */
 final class LocalReplicaInspector {
     private final String selfId;
-    private final TopologyTracker layout;
+    private final TopologyTracker topology;
     private final NodeStore store;
     private final RaftGroupView groups;
     private final RecoveryGroupAccess logs;
@@ -36,61 +36,61 @@ final class LocalReplicaInspector {
     private final PeerReports reports;
     private final RecoveryFiles files;
 
-    LocalReplicaInspector(RecoveryContext ports) {
-        this.selfId = ports.selfId();
-        this.layout = ports.layout();
-        this.store = ports.store();
-        this.groups = ports.groups();
-        this.logs = ports.logs();
-        this.intact = ports.intact();
-        this.reports = ports.reports();
-        this.files = ports.files();
+    LocalReplicaInspector(RecoveryContext context) {
+        this.selfId = context.selfId();
+        this.topology = context.topology();
+        this.store = context.store();
+        this.groups = context.groups();
+        this.logs = context.logs();
+        this.intact = context.intact();
+        this.reports = context.reports();
+        this.files = context.files();
     }
 
-    InspectReply look(InspectRequest request) {
-        Incarnation agreed = files.meta();
+    InspectReply inspect(InspectRequest request) {
+        Incarnation accepted = files.acceptedMetaIncarnation();
         InspectReply.Builder reply =
-                InspectReply.newBuilder().setNodeId(selfId).setAgreedMeta(agreed == null ? 0 : agreed.number());
+                InspectReply.newBuilder().setNodeId(selfId).setAgreedMeta(accepted == null ? 0 : accepted.number());
         request.getSegmentsList().stream()
-                .filter(layout.current()::has)
-                .forEach(segment -> reply.addCopies(copy(segment)));
+                .filter(topology.current()::has)
+                .forEach(segment -> reply.addCopies(describeReplica(segment)));
         if (request.getPools()) {
-            pools(reply);
+            addAllPools(reply);
         }
         return reply.build();
     }
 
-    private InspectedCopy copy(int segment) {
+    private InspectedCopy describeReplica(int segment) {
         SegmentStore rows = store.segment(segment);
         Position position = rows.position();
         RaftGroupView.GroupState group = groups.group(segment);
         // A replica counts towards the quorum only if it is in the Raft configuration and has not stopped on an
         // invariant violation.
-        boolean counts = group.members().contains(selfId) && group.condition() != Condition.STOPPED;
-        InspectedCopy.Builder copy = InspectedCopy.newBuilder()
+        boolean isVoter = group.members().contains(selfId) && group.condition() != Condition.STOPPED;
+        InspectedCopy.Builder replica = InspectedCopy.newBuilder()
                 .setSegment(segment)
                 .setIntact(intact.test(segment))
-                .setHosted(counts ? logs.incarnation(segment) : 0)
+                .setHosted(isVoter ? logs.incarnation(segment) : 0)
                 .setReady(group.leaderReady())
                 .setLogEnd(logs.lastLogIndex(segment));
-        PendingOrphanStore.kept(files, segment)
-                .forEach(kept -> copy.addFindings(KeptFindings.newBuilder()
-                        .setIncarnation(kept.incarnation())
-                        .setNonce(kept.nonce())));
+        PendingOrphanStore.savedRecoveries(files, segment)
+                .forEach(recovery -> replica.addFindings(KeptFindings.newBuilder()
+                        .setIncarnation(recovery.incarnation())
+                        .setNonce(recovery.nonce())));
         if (position != null) {
-            copy.setPosition(ByteString.copyFrom(PositionCodec.encode(position)))
-                    .setHeard(heard(segment, position.incarnation()))
-                    .setUnsettled(PendingOrphanStore.is(store, segment));
+            replica.setPosition(ByteString.copyFrom(PositionCodec.encode(position)))
+                    .setHeard(highestPeerSeq(segment, position.incarnation()))
+                    .setUnsettled(PendingOrphanStore.isUnsettled(store, segment));
             byte[] branches = rows.get(RowKeys.branches());
-            copy.setBranches(branches == null ? ByteString.EMPTY : ByteString.copyFrom(branches));
+            replica.setBranches(branches == null ? ByteString.EMPTY : ByteString.copyFrom(branches));
         }
-        return copy.build();
+        return replica.build();
     }
 
-    private long heard(int segment, int incarnation) {
+    private long highestPeerSeq(int segment, int incarnation) {
         return reports.reports().stream()
                 .map(report -> report.replicas().get(segment))
-                .filter(copy -> copy != null && copy.incarnation() == incarnation)
+                .filter(replica -> replica != null && replica.incarnation() == incarnation)
                 .mapToLong(PeerReport.Replica::seq)
                 .max()
                 .orElse(0);
@@ -100,9 +100,9 @@ final class LocalReplicaInspector {
      * Adds the pools from the segment replicas, not from the catalogue, because the reply serves to rebuild a lost
      * catalogue.
      */
-    private void pools(InspectReply.Builder reply) {
-        reply.setInstances(unheardOf(store.segment(0)));
-        for (int segment = 1; segment < layout.current().groupCount(); segment++) {
+    private void addAllPools(InspectReply.Builder reply) {
+        reply.setInstances(nextPoolInstance(store.segment(0)));
+        for (int segment = 1; segment < topology.current().groupCount(); segment++) {
             addPools(store.segment(segment), reply);
         }
     }
@@ -121,7 +121,7 @@ final class LocalReplicaInspector {
     }
 
     /** Returns the next pool instance number of this catalogue replica. The replica knows no pool at or above it. */
-    static int unheardOf(SegmentStore catalogue) {
+    static int nextPoolInstance(SegmentStore catalogue) {
         byte[] counter = catalogue.get(CatalogueKeys.nextInstance());
         return counter == null ? 1 : (int) new ByteReader(counter).u32();
     }

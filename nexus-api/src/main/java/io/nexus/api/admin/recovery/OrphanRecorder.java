@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Saves the orphans of a local replica that has diverged, typically because its node was down during a recovery. The
  * allocations that the replica applied beyond the fork are written to disk before its rows are replaced, and
- * {@link LateOrphans} submits them later. Every writer that replaces the rows of another branch calls this listener
+ * {@link LateOrphanAdopter} submits them later. Every writer that replaces the rows of another branch calls this listener
  * first, whatever the state of the node's Raft group.
  */
 public final class OrphanRecorder implements FeedListener {
@@ -40,46 +40,46 @@ public final class OrphanRecorder implements FeedListener {
     }
 
     /** Identifies a lease, in order to skip the orphans that the recovery found and adopts itself. */
-    private record Tenure(int instance, long unit, Identity owner, long expiresAtMillis) {
-        static Tenure of(OrphanSearch.Found found) {
+    private record LeaseKey(int instance, long unit, Identity holder, long expiresAtMillis) {
+        static LeaseKey of(OrphanSearch.Candidate found) {
             Orphan orphan = found.orphan();
-            long end = AllocationRow.decode(orphan.row()).expiresAtMillis();
-            return new Tenure(orphan.instance(), orphan.unit(), found.owner(), end);
+            long expiresAtMillis = AllocationRow.decode(orphan.row()).expiresAtMillis();
+            return new LeaseKey(orphan.instance(), orphan.unit(), found.holder(), expiresAtMillis);
         }
     }
 
     /** Saves the orphans. A failure is only logged, because the diverged rows must be replaced regardless. */
     @Override
     public void beforeBranchReplaced(StoreSnapshot rows, Branches branches) {
-        Position left = rows.position();
-        if (left.stream() == META_SEGMENT || branches.keeps(Cursor.at(left))) {
+        Position oldPosition = rows.position();
+        if (oldPosition.stream() == META_SEGMENT || branches.keeps(Cursor.at(oldPosition))) {
             return; // The meta group has no allocations, and a replica that has not diverged has no orphans.
         }
         try {
-            Set<Tenure> known = known(left, branches);
-            LatePages pages = new LatePages(files, left);
+            Set<LeaseKey> alreadyFound = foundByRecovery(oldPosition, branches);
+            LateOrphanFiles pages = new LateOrphanFiles(files, oldPosition);
             rows.scan(RowKeys.allOf(RowKeys.ALLOCATION), (key, value) -> {
-                if (UnitRow.decode(value) instanceof AllocationRow row && !isKept(row, left, branches)) {
+                if (UnitRow.decode(value) instanceof AllocationRow row && !isInHistory(row, oldPosition, branches)) {
                     Orphan orphan = new Orphan(RowKeys.instance(key), RowKeys.unit(key), value.clone());
-                    OrphanSearch.Found found = new OrphanSearch.Found(orphan, row.owner());
-                    if (!known.contains(Tenure.of(found))) {
+                    OrphanSearch.Candidate found = new OrphanSearch.Candidate(orphan, row.owner());
+                    if (!alreadyFound.contains(LeaseKey.of(found))) {
                         pages.add(found, selfId);
                     }
                 }
             });
-            pages.end();
+            pages.finish();
             if (pages.count() > 0) {
                 LOG.atWarn()
-                        .addKeyValue("segment", left.stream())
-                        .addKeyValue("position", left)
+                        .addKeyValue("segment", oldPosition.stream())
+                        .addKeyValue("position", oldPosition)
                         .addKeyValue("allocations", pages.count())
                         .log(
                                 "The segment was rebuilt without this replica; saved its orphan allocations for later adoption");
             }
         } catch (IOException | RuntimeException e) {
             LOG.atError()
-                    .addKeyValue("segment", left.stream())
-                    .addKeyValue("position", left)
+                    .addKeyValue("segment", oldPosition.stream())
+                    .addKeyValue("position", oldPosition)
                     .setCause(e)
                     .log("The segment was rebuilt without this replica, and its orphan allocations cannot be saved;"
                             + " their addresses may be allocated twice");
@@ -90,24 +90,25 @@ public final class OrphanRecorder implements FeedListener {
      * True if the write of this row is part of the new history. For a row of the replica's own incarnation the nonce is
      * checked too, because another recovery may have used the same incarnation number.
      */
-    static boolean isKept(AllocationRow row, Position left, Branches branches) {
-        return row.incarnation() == left.incarnation()
-                ? branches.keeps(Cursor.at(left).atSeq(row.seq()))
+    static boolean isInHistory(AllocationRow row, Position oldPosition, Branches branches) {
+        return row.incarnation() == oldPosition.incarnation()
+                ? branches.keeps(Cursor.at(oldPosition).atSeq(row.seq()))
                 : branches.valid(row.incarnation(), row.seq());
     }
 
-    private Set<Tenure> known(Position left, Branches branches) throws IOException {
-        Set<Tenure> known = new HashSet<>();
+    private Set<LeaseKey> foundByRecovery(Position oldPosition, Branches branches) throws IOException {
+        Set<LeaseKey> alreadyFound = new HashSet<>();
         for (Branch fork : branches.forks()) {
-            var found = fork.incarnation() > left.incarnation()
-                    ? PendingOrphanStore.found(
-                            files, new PendingOrphanStore.Rebuilt(left.stream(), fork.incarnation(), fork.nonce()))
+            var found = fork.incarnation() > oldPosition.incarnation()
+                    ? PendingOrphanStore.load(
+                            files,
+                            new PendingOrphanStore.RecoveryId(oldPosition.stream(), fork.incarnation(), fork.nonce()))
                     : null;
             if (found != null) {
-                found.keySet().forEach(each -> known.add(Tenure.of(each)));
+                found.keySet().forEach(each -> alreadyFound.add(LeaseKey.of(each)));
             }
         }
-        return known;
+        return alreadyFound;
     }
 
     @Override

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingOrphanStore {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final int LINES_IN_PAGE = 2_000;
+    private static final int LINES_PER_PAGE = 2_000;
     private static final Pattern PAGE = Pattern.compile("-found(?:-(\\d+)-of-(\\d+))?\\.jsonl$");
 
     private static final Pattern NAME =
@@ -47,7 +47,7 @@ final class PendingOrphanStore {
     private PendingOrphanStore() {}
 
     /** True if the local replica shows that the segment was rebuilt and is not settled yet. */
-    static boolean is(NodeStore store, int segment) {
+    static boolean isUnsettled(NodeStore store, int segment) {
         if (segment == 0) {
             return store.segment(0).get(CatalogueKeys.unsettled()) != null;
         }
@@ -58,13 +58,13 @@ final class PendingOrphanStore {
      * Identifies one recovery attempt for a segment. The incarnation number is not enough: an attempt that fails before
      * its decision leaves its files behind, and the next attempt uses the same number.
      */
-    record Rebuilt(int segment, int incarnation, long nonce) {
-        static Rebuilt as(Incarnation incarnation) {
-            return new Rebuilt(incarnation.segment(), incarnation.number(), incarnation.nonce());
+    record RecoveryId(int segment, int incarnation, long nonce) {
+        static RecoveryId of(Incarnation incarnation) {
+            return new RecoveryId(incarnation.segment(), incarnation.number(), incarnation.nonce());
         }
 
-        static Rebuilt at(Position position) {
-            return new Rebuilt(position.stream(), position.incarnation(), position.nonce());
+        static RecoveryId at(Position position) {
+            return new RecoveryId(position.stream(), position.incarnation(), position.nonce());
         }
 
         private String fileName() {
@@ -74,14 +74,14 @@ final class PendingOrphanStore {
     }
 
     /** Splits the orphans into pages. Returns at least one, so that an empty result differs from missing files. */
-    static List<FoundPage> pages(Incarnation incarnation, Map<OrphanSearch.Found, ReplicaReport> orphans) {
+    static List<FoundPage> toPages(Incarnation incarnation, Map<OrphanSearch.Candidate, ReplicaReport> orphans) {
         List<String> lines = new ArrayList<>();
-        orphans.forEach((found, at) -> lines.add(line(found, at.name())));
-        int count = Math.max(1, (lines.size() + LINES_IN_PAGE - 1) / LINES_IN_PAGE);
+        orphans.forEach((found, at) -> lines.add(encodeLine(found, at.name())));
+        int count = Math.max(1, (lines.size() + LINES_PER_PAGE - 1) / LINES_PER_PAGE);
         List<FoundPage> pages = new ArrayList<>();
         for (int page = 1; page <= count; page++) {
-            int from = (page - 1) * LINES_IN_PAGE;
-            String text = String.join("", lines.subList(from, Math.min(lines.size(), from + LINES_IN_PAGE)));
+            int from = (page - 1) * LINES_PER_PAGE;
+            String text = String.join("", lines.subList(from, Math.min(lines.size(), from + LINES_PER_PAGE)));
             pages.add(FoundPage.newBuilder()
                     .setSegment(incarnation.segment())
                     .setIncarnation(incarnation.number())
@@ -95,45 +95,45 @@ final class PendingOrphanStore {
     }
 
     /** Encodes an orphan as one JSON line, including the newline. */
-    static String line(OrphanSearch.Found found, String foundOn) {
+    static String encodeLine(OrphanSearch.Candidate found, String foundOn) {
         return JSON.createObjectNode()
                         .put("instance", found.orphan().instance())
                         .put("unit", found.orphan().unit())
-                        .put("subscriber_id", found.owner().subscriber())
+                        .put("subscriber_id", found.holder().subscriber())
                         .put("found_on", foundOn)
                         .put("row", found.orphan().row())
                 + "\n";
     }
 
-    /** Decodes the lines that {@link #line} wrote. */
-    static Map<OrphanSearch.Found, ReplicaReport> read(String lines) throws IOException {
-        Map<OrphanSearch.Found, ReplicaReport> orphans = new LinkedHashMap<>();
+    /** Decodes the lines that {@link #encodeLine} wrote. */
+    static Map<OrphanSearch.Candidate, ReplicaReport> decodeLines(String lines) throws IOException {
+        Map<OrphanSearch.Candidate, ReplicaReport> orphans = new LinkedHashMap<>();
         for (String line : lines.lines().toList()) {
             JsonNode found = JSON.readTree(line);
             byte[] row = found.get("row").binaryValue();
             Orphan orphan =
                     new Orphan(found.get("instance").asInt(), found.get("unit").asLong(), row);
             orphans.put(
-                    new OrphanSearch.Found(orphan, UnitRow.decode(row).owner()),
-                    ReplicaReport.gone("", found.get("found_on").asText()));
+                    new OrphanSearch.Candidate(orphan, UnitRow.decode(row).owner()),
+                    ReplicaReport.unreachable("", found.get("found_on").asText()));
         }
         return orphans;
     }
 
     /** Writes a page. It is durable on return. */
-    static void keep(RecoveryFiles files, FoundPage page) {
-        String name = new Rebuilt(page.getSegment(), page.getIncarnation(), page.getNonce()).fileName()
+    static void save(RecoveryFiles files, FoundPage page) {
+        String name = new RecoveryId(page.getSegment(), page.getIncarnation(), page.getNonce()).fileName()
                 + (page.getPages() == 1 ? "" : "-" + page.getPage() + "-of-" + page.getPages()) + ".jsonl";
         files.write(name, page.getLines().toByteArray());
     }
 
     /** Returns the recoveries of a segment for which this node has pages. */
-    static List<Rebuilt> kept(RecoveryFiles files, int segment) {
+    static List<RecoveryId> savedRecoveries(RecoveryFiles files, int segment) {
         try {
             return Directories.list(files.directory()).stream()
                     .map(file -> NAME.matcher(file.getFileName().toString()))
                     .filter(name -> name.matches() && Integer.parseInt(name.group(1)) == segment)
-                    .map(name -> new Rebuilt(
+                    .map(name -> new RecoveryId(
                             segment, Integer.parseInt(name.group(2)), HexFormat.fromHexDigitsToLong(name.group(3))))
                     .distinct()
                     .toList();
@@ -143,19 +143,19 @@ final class PendingOrphanStore {
     }
 
     /** Reads one page. Its page count is 0 if this node does not have it. */
-    static FoundPage page(RecoveryFiles files, Rebuilt rebuilt, int page) {
+    static FoundPage readPage(RecoveryFiles files, RecoveryId recovery, int page) {
         FoundPage.Builder found = FoundPage.newBuilder()
-                .setSegment(rebuilt.segment)
-                .setIncarnation(rebuilt.incarnation)
-                .setNonce(rebuilt.nonce)
+                .setSegment(recovery.segment)
+                .setIncarnation(recovery.incarnation)
+                .setNonce(recovery.nonce)
                 .setPage(page);
-        String prefix = rebuilt.fileName();
-        try (Stream<Path> kept = Files.exists(files.directory()) ? Files.list(files.directory()) : Stream.empty()) {
-            for (Path file : kept.toList()) {
+        String prefix = recovery.fileName();
+        try (Stream<Path> entries = Files.exists(files.directory()) ? Files.list(files.directory()) : Stream.empty()) {
+            for (Path file : entries.toList()) {
                 String name = file.getFileName().toString();
                 Matcher matcher = PAGE.matcher(name);
-                boolean isAny = name.startsWith(prefix) && matcher.find();
-                if (isAny && (matcher.group(1) == null ? 1 : Integer.parseInt(matcher.group(1))) == page) {
+                boolean isPage = name.startsWith(prefix) && matcher.find();
+                if (isPage && (matcher.group(1) == null ? 1 : Integer.parseInt(matcher.group(1))) == page) {
                     return found.setPages(matcher.group(2) == null ? 1 : Integer.parseInt(matcher.group(2)))
                             .setLines(ByteString.copyFrom(Files.readAllBytes(file)))
                             .build();
@@ -168,16 +168,16 @@ final class PendingOrphanStore {
     }
 
     /** Reads all orphans of a recovery, or returns null if this node lacks any page. */
-    static @Nullable Map<OrphanSearch.Found, ReplicaReport> found(RecoveryFiles files, Rebuilt rebuilt)
+    static @Nullable Map<OrphanSearch.Candidate, ReplicaReport> load(RecoveryFiles files, RecoveryId recovery)
             throws IOException {
-        Map<OrphanSearch.Found, ReplicaReport> orphans = new LinkedHashMap<>();
-        FoundPage first = page(files, rebuilt, 1);
+        Map<OrphanSearch.Candidate, ReplicaReport> orphans = new LinkedHashMap<>();
+        FoundPage first = readPage(files, recovery, 1);
         for (int number = 1; number <= Math.max(1, first.getPages()); number++) {
-            FoundPage page = number == 1 ? first : page(files, rebuilt, number);
+            FoundPage page = number == 1 ? first : readPage(files, recovery, number);
             if (page.getPages() != first.getPages() || page.getPages() == 0) {
                 return null;
             }
-            orphans.putAll(read(page.getLines().toString(StandardCharsets.UTF_8)));
+            orphans.putAll(decodeLines(page.getLines().toString(StandardCharsets.UTF_8)));
         }
         return orphans;
     }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param source the replica to rebuild from; null unless the verdict is {@code LOST}
  * @param number a lower bound for the new incarnation number
  * @param members the voters of the new Raft group, preferred leader first
- * @param orphanages the diverged replicas
+ * @param divergedReplicas the diverged replicas
  * @param losses one description for each possible loss; the report file stores these texts
  * @param decided the latest recovery decision; null if the segment was never rebuilt
  */
@@ -45,10 +45,10 @@ record RebuildPlan(
         @Nullable ReplicaReport source,
         int number,
         List<String> members,
-        List<ReplicaReport> orphanages,
+        List<ReplicaReport> divergedReplicas,
         List<String> losses,
-        List<ReplicaReport> copies,
-        Map<String, Standing> standings,
+        List<ReplicaReport> replicas,
+        Map<String, ReplicaStatus> statuses,
         @Nullable Incarnation decided) {
     /** Each incarnation of the meta group has 2^16 incarnation numbers for a segment, far more than it will use. */
     private static final int NUMBER_BITS = 16;
@@ -66,7 +66,7 @@ record RebuildPlan(
      * The state of a replica relative to the source. {@code WRONG} means corrupt, {@code NONE} that the node has no
      * rows, and {@code GONE} that it is unreachable. The names appear in responses.
      */
-    enum Standing {
+    enum ReplicaStatus {
         SOURCE,
         EQUAL,
         BEHIND,
@@ -79,141 +79,150 @@ record RebuildPlan(
     /**
      * Computes the plan.
      *
-     * @param seats the segment's voters according to the topology
-     * @param copies one report for each node of the cluster
-     * @param wanted the id or name of the source node; empty to choose the most advanced replica
-     * @param lastNumber the highest incarnation number that was ever decided
+     * @param voters the segment's voters according to the topology
+     * @param replicas one report for each node of the cluster
+     * @param requestedSource the id or name of the source node; empty to choose the most advanced replica
+     * @param highestIncarnation the highest incarnation number that was ever decided
      * @param decided the latest recovery decision; null if the segment was never rebuilt
      */
     static RebuildPlan of(
             int segment,
-            List<String> seats,
-            List<ReplicaReport> copies,
-            String wanted,
-            int lastNumber,
+            List<String> voters,
+            List<ReplicaReport> replicas,
+            String requestedSource,
+            int highestIncarnation,
             @Nullable Incarnation decided) {
-        int majority = seats.size() / 2 + 1;
-        long alive = copies.stream()
-                .filter(copy -> seats.contains(copy.nodeId()) && copy.reachable() && copy.hosted() >= lastNumber)
+        int majority = voters.size() / 2 + 1;
+        long availableVoters = replicas.stream()
+                .filter(replica -> voters.contains(replica.nodeId())
+                        && replica.reachable()
+                        && replica.hostedIncarnation() >= highestIncarnation)
                 .count();
-        if (copies.stream().anyMatch(ReplicaReport::ready) || (alive >= majority && canBegin(decided, copies))) {
-            String reason = alive + " of " + seats.size() + " voters are available";
-            return without(segment, Verdict.HEALTHY, reason, copies, decided);
+        if (replicas.stream().anyMatch(ReplicaReport::readyLeader)
+                || (availableVoters >= majority && canStart(decided, replicas))) {
+            String reason = availableVoters + " of " + voters.size() + " voters are available";
+            return withoutRebuild(segment, Verdict.HEALTHY, reason, replicas, decided);
         }
-        ReplicaReport source = copies.stream()
+        ReplicaReport source = replicas.stream()
                 .filter(ReplicaReport::usable)
-                .filter(copy -> wanted.isEmpty()
-                        || copy.nodeId().equals(wanted)
-                        || copy.name().equals(wanted))
-                .max(Comparator.comparingInt((ReplicaReport copy) -> at(copy).incarnation())
-                        .thenComparingLong(copy -> at(copy).seq())
-                        .thenComparingLong(copy -> at(copy).index())
+                .filter(replica -> requestedSource.isEmpty()
+                        || replica.nodeId().equals(requestedSource)
+                        || replica.name().equals(requestedSource))
+                .max(Comparator.comparingInt(
+                                (ReplicaReport replica) -> positionOf(replica).incarnation())
+                        .thenComparingLong(replica -> positionOf(replica).seq())
+                        .thenComparingLong(replica -> positionOf(replica).index())
                         .thenComparing(ReplicaReport::nodeId))
                 .orElse(null);
         if (source == null) {
-            String reason = wanted.isEmpty()
+            String reason = requestedSource.isEmpty()
                     ? "no reachable node has an intact replica; start a node that has one, or restore a backup"
-                    : "node " + wanted + " is unreachable or has no intact replica; choose another --source";
-            return without(segment, Verdict.HOPELESS, reason, copies, decided);
+                    : "node " + requestedSource + " is unreachable or has no intact replica; choose another --source";
+            return withoutRebuild(segment, Verdict.HOPELESS, reason, replicas, decided);
         }
-        ReplicaReport ahead = aheadOf(source, copies);
+        ReplicaReport ahead = aheadOf(source, replicas);
         if (ahead != null) {
             String reason =
                     source.name() + " is behind " + ahead.name() + ", which is intact; use that node as --source";
-            return without(segment, Verdict.HOPELESS, reason, copies, decided);
+            return withoutRebuild(segment, Verdict.HOPELESS, reason, replicas, decided);
         }
-        Map<String, Standing> standings = standings(copies, source);
-        List<ReplicaReport> orphanages = copies.stream()
-                .filter(copy -> standings.get(copy.nodeId()) == Standing.OTHER_BRANCH)
+        Map<String, ReplicaStatus> statuses = statuses(replicas, source);
+        List<ReplicaReport> divergedReplicas = replicas.stream()
+                .filter(replica -> statuses.get(replica.nodeId()) == ReplicaStatus.OTHER_BRANCH)
                 .toList();
         return new RebuildPlan(
                 segment,
                 Verdict.LOST,
-                alive + " of " + seats.size() + " voters are available, " + majority + " are needed",
+                availableVoters + " of " + voters.size() + " voters are available, " + majority + " are needed",
                 source,
-                next(copies, lastNumber),
-                members(segment, seats, copies, source),
-                orphanages,
-                losses(seats, copies, source, alive),
-                copies,
-                standings,
+                nextIncarnationNumber(replicas, highestIncarnation),
+                members(segment, voters, replicas, source),
+                divergedReplicas,
+                losses(voters, replicas, source, availableVoters),
+                replicas,
+                statuses,
                 decided);
     }
 
     /** False if the decided incarnation can never start, because the replicas with its initial rows were lost too. */
-    private static boolean canBegin(@Nullable Incarnation decided, List<ReplicaReport> copies) {
-        return decided == null || copies.stream().anyMatch(copy -> hasBegun(decided, copy) || begins(decided, copy));
+    private static boolean canStart(@Nullable Incarnation decided, List<ReplicaReport> replicas) {
+        return decided == null
+                || replicas.stream()
+                        .anyMatch(replica -> hasStarted(decided, replica) || hasInitialRows(decided, replica));
     }
 
-    private static boolean hasBegun(Incarnation decided, ReplicaReport copy) {
-        return copy.position() != null && at(copy).incarnation() >= decided.number();
+    private static boolean hasStarted(Incarnation decided, ReplicaReport replica) {
+        return replica.position() != null && positionOf(replica).incarnation() >= decided.number();
     }
 
     /**
      * True if a member of the new group has its initial rows. A non-member does not help, because members never fetch
      * from an older incarnation.
      */
-    private static boolean begins(Incarnation decided, ReplicaReport copy) {
-        return copy.position() != null && decided.members().contains(copy.nodeId()) && decided.beginsAt(at(copy));
+    private static boolean hasInitialRows(Incarnation decided, ReplicaReport replica) {
+        return replica.position() != null
+                && decided.members().contains(replica.nodeId())
+                && decided.beginsAt(positionOf(replica));
     }
 
     /**
      * Returns an intact replica that is ahead on the source's branch, or null. The source would keep replicating from
      * it until the new group starts.
      */
-    private static @Nullable ReplicaReport aheadOf(ReplicaReport source, List<ReplicaReport> copies) {
-        return copies.stream()
+    private static @Nullable ReplicaReport aheadOf(ReplicaReport source, List<ReplicaReport> replicas) {
+        return replicas.stream()
                 .filter(ReplicaReport::usable)
-                .filter(copy -> at(copy).sameBranch(at(source))
-                        && at(copy).seq() > at(source).seq())
+                .filter(replica -> positionOf(replica).sameBranch(positionOf(source))
+                        && positionOf(replica).seq() > positionOf(source).seq())
                 .findFirst()
                 .orElse(null);
     }
 
-    private static RebuildPlan without(
-            int segment, Verdict verdict, String reason, List<ReplicaReport> copies, @Nullable Incarnation decided) {
-        Map<String, Standing> standings = new HashMap<>();
-        copies.forEach(copy -> standings.put(copy.nodeId(), standing(copy, null)));
+    private static RebuildPlan withoutRebuild(
+            int segment, Verdict verdict, String reason, List<ReplicaReport> replicas, @Nullable Incarnation decided) {
+        Map<String, ReplicaStatus> statuses = new HashMap<>();
+        replicas.forEach(replica -> statuses.put(replica.nodeId(), status(replica, null)));
         return new RebuildPlan(
-                segment, verdict, reason, null, 0, List.of(), List.of(), List.of(), copies, standings, decided);
+                segment, verdict, reason, null, 0, List.of(), List.of(), List.of(), replicas, statuses, decided);
     }
 
-    private static Position at(ReplicaReport copy) {
-        return Objects.requireNonNull(copy.position());
+    private static Position positionOf(ReplicaReport replica) {
+        return Objects.requireNonNull(replica.position());
     }
 
-    private static Map<String, Standing> standings(List<ReplicaReport> copies, ReplicaReport source) {
-        Map<String, Standing> standings = new HashMap<>();
-        copies.forEach(copy -> standings.put(copy.nodeId(), standing(copy, source)));
-        return standings;
+    private static Map<String, ReplicaStatus> statuses(List<ReplicaReport> replicas, ReplicaReport source) {
+        Map<String, ReplicaStatus> statuses = new HashMap<>();
+        replicas.forEach(replica -> statuses.put(replica.nodeId(), status(replica, source)));
+        return statuses;
     }
 
-    private static Standing standing(ReplicaReport copy, @Nullable ReplicaReport source) {
-        if (!copy.reachable()) {
-            return Standing.GONE;
+    private static ReplicaStatus status(ReplicaReport replica, @Nullable ReplicaReport source) {
+        if (!replica.reachable()) {
+            return ReplicaStatus.GONE;
         }
-        if (copy.position() == null) {
-            return Standing.NONE;
+        if (replica.position() == null) {
+            return ReplicaStatus.NONE;
         }
-        if (!copy.intact()) {
-            return Standing.WRONG;
+        if (!replica.intact()) {
+            return ReplicaStatus.WRONG;
         }
-        if (source == null || copy == source) {
-            return source == null ? Standing.EQUAL : Standing.SOURCE;
+        if (source == null || replica == source) {
+            return source == null ? ReplicaStatus.EQUAL : ReplicaStatus.SOURCE;
         }
-        boolean leads = source.branches().leads(Cursor.at(at(copy)), Cursor.at(at(source)));
-        if (!leads) {
-            return Standing.OTHER_BRANCH;
+        boolean isPrefix = source.branches().leads(Cursor.at(positionOf(replica)), Cursor.at(positionOf(source)));
+        if (!isPrefix) {
+            return ReplicaStatus.OTHER_BRANCH;
         }
-        return at(copy).seq() == at(source).seq() ? Standing.EQUAL : Standing.BEHIND;
+        return positionOf(replica).seq() == positionOf(source).seq() ? ReplicaStatus.EQUAL : ReplicaStatus.BEHIND;
     }
 
-    private static int next(List<ReplicaReport> copies, int lastNumber) {
-        int largest = lastNumber;
-        for (ReplicaReport copy : copies) {
-            Position position = copy.position();
-            largest = Math.max(largest, Math.max(copy.hosted(), position == null ? 0 : position.incarnation()));
-            for (LogSummary log : Objects.requireNonNullElse(copy.logs(), List.<LogSummary>of())) {
+    private static int nextIncarnationNumber(List<ReplicaReport> replicas, int highestIncarnation) {
+        int largest = highestIncarnation;
+        for (ReplicaReport replica : replicas) {
+            Position position = replica.position();
+            largest = Math.max(
+                    largest, Math.max(replica.hostedIncarnation(), position == null ? 0 : position.incarnation()));
+            for (LogSummary log : Objects.requireNonNullElse(replica.logs(), List.<LogSummary>of())) {
                 largest = Math.max(largest, log.incarnation());
             }
         }
@@ -222,42 +231,43 @@ record RebuildPlan(
 
     /** Chooses the new voters: the source first, then the surviving voters, then other reachable nodes. */
     private static List<String> members(
-            int segment, List<String> seats, List<ReplicaReport> copies, ReplicaReport source) {
-        List<String> reachable = copies.stream()
+            int segment, List<String> voters, List<ReplicaReport> replicas, ReplicaReport source) {
+        List<String> reachable = replicas.stream()
                 .filter(ReplicaReport::reachable)
                 .map(ReplicaReport::nodeId)
                 .toList();
-        int wanted = segment == META_SEGMENT ? RingPlanner.metaVoters(reachable.size()) : seats.size();
+        int voterCount = segment == META_SEGMENT ? RingPlanner.metaVoters(reachable.size()) : voters.size();
         Set<String> members = new LinkedHashSet<>();
         members.add(source.nodeId());
-        seats.stream().filter(reachable::contains).forEach(members::add);
+        voters.stream().filter(reachable::contains).forEach(members::add);
         members.addAll(reachable);
         return members.stream()
-                .limit(Math.max(1, Math.min(wanted, reachable.size())))
+                .limit(Math.max(1, Math.min(voterCount, reachable.size())))
                 .toList();
     }
 
     private static List<String> losses(
-            List<String> seats, List<ReplicaReport> copies, ReplicaReport source, long alive) {
+            List<String> voters, List<ReplicaReport> replicas, ReplicaReport source, long availableVoters) {
         List<String> losses = new ArrayList<>();
-        long seq = at(source).seq();
-        if (seats.size() - alive >= seats.size() / 2 + 1) {
+        long seq = positionOf(source).seq();
+        if (voters.size() - availableVoters >= voters.size() / 2 + 1) {
             losses.add("the members that are gone could decide alone: whatever was acknowledged after seq " + seq
                     + " and reached no survivor is lost");
         }
-        TailPlan tails = TailPlan.of(at(source), copies);
+        TailPlan tails = TailPlan.of(positionOf(source), replicas);
         losses.addAll(tails.losses());
         TailPlan.Tail replayed = tails.replayed();
         long replayable = replayed == null ? 0 : replayed.log().lastCommand() - replayed.firstIndex() + 1;
-        long heard = copies.stream()
-                .filter(copy -> copy.position() != null
-                        && at(copy).incarnation() == at(source).incarnation())
-                .mapToLong(ReplicaReport::heard)
+        long highestReportedSeq = replicas.stream()
+                .filter(replica -> replica.position() != null
+                        && positionOf(replica).incarnation()
+                                == positionOf(source).incarnation())
+                .mapToLong(ReplicaReport::highestPeerSeq)
                 .max()
                 .orElse(0);
-        if (heard > seq + replayable) {
-            losses.add(
-                    "a node that is gone was at seq " + heard + ", " + (heard - seq) + " further than the best copy");
+        if (highestReportedSeq > seq + replayable) {
+            losses.add("a node that is gone was at seq " + highestReportedSeq + ", " + (highestReportedSeq - seq)
+                    + " further than the best copy");
         }
         return losses;
     }
@@ -266,45 +276,48 @@ record RebuildPlan(
      * Returns the incarnation to decide on. It starts unsettled, so it allocates nothing before its pools are up to
      * date.
      *
-     * @param catalogue the incarnation of the meta group. A rebuilt catalogue may have lost the latest recovery
+     * @param metaIncarnation the incarnation of the meta group. A rebuilt catalogue may have lost the latest recovery
      *     decisions, so each of its incarnations uses a separate range of numbers.
      */
-    Incarnation incarnation(long nonce, int catalogue) {
-        int first = segment == META_SEGMENT ? 0 : ((catalogue - 1) << NUMBER_BITS) + 1;
+    Incarnation incarnation(long nonce, int metaIncarnation) {
+        int first = segment == META_SEGMENT ? 0 : ((metaIncarnation - 1) << NUMBER_BITS) + 1;
         return new Incarnation(
-                segment, Math.max(number, first), nonce, at(Objects.requireNonNull(source)), members, true);
+                segment, Math.max(number, first), nonce, positionOf(Objects.requireNonNull(source)), members, true);
     }
 
     /**
      * Returns the earlier recoveries whose orphans the continuing replica (the source, or else the leader) has not
      * adopted.
      */
-    List<PendingOrphanStore.Rebuilt> unsettled() {
-        List<PendingOrphanStore.Rebuilt> earlier = new ArrayList<>();
-        copies.stream()
-                .filter(copy -> segment != META_SEGMENT && (source == null ? copy.ready() : copy == source))
-                .forEach(copy -> {
+    List<PendingOrphanStore.RecoveryId> unfinishedRecoveries() {
+        List<PendingOrphanStore.RecoveryId> earlier = new ArrayList<>();
+        replicas.stream()
+                .filter(replica ->
+                        segment != META_SEGMENT && (source == null ? replica.readyLeader() : replica == source))
+                .forEach(replica -> {
                     // A decided recovery has taken over the pending orphans of the rows from which it starts.
-                    if (copy.unsettled() && (decided == null || !decided.beginsAt(at(copy)))) {
-                        earlier.add(PendingOrphanStore.Rebuilt.at(at(copy)));
+                    if (replica.unsettled() && (decided == null || !decided.beginsAt(positionOf(replica)))) {
+                        earlier.add(PendingOrphanStore.RecoveryId.at(positionOf(replica)));
                     }
-                    if (decided != null && decided.number() > at(copy).incarnation()) {
-                        earlier.add(PendingOrphanStore.Rebuilt.as(
+                    if (decided != null
+                            && decided.number() > positionOf(replica).incarnation()) {
+                        earlier.add(PendingOrphanStore.RecoveryId.of(
                                 decided)); // All replicas of that incarnation were lost too.
                     }
                 });
         if (source != null) {
             // The catalogue may have lost a recovery decision, so the saved files count too.
-            copies.stream()
-                    .flatMap(copy -> copy.findings().stream())
-                    .filter(kept -> kept.incarnation() > at(source).incarnation())
+            replicas.stream()
+                    .flatMap(replica -> replica.savedRecoveries().stream())
+                    .filter(recovery ->
+                            recovery.incarnation() > positionOf(source).incarnation())
                     .forEach(earlier::add);
         }
         return earlier.stream().distinct().toList();
     }
 
     TailPlan tails() {
-        return source == null ? TailPlan.NONE : TailPlan.of(at(source), copies);
+        return source == null ? TailPlan.NONE : TailPlan.of(positionOf(source), replicas);
     }
 
     /** A survivor whose version cannot send its log, and would delete entries that no other survivor has; or null. */
@@ -314,11 +327,15 @@ record RebuildPlan(
             return null;
         }
         TailPlan.Tail replayed = tails().replayed();
-        int incarnation =
-                replayed == null ? at(source).incarnation() : replayed.log().incarnation();
-        long lastIndex = replayed == null ? at(source).index() : replayed.log().lastIndex();
-        return copies.stream()
-                .filter(copy -> copy.logs() == null && copy.hosted() == incarnation && copy.logEnd() > lastIndex)
+        int incarnation = replayed == null
+                ? positionOf(source).incarnation()
+                : replayed.log().incarnation();
+        long lastIndex =
+                replayed == null ? positionOf(source).index() : replayed.log().lastIndex();
+        return replicas.stream()
+                .filter(replica -> replica.logs() == null
+                        && replica.hostedIncarnation() == incarnation
+                        && replica.logEnd() > lastIndex)
                 .findFirst()
                 .orElse(null);
     }
@@ -331,22 +348,32 @@ record RebuildPlan(
         if (tails().replayed() == null) {
             return this;
         }
-        List<String> led = Stream.concat(Stream.of(nodeId), members.stream())
+        List<String> reordered = Stream.concat(Stream.of(nodeId), members.stream())
                 .distinct()
                 .limit(members.size())
                 .toList();
         return new RebuildPlan(
-                segment, verdict, reason, source, number, led, orphanages, losses, copies, standings, decided);
+                segment,
+                verdict,
+                reason,
+                source,
+                number,
+                reordered,
+                divergedReplicas,
+                losses,
+                replicas,
+                statuses,
+                decided);
     }
 
-    RebuildPlan losingAlso(String loss) {
+    RebuildPlan withLoss(String loss) {
         List<String> all = new ArrayList<>(losses);
         all.add(0, loss);
         return new RebuildPlan(
-                segment, verdict, reason, source, number, members, orphanages, all, copies, standings, decided);
+                segment, verdict, reason, source, number, members, divergedReplicas, all, replicas, statuses, decided);
     }
 
-    boolean mayLose() {
+    boolean mayLoseData() {
         return !losses.isEmpty();
     }
 }

@@ -28,7 +28,7 @@ import java.util.function.IntPredicate;
  */
 public record RecoveryContext(
         String selfId,
-        TopologyTracker layout,
+        TopologyTracker topology,
         Peers peers,
         NodeStore store,
         RaftGroupView groups,

@@ -30,8 +30,8 @@ public final class RecoveryEndpoint extends RecoveryServiceGrpc.RecoveryServiceI
 
     private final RecoveryFiles files;
     private final SecureRandom random = new SecureRandom();
-    private final ThreadPoolExecutor thread = Threads.named("recovery").onDemandPool(1);
-    private volatile @Nullable RecoveryContext ports;
+    private final ThreadPoolExecutor executor = Threads.named("recovery").onDemandPool(1);
+    private volatile @Nullable RecoveryContext context;
 
     public RecoveryEndpoint(RecoveryFiles files) {
         this.files = files;
@@ -43,17 +43,17 @@ public final class RecoveryEndpoint extends RecoveryServiceGrpc.RecoveryServiceI
 
     /** Starts accepting requests. Called when the node has joined a cluster. */
     public void open(RecoveryContext running) {
-        ports = running;
+        context = running;
     }
 
     /** Returns the service that answers a recovery coordinator on the peer port. */
-    public static BindableService forPeers(RecoveryContext ports) {
-        return new RecoveryPeerEndpoint(ports);
+    public static BindableService forPeers(RecoveryContext context) {
+        return new RecoveryPeerEndpoint(context);
     }
 
     @Override
     public void recover(RecoverRequest request, StreamObserver<RecoverEvent> observer) {
-        RecoveryContext running = ports;
+        RecoveryContext running = context;
         if (observer instanceof ServerCallStreamObserver<RecoverEvent> server) {
             // With a cancel handler, gRPC drops events for a disconnected client instead of throwing.
             server.setOnCancelHandler(() -> {});
@@ -66,7 +66,7 @@ public final class RecoveryEndpoint extends RecoveryServiceGrpc.RecoveryServiceI
             return;
         }
         try {
-            thread.execute(() -> run(running, request, observer));
+            executor.execute(() -> run(running, request, observer));
         } catch (RejectedExecutionException e) {
             observer.onError(GrpcErrors.of(Problem.retry(
                     Reason.OVERLOADED,
@@ -95,6 +95,6 @@ public final class RecoveryEndpoint extends RecoveryServiceGrpc.RecoveryServiceI
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        executor.shutdownNow();
     }
 }

@@ -14,7 +14,7 @@ import java.util.Objects;
 final class RecoveryMapper {
     private RecoveryMapper() {}
 
-    static RecoverEvent survey(RebuildPlan plan, Survey survey, TopologyTracker layout) {
+    static RecoverEvent surveyEvent(RebuildPlan plan, RecoveryPeerClient survey, TopologyTracker topology) {
         SegmentSurvey.Builder message = SegmentSurvey.newBuilder()
                 .setSegment(plan.segment())
                 .setVerdict(plan.verdict().name())
@@ -24,36 +24,37 @@ final class RecoveryMapper {
         if (source != null) {
             message.setSource(source.name());
         }
-        plan.members().forEach(member -> message.addMembers(NodeEntry.nameOf(member, survey.roster())));
-        List<String> seats = layout.current().seats().get(plan.segment());
-        plan.copies().forEach(copy -> message.addCopies(copy(copy, plan, seats)));
+        plan.members().forEach(member -> message.addMembers(NodeEntry.nameOf(member, survey.nodes())));
+        List<String> voters = topology.current().seats().get(plan.segment());
+        plan.replicas().forEach(replica -> message.addCopies(replicaMessage(replica, plan, voters)));
         TailPlan tails = plan.tails();
         if (tails.replayed() != null) {
-            message.addTails(tail(tails.replayed()));
+            message.addTails(tailMessage(tails.replayed()));
         }
         if (plan.segment() != 0) {
-            tails.conflicting().forEach(tail -> message.addTails(tail(tail).setConflicting(true)));
+            tails.conflicting()
+                    .forEach(tail -> message.addTails(tailMessage(tail).setConflicting(true)));
         }
         return RecoverEvent.newBuilder().setSurvey(message).build();
     }
 
-    private static LogTail.Builder tail(TailPlan.Tail tail) {
+    private static LogTail.Builder tailMessage(TailPlan.Tail tail) {
         return LogTail.newBuilder()
                 .setName(tail.node().name())
                 .setFirstIndex(tail.firstIndex())
                 .setLastIndex(tail.log().lastIndex());
     }
 
-    private static SurveyedCopy copy(ReplicaReport copy, RebuildPlan plan, List<String> seats) {
+    private static SurveyedCopy replicaMessage(ReplicaReport replica, RebuildPlan plan, List<String> voters) {
         SurveyedCopy.Builder message = SurveyedCopy.newBuilder()
-                .setNodeId(copy.nodeId())
-                .setName(copy.name())
-                .setReachable(copy.reachable())
-                .setMember(seats.contains(copy.nodeId()))
-                .setLogEnd(copy.logEnd())
-                .setStanding(Objects.requireNonNull(plan.standings().get(copy.nodeId()))
+                .setNodeId(replica.nodeId())
+                .setName(replica.name())
+                .setReachable(replica.reachable())
+                .setMember(voters.contains(replica.nodeId()))
+                .setLogEnd(replica.logEnd())
+                .setStanding(Objects.requireNonNull(plan.statuses().get(replica.nodeId()))
                         .name());
-        Position position = copy.position();
+        Position position = replica.position();
         if (position != null) {
             message.setIncarnation(position.incarnation())
                     .setSeq(position.seq())

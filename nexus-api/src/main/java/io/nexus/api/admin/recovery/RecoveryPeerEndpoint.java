@@ -26,28 +26,28 @@ import java.io.IOException;
  * Serves the requests of the node that coordinates a recovery. Runs on the threads of the peer port and blocks on disk.
  */
 final class RecoveryPeerEndpoint extends RecoveryPeerServiceGrpc.RecoveryPeerServiceImplBase {
-    private final TopologyTracker layout;
-    private final LocalReplicaInspector inspection;
+    private final TopologyTracker topology;
+    private final LocalReplicaInspector inspector;
     private final RecoveryFiles files;
     private final NodeLogs logs;
 
-    RecoveryPeerEndpoint(RecoveryContext ports) {
-        this.layout = ports.layout();
-        this.inspection = new LocalReplicaInspector(ports);
-        this.files = ports.files();
-        this.logs = new NodeLogs(ports.raftDirectory(), files);
+    RecoveryPeerEndpoint(RecoveryContext context) {
+        this.topology = context.topology();
+        this.inspector = new LocalReplicaInspector(context);
+        this.files = context.files();
+        this.logs = new NodeLogs(context.raftDirectory(), files);
     }
 
     @Override
     public void inspect(InspectRequest request, StreamObserver<InspectReply> observer) {
-        answer(request.getClusterId(), observer, () -> inspection.look(request));
+        respond(request.getClusterId(), observer, () -> inspector.inspect(request));
     }
 
     @Override
     public void agreeMeta(AgreeMetaRequest request, StreamObserver<AgreeMetaReply> observer) {
-        answer(request.getClusterId(), observer, () -> {
+        respond(request.getClusterId(), observer, () -> {
             Incarnation next = IncarnationCodec.decode(request.getIncarnation().asReadOnlyByteBuffer());
-            String refusal = files.agree(next);
+            String refusal = files.acceptMetaIncarnation(next);
             return AgreeMetaReply.newBuilder()
                     .setRefusal(refusal == null ? "" : refusal)
                     .build();
@@ -56,27 +56,27 @@ final class RecoveryPeerEndpoint extends RecoveryPeerServiceGrpc.RecoveryPeerSer
 
     @Override
     public void keepFound(FoundPage page, StreamObserver<KeepFoundReply> observer) {
-        answer(page.getClusterId(), observer, () -> {
-            PendingOrphanStore.keep(files, page);
+        respond(page.getClusterId(), observer, () -> {
+            PendingOrphanStore.save(files, page);
             return KeepFoundReply.getDefaultInstance();
         });
     }
 
     @Override
     public void tellFound(TellFoundRequest request, StreamObserver<FoundPage> observer) {
-        answer(
+        respond(
                 request.getClusterId(),
                 observer,
-                () -> PendingOrphanStore.page(
+                () -> PendingOrphanStore.readPage(
                         files,
-                        new PendingOrphanStore.Rebuilt(
+                        new PendingOrphanStore.RecoveryId(
                                 request.getSegment(), request.getIncarnation(), request.getNonce()),
                         request.getPage()));
     }
 
     @Override
     public void describeLogs(DescribeLogsRequest request, StreamObserver<DescribeLogsReply> observer) {
-        answer(request.getClusterId(), observer, () -> {
+        respond(request.getClusterId(), observer, () -> {
             DescribeLogsReply.Builder reply = DescribeLogsReply.newBuilder();
             logs.summaries(request.getSegment()).forEach(log -> reply.addLogs(log.toMessage()));
             return reply.build();
@@ -85,7 +85,7 @@ final class RecoveryPeerEndpoint extends RecoveryPeerServiceGrpc.RecoveryPeerSer
 
     @Override
     public void readLog(ReadLogRequest request, StreamObserver<ReadLogReply> observer) {
-        answer(request.getClusterId(), observer, () -> {
+        respond(request.getClusterId(), observer, () -> {
             ReadLogReply.Builder reply = ReadLogReply.newBuilder();
             for (LogEntry entry :
                     logs.reader(request.getSegment(), request.getIncarnation()).read(request.getFromIndex())) {
@@ -99,12 +99,12 @@ final class RecoveryPeerEndpoint extends RecoveryPeerServiceGrpc.RecoveryPeerSer
     }
 
     @FunctionalInterface
-    private interface Work<T> {
+    private interface Handler<T> {
         T get() throws IOException;
     }
 
-    private <T> void answer(String clusterId, StreamObserver<T> observer, Work<T> work) {
-        if (!clusterId.equals(layout.current().clusterId())) {
+    private <T> void respond(String clusterId, StreamObserver<T> observer, Handler<T> handler) {
+        if (!clusterId.equals(topology.current().clusterId())) {
             observer.onError(Status.FAILED_PRECONDITION
                     .withDescription("This node belongs to another cluster.")
                     .asRuntimeException());
@@ -112,7 +112,7 @@ final class RecoveryPeerEndpoint extends RecoveryPeerServiceGrpc.RecoveryPeerSer
         }
         T reply;
         try {
-            reply = work.get();
+            reply = handler.get();
         } catch (IOException | RuntimeException e) {
             observer.onError(Status.INTERNAL.withDescription(String.valueOf(e)).asRuntimeException());
             return;

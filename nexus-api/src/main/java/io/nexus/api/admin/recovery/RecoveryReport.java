@@ -32,14 +32,14 @@ import org.jspecify.annotations.Nullable;
 final class RecoveryReport {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final RecoveryContext ports;
+    private final RecoveryContext context;
     private final List<String> losses;
     private final Incarnation incarnation;
     private final ReplicaReport source;
-    private final Map<OrphanSearch.Found, ReplicaReport> orphans;
+    private final Map<OrphanSearch.Candidate, ReplicaReport> orphans;
     private final List<RecoveredAddress> addresses = new ArrayList<>();
 
-    private enum Fate {
+    private enum AdoptionOutcome {
         /** The holder keeps the address. */
         ADOPTED,
         /** The holder now has another address. This one is blocked for as long as the holder may still use it. */
@@ -51,12 +51,12 @@ final class RecoveryReport {
     }
 
     RecoveryReport(
-            RecoveryContext ports,
+            RecoveryContext context,
             Incarnation incarnation,
             ReplicaReport source,
             List<String> losses,
-            Map<OrphanSearch.Found, ReplicaReport> orphans) {
-        this.ports = ports;
+            Map<OrphanSearch.Candidate, ReplicaReport> orphans) {
+        this.context = context;
         this.losses = losses;
         this.incarnation = incarnation;
         this.source = source;
@@ -66,77 +66,83 @@ final class RecoveryReport {
     /**
      * Saves the orphans to disk. Must run before the recovery decision, after which their replicas are overwritten.
      *
-     * @param others receives each saved page, to copy it to the other nodes
+     * @param replicator receives each saved page, to copy it to the other nodes
      */
-    void begun(Consumer<FoundPage> others) {
-        for (FoundPage page : PendingOrphanStore.pages(incarnation, orphans)) {
-            PendingOrphanStore.keep(ports.files(), page);
-            others.accept(page);
+    void saveOrphans(Consumer<FoundPage> replicator) {
+        for (FoundPage page : PendingOrphanStore.toPages(incarnation, orphans)) {
+            PendingOrphanStore.save(context.files(), page);
+            replicator.accept(page);
         }
     }
 
     /**
      * Records the outcomes of one batch of orphans.
      *
-     * @param answers the current allocations, as {@code Command.AdoptOrphans} returned them
+     * @param allocations the current allocations, as {@code Command.AdoptOrphans} returned them
      */
-    void settled(List<OrphanSearch.Found> some, List<Allocation> answers, Consumer<RecoverEvent> events) {
-        for (OrphanSearch.Found each : some) {
-            RecoveredAddress settled = settled(each, answers);
-            addresses.add(settled);
-            events.accept(RecoverEvent.newBuilder().setAddress(settled).build());
+    void recordOutcomes(
+            List<OrphanSearch.Candidate> batch, List<Allocation> allocations, Consumer<RecoverEvent> events) {
+        for (OrphanSearch.Candidate candidate : batch) {
+            RecoveredAddress recovered = recordOutcomes(candidate, allocations);
+            addresses.add(recovered);
+            events.accept(RecoverEvent.newBuilder().setAddress(recovered).build());
         }
     }
 
-    private RecoveredAddress settled(OrphanSearch.Found each, List<Allocation> answers) {
-        Orphan orphan = each.orphan();
-        String foundOn = name(each);
-        Allocation there = answers.stream()
-                .filter(answer -> answer.instance() == orphan.instance() && answer.unit() == orphan.unit())
+    private RecoveredAddress recordOutcomes(OrphanSearch.Candidate candidate, List<Allocation> allocations) {
+        Orphan orphan = candidate.orphan();
+        String foundOn = name(candidate);
+        Allocation current = allocations.stream()
+                .filter(allocation -> allocation.instance() == orphan.instance() && allocation.unit() == orphan.unit())
                 .findFirst()
                 .orElse(null);
-        if (there != null) {
-            boolean own = there.owner().equals(each.owner());
+        if (current != null) {
+            boolean sameHolder = current.owner().equals(candidate.holder());
             return address(
-                    each,
-                    own ? Fate.ADOPTED : Fate.COLLIDED,
+                    candidate,
+                    sameHolder ? AdoptionOutcome.ADOPTED : AdoptionOutcome.COLLIDED,
                     foundOn,
-                    there.owner().subscriber());
+                    current.owner().subscriber());
         }
-        return answers.stream()
-                .filter(answer ->
-                        answer.instance() == orphan.instance() && answer.owner().equals(each.owner()))
+        return allocations.stream()
+                .filter(allocation -> allocation.instance() == orphan.instance()
+                        && allocation.owner().equals(candidate.holder()))
                 .findFirst()
                 .map(instead -> address(
-                        each, Fate.QUARANTINED, foundOn, instead.prefix().toString()))
-                .orElseGet(() -> address(each, Fate.UNPLACED, foundOn, ""));
+                        candidate,
+                        AdoptionOutcome.QUARANTINED,
+                        foundOn,
+                        instead.prefix().toString()))
+                .orElseGet(() -> address(candidate, AdoptionOutcome.UNPLACED, foundOn, ""));
     }
 
-    private String name(OrphanSearch.Found each) {
-        ReplicaReport at = orphans.get(each);
+    private String name(OrphanSearch.Candidate candidate) {
+        ReplicaReport at = orphans.get(candidate);
         return at == null ? "" : at.name();
     }
 
-    private RecoveredAddress address(OrphanSearch.Found each, Fate fate, String foundOn, String now) {
-        PoolEntry pool = pool(each.orphan().instance());
-        Identity owner = each.owner();
+    private RecoveredAddress address(
+            OrphanSearch.Candidate candidate, AdoptionOutcome outcome, String foundOn, String now) {
+        PoolEntry pool = pool(candidate.orphan().instance());
+        Identity holder = candidate.holder();
         return RecoveredAddress.newBuilder()
                 .setSegment(incarnation.segment())
-                .setFate(fate.name())
+                .setFate(outcome.name())
                 .setPoolId(pool == null ? "" : pool.spec().id())
                 .setIp(
                         pool == null
                                 ? ""
-                                : AddressPlan.prefix(pool.spec(), each.orphan().unit())
+                                : AddressPlan.prefix(
+                                                pool.spec(), candidate.orphan().unit())
                                         .toString())
-                .setSubscriberId(owner.subscriber())
+                .setSubscriberId(holder.subscriber())
                 .setFoundOn(foundOn)
                 .setNow(now)
                 .build();
     }
 
     private @Nullable PoolEntry pool(int instance) {
-        byte[] row = ports.store().segment(incarnation.segment()).get(RowKeys.pool(instance));
+        byte[] row = context.store().segment(incarnation.segment()).get(RowKeys.pool(instance));
         return row == null ? null : PoolRow.decode(row).entry();
     }
 
@@ -146,27 +152,27 @@ final class RecoveryReport {
                 .setSegment(incarnation.segment())
                 .setIncarnation(incarnation.number())
                 .setKept(parent.live())
-                .setAdopted(count(Fate.ADOPTED))
-                .setQuarantined(count(Fate.QUARANTINED))
-                .setCollided(count(Fate.COLLIDED))
-                .setUnplaced(count(Fate.UNPLACED));
+                .setAdopted(count(AdoptionOutcome.ADOPTED))
+                .setQuarantined(count(AdoptionOutcome.QUARANTINED))
+                .setCollided(count(AdoptionOutcome.COLLIDED))
+                .setUnplaced(count(AdoptionOutcome.UNPLACED));
         String path = write(addresses, result);
         return RecoverEvent.newBuilder().setResult(result.setReport(path)).build();
     }
 
-    private long count(Fate fate) {
+    private long count(AdoptionOutcome outcome) {
         return addresses.stream()
-                .filter(address -> address.getFate().equals(fate.name()))
+                .filter(address -> address.getFate().equals(outcome.name()))
                 .count();
     }
 
-    private String write(List<RecoveredAddress> lines, RecoveryResult.Builder sums) {
+    private String write(List<RecoveredAddress> lines, RecoveryResult.Builder totals) {
         StringBuilder text = new StringBuilder();
         lines.forEach(line -> text.append(json(line)).append('\n'));
-        text.append(json(sums)).append('\n');
+        text.append(json(totals)).append('\n');
         String name = "segment-" + incarnation.segment() + "-incarnation-" + incarnation.number() + "-from-"
                 + source.name().replaceAll("[^A-Za-z0-9._-]", "_") + ".jsonl";
-        return ports.files()
+        return context.files()
                 .write(name, text.toString().getBytes(StandardCharsets.UTF_8))
                 .toString();
     }
@@ -182,17 +188,17 @@ final class RecoveryReport {
         return text(line);
     }
 
-    private String json(RecoveryResult.Builder sums) {
+    private String json(RecoveryResult.Builder totals) {
         Map<String, Object> line = new LinkedHashMap<>();
-        line.put("segment", sums.getSegment());
-        line.put("incarnation", sums.getIncarnation());
+        line.put("segment", totals.getSegment());
+        line.put("incarnation", totals.getIncarnation());
         line.put("source", source.name());
         line.put("gone_on_from_seq", incarnation.parent().seq());
-        line.put("kept", sums.getKept());
-        line.put("adopted", sums.getAdopted());
-        line.put("quarantined", sums.getQuarantined());
-        line.put("collided", sums.getCollided());
-        line.put("unplaced", sums.getUnplaced());
+        line.put("kept", totals.getKept());
+        line.put("adopted", totals.getAdopted());
+        line.put("quarantined", totals.getQuarantined());
+        line.put("collided", totals.getCollided());
+        line.put("unplaced", totals.getUnplaced());
         line.put("may_be_missing", losses);
         return text(line);
     }

@@ -50,56 +50,57 @@ import org.jspecify.annotations.Nullable;
  * <p>Single-threaded; blocks. Failures are thrown as {@link io.nexus.api.error.ProblemException}.
  */
 final class RecoveryRun implements RecoverySequencer.Steps {
-    private static final long DECIDE_NANOS = TimeUnit.SECONDS.toNanos(20);
-    private static final long BEGIN_NANOS = TimeUnit.SECONDS.toNanos(90);
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long COMMAND_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
+    private static final long GROUP_START_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(90);
+    private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     /**
      * The timeout for the local replicas to catch up while other segments are waiting. The final attempt waits longer.
      */
-    private static final long GLANCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long SHORT_CATCH_UP_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
-    private static final int ORPHANS_AT_ONCE = 200;
+    private static final long FINAL_CATCH_UP_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final int ORPHANS_PER_COMMAND = 200;
 
-    private final RecoveryContext ports;
+    private final RecoveryContext context;
     private final RecoverRequest request;
     private final Consumer<RecoverEvent> events;
     private final RandomGenerator random;
-    private final Survey survey;
-    private final Orphans orphans;
-    private final EndedPools ended;
+    private final RecoveryPeerClient survey;
+    private final OrphanCollector orphans;
+    private final PoolCatchUp poolCatchUp;
     private final TailReplay tails;
     /** The Raft groups that this run started, by segment. The local replicas may not reflect them yet. */
-    private final Map<Integer, Begun> begun = new HashMap<>();
+    private final Map<Integer, RebuiltGroup> started = new HashMap<>();
 
     /** A rebuilt segment that is not settled yet, with the orphans to submit to it. */
-    private record Begun(
+    private record RebuiltGroup(
             Incarnation incarnation,
             ReplicaReport source,
             List<String> losses,
-            Map<OrphanSearch.Found, ReplicaReport> orphans) {
-        RecoveryReport report(RecoveryContext ports) {
-            return new RecoveryReport(ports, incarnation, source, losses, orphans);
+            Map<OrphanSearch.Candidate, ReplicaReport> orphans) {
+        RecoveryReport report(RecoveryContext context) {
+            return new RecoveryReport(context, incarnation, source, losses, orphans);
         }
     }
 
-    RecoveryRun(RecoveryContext ports, RecoverRequest request, Consumer<RecoverEvent> events, RandomGenerator random) {
-        this.ports = ports;
+    RecoveryRun(
+            RecoveryContext context, RecoverRequest request, Consumer<RecoverEvent> events, RandomGenerator random) {
+        this.context = context;
         this.request = request;
         this.events = events;
         this.random = random;
-        this.survey = new Survey(ports);
-        this.orphans = new Orphans(ports.files(), survey, request.getAcceptDataLoss());
-        this.tails = new TailReplay(ports.files(), survey);
-        this.ended = new EndedPools(ports.store(), ports.incarnations());
+        this.survey = new RecoveryPeerClient(context);
+        this.orphans = new OrphanCollector(context.files(), survey, request.getAcceptDataLoss());
+        this.tails = new TailReplay(context.files(), survey);
+        this.poolCatchUp = new PoolCatchUp(context.store(), context.incarnations());
     }
 
     void run() throws InterruptedException {
-        ClusterPlan cluster = ports.layout().current();
-        List<Integer> asked = request.getSegmentsCount() > 0
+        ClusterPlan cluster = context.topology().current();
+        List<Integer> requested = request.getSegmentsCount() > 0
                 ? request.getSegmentsList().stream().distinct().sorted().toList()
                 : cluster.groups().boxed().toList();
-        for (int segment : asked) {
+        for (int segment : requested) {
             if (!cluster.has(segment)) {
                 throw Problem.of(
                                 Reason.INVALID_FIELD,
@@ -109,10 +110,10 @@ final class RecoveryRun implements RecoverySequencer.Steps {
                         .exception();
             }
         }
-        recover(asked);
+        recover(requested);
         if (request.getExecute() && request.getSegmentsCount() == 0) {
             // The replayed tail of the meta group may have created single-replica segments.
-            List<Integer> added = ports.layout()
+            List<Integer> added = context.topology()
                     .current()
                     .groups()
                     .filter(segment -> !cluster.has(segment))
@@ -126,17 +127,17 @@ final class RecoveryRun implements RecoverySequencer.Steps {
 
     private void recover(List<Integer> segments) throws InterruptedException {
         List<RebuildPlan> plans = plans(segments);
-        plans.forEach(plan -> events.accept(RecoveryMapper.survey(plan, survey, ports.layout())));
+        plans.forEach(plan -> events.accept(RecoveryMapper.surveyEvent(plan, survey, context.topology())));
         if (request.getExecute()) {
             new RecoverySequencer(request.getAcceptDataLoss(), this).run(plans);
         }
     }
 
     @Override
-    public RebuildPlan look(int segment) {
+    public RebuildPlan replan(int segment) {
         RebuildPlan plan = plans(List.of(segment)).get(0);
         if (plan.verdict() == RebuildPlan.Verdict.HEALTHY) {
-            say(plan.segment(), "has regained its quorum and needs no recovery: " + plan.reason());
+            reportProgress(plan.segment(), "has regained its quorum and needs no recovery: " + plan.reason());
         }
         return plan;
     }
@@ -145,34 +146,35 @@ final class RecoveryRun implements RecoverySequencer.Steps {
         Map<String, InspectReply> replies = survey.inspect(segments, false);
         List<RebuildPlan> plans = new ArrayList<>();
         for (int segment : segments) {
-            List<ReplicaReport> copies = survey.copies(segment, replies);
-            RebuildPlan plan = plan(segment, copies, replies);
+            List<ReplicaReport> replicas = survey.replicaReports(segment, replies);
+            RebuildPlan plan = plan(segment, replicas, replies);
             if (plan.verdict() != RebuildPlan.Verdict.HEALTHY) {
-                plan = plan(segment, survey.withLogs(segment, copies), replies).replayedOn(ports.selfId());
+                plan = plan(segment, survey.withLogs(segment, replicas), replies)
+                        .replayedOn(context.selfId());
             }
-            plans.add(orphans.checked(plan));
+            plans.add(orphans.checkEarlierRecoveries(plan));
         }
         return plans;
     }
 
-    private RebuildPlan plan(int segment, List<ReplicaReport> copies, Map<String, InspectReply> replies) {
+    private RebuildPlan plan(int segment, List<ReplicaReport> replicas, Map<String, InspectReply> replies) {
         return RebuildPlan.of(
                 segment,
-                ports.layout().current().seats().get(segment),
-                copies,
+                context.topology().current().seats().get(segment),
+                replicas,
                 request.getSource(),
-                survey.lastNumber(segment, replies),
-                ports.incarnations().of(segment));
+                survey.highestIncarnation(segment, replies),
+                context.incarnations().of(segment));
     }
 
     @Override
     public void rebuild(RebuildPlan plan) throws IOException, InterruptedException {
         ReplicaReport source = Objects.requireNonNull(plan.source());
-        say(plan.segment(), "searching for allocations that only other replicas have");
-        Map<OrphanSearch.Found, ReplicaReport> found =
-                plan.segment() == META_SEGMENT ? new HashMap<>() : orphans.of(plan);
+        reportProgress(plan.segment(), "searching for allocations that only other replicas have");
+        Map<OrphanSearch.Candidate, ReplicaReport> found =
+                plan.segment() == META_SEGMENT ? new HashMap<>() : orphans.collect(plan);
         Incarnation next =
-                plan.incarnation(random.nextLong(), ports.incarnations().number(META_SEGMENT));
+                plan.incarnation(random.nextLong(), context.incarnations().number(META_SEGMENT));
         TailPlan tailPlan = plan.tails();
         if (tailPlan.replayed() != null
                 || (plan.segment() != META_SEGMENT && !tailPlan.conflicting().isEmpty())) {
@@ -181,15 +183,15 @@ final class RecoveryRun implements RecoverySequencer.Steps {
                 return;
             }
         }
-        Begun group = new Begun(next, source, plan.losses(), found);
+        RebuiltGroup group = new RebuiltGroup(next, source, plan.losses(), found);
         if (plan.segment() != META_SEGMENT) {
-            group.report(ports).begun(survey::share);
+            group.report(context).saveOrphans(survey::replicateOrphans);
         }
-        say(plan.segment(), "committing the decision for incarnation " + next.number());
+        reportProgress(plan.segment(), "committing the decision for incarnation " + next.number());
         decide(next);
-        say(plan.segment(), "waiting for the new Raft group");
-        awaitBegun(next);
-        begun.put(plan.segment(), group);
+        reportProgress(plan.segment(), "waiting for the new Raft group");
+        awaitGroupStart(next);
+        started.put(plan.segment(), group);
     }
 
     /**
@@ -200,13 +202,13 @@ final class RecoveryRun implements RecoverySequencer.Steps {
      * @return the incarnation to decide on; null if the old Raft group regained its quorum meanwhile
      */
     private @Nullable Incarnation replayTails(
-            RebuildPlan plan, Incarnation planned, Map<OrphanSearch.Found, ReplicaReport> found)
+            RebuildPlan plan, Incarnation planned, Map<OrphanSearch.Candidate, ReplicaReport> found)
             throws IOException, InterruptedException {
         int segment = plan.segment();
         TailPlan.Tail tail = plan.tails().replayed();
         try (ScratchCopy copy = tails.copySource(plan)) {
             if (tail != null) {
-                say(
+                reportProgress(
                         segment,
                         "replaying entries " + tail.firstIndex() + " to "
                                 + tail.log().lastIndex() + " of the log of "
@@ -219,13 +221,13 @@ final class RecoveryRun implements RecoverySequencer.Steps {
                 found.putAll(tails.conflicts(plan, copy.rows()));
             }
             Position parent = tail == null ? null : copy.fork(planned.number(), random.nextLong());
-            if (look(segment).verdict() == RebuildPlan.Verdict.HEALTHY) {
+            if (replan(segment).verdict() == RebuildPlan.Verdict.HEALTHY) {
                 return null;
             }
             if (parent == null) {
                 return planned;
             }
-            new StagedCopies(ports.files()).stage(copy);
+            new StagedCopies(context.files()).stage(copy);
             return new Incarnation(segment, planned.number() + 1, planned.nonce(), parent, planned.members(), true);
         }
     }
@@ -241,10 +243,10 @@ final class RecoveryRun implements RecoverySequencer.Steps {
                             loss)
                     .exception();
         }
-        say(segment, loss);
+        reportProgress(segment, loss);
     }
 
-    private void say(int segment, String message) {
+    private void reportProgress(int segment, String message) {
         events.accept(RecoverEvent.newBuilder()
                 .setProgress(RecoveryProgress.newBuilder().setSegment(segment).setMessage(message))
                 .build());
@@ -256,7 +258,7 @@ final class RecoveryRun implements RecoverySequencer.Steps {
             return;
         }
         for (String member : next.members()) {
-            String refusal = survey.agree(member, next);
+            String refusal = survey.proposeMetaIncarnation(member, next);
             if (refusal != null) {
                 throw Problem.of(
                                 Reason.NO_LEADER,
@@ -267,21 +269,21 @@ final class RecoveryRun implements RecoverySequencer.Steps {
             }
         }
         // The other nodes would learn the decision from the feed, but this makes them leave the old Raft group at once.
-        survey.roster().stream()
+        survey.nodes().stream()
                 .filter(node -> !next.members().contains(node.nodeId()))
-                .forEach(node -> survey.agree(node.nodeId(), next));
+                .forEach(node -> survey.proposeMetaIncarnation(node.nodeId(), next));
     }
 
-    private void awaitBegun(Incarnation next) {
-        long end = System.nanoTime() + BEGIN_NANOS;
-        while (System.nanoTime() - end < 0) {
+    private void awaitGroupStart(Incarnation next) {
+        long deadlineNanos = System.nanoTime() + GROUP_START_TIMEOUT_NANOS;
+        while (System.nanoTime() - deadlineNanos < 0) {
             Map<String, InspectReply> replies = survey.inspect(List.of(next.segment()), false);
-            boolean begun = survey.copies(next.segment(), replies).stream()
-                    .anyMatch(copy -> copy.ready() && copy.hosted() == next.number());
-            if (begun) {
+            boolean started = survey.replicaReports(next.segment(), replies).stream()
+                    .anyMatch(replica -> replica.readyLeader() && replica.hostedIncarnation() == next.number());
+            if (started) {
                 return;
             }
-            LockSupport.parkNanos(LOOK_NANOS);
+            LockSupport.parkNanos(POLL_INTERVAL_NANOS);
         }
         throw Problem.of(
                         Reason.NO_LEADER,
@@ -289,22 +291,22 @@ final class RecoveryRun implements RecoverySequencer.Steps {
                                 + " seconds. Check the nodes' logs, then repeat the command.",
                         next.number(),
                         next.segment(),
-                        TimeUnit.NANOSECONDS.toSeconds(BEGIN_NANOS))
+                        TimeUnit.NANOSECONDS.toSeconds(GROUP_START_TIMEOUT_NANOS))
                 .exception();
     }
 
     @Override
     public boolean settle(int segment) throws IOException, InterruptedException {
-        Begun group = unsettled(segment);
+        RebuiltGroup group = unsettledGroup(segment);
         if (group == null) {
             return false;
         }
-        say(
+        reportProgress(
                 segment,
                 segment == META_SEGMENT
                         ? "collecting the pools from the segments"
                         : "adopting the allocations of other replicas");
-        RecoveryReport report = group.report(ports);
+        RecoveryReport report = group.report(context);
         if (segment == META_SEGMENT) {
             settlePools();
         } else {
@@ -317,34 +319,36 @@ final class RecoveryRun implements RecoverySequencer.Steps {
     /**
      * Returns the segment's pending work, from this run or from an interrupted one, or null if the segment is settled.
      */
-    private @Nullable Begun unsettled(int segment) throws IOException {
-        Begun group = begun.get(segment);
+    private @Nullable RebuiltGroup unsettledGroup(int segment) throws IOException {
+        RebuiltGroup group = started.get(segment);
         if (segment == META_SEGMENT && group != null) {
             return group; // The local catalogue may lag. For other segments, the pool update has already waited for the
             // local replica.
         }
-        Incarnation next = ports.incarnations().of(segment);
-        if (next == null || !PendingOrphanStore.is(ports.store(), segment)) {
+        Incarnation next = context.incarnations().of(segment);
+        if (next == null || !PendingOrphanStore.isUnsettled(context.store(), segment)) {
             return null;
         }
         if (group != null) {
             return group;
         }
-        Map<OrphanSearch.Found, ReplicaReport> found =
-                segment == META_SEGMENT ? Map.of() : orphans.writtenDown(PendingOrphanStore.Rebuilt.as(next));
-        return new Begun(next, ReplicaReport.gone("", "before"), List.of(), found);
+        Map<OrphanSearch.Candidate, ReplicaReport> found =
+                segment == META_SEGMENT ? Map.of() : orphans.requireSaved(PendingOrphanStore.RecoveryId.of(next));
+        return new RebuiltGroup(next, ReplicaReport.unreachable("", "before"), List.of(), found);
     }
 
-    private void adopt(Begun group, RecoveryReport report) throws InterruptedException {
+    private void adopt(RebuiltGroup group, RecoveryReport report) throws InterruptedException {
         Incarnation next = group.incarnation;
-        List<OrphanSearch.Found> all = List.copyOf(group.orphans.keySet());
-        for (int from = 0; from == 0 || from < all.size(); from += ORPHANS_AT_ONCE) {
-            List<OrphanSearch.Found> some = all.subList(from, Math.min(all.size(), from + ORPHANS_AT_ONCE));
-            boolean last = from + ORPHANS_AT_ONCE >= all.size();
+        List<OrphanSearch.Candidate> all = List.copyOf(group.orphans.keySet());
+        for (int from = 0; from == 0 || from < all.size(); from += ORPHANS_PER_COMMAND) {
+            List<OrphanSearch.Candidate> batch = all.subList(from, Math.min(all.size(), from + ORPHANS_PER_COMMAND));
+            boolean last = from + ORPHANS_PER_COMMAND >= all.size();
             Command command = new Command.AdoptOrphans(
-                    next.number(), some.stream().map(OrphanSearch.Found::orphan).toList(), last);
+                    next.number(),
+                    batch.stream().map(OrphanSearch.Candidate::orphan).toList(),
+                    last);
             Outcome.Accepted accepted = submit(next.segment(), command, random.nextLong());
-            report.settled(some, accepted.allocations(), events);
+            report.recordOutcomes(batch, accepted.allocations(), events);
         }
     }
 
@@ -353,17 +357,18 @@ final class RecoveryRun implements RecoverySequencer.Steps {
      * step.
      */
     @Override
-    public void inform(int segment, boolean isLast) throws InterruptedException {
+    public void updatePools(int segment, boolean isFinalAttempt) throws InterruptedException {
         if (segment == META_SEGMENT) {
             return;
         }
-        Begun group = begun.get(segment);
-        int incarnation = group == null ? ports.incarnations().number(segment) : group.incarnation.number();
-        for (Command command : ended.news(segment, incarnation, isLast ? PATIENCE_NANOS : GLANCE_NANOS)) {
+        RebuiltGroup group = started.get(segment);
+        int incarnation = group == null ? context.incarnations().number(segment) : group.incarnation.number();
+        for (Command command : poolCatchUp.commands(
+                segment, incarnation, isFinalAttempt ? FINAL_CATCH_UP_TIMEOUT_NANOS : SHORT_CATCH_UP_TIMEOUT_NANOS)) {
             if (command instanceof Command.EndPool) {
-                end(segment, command);
+                deletePool(segment, command);
             } else if (command instanceof Command.SealPool) {
-                decided(segment, command, random.nextLong()); // The segment rejects this while the pool is in use.
+                execute(segment, command, random.nextLong()); // The segment rejects this while the pool is in use.
             } else {
                 submit(segment, command, random.nextLong());
             }
@@ -371,10 +376,10 @@ final class RecoveryRun implements RecoverySequencer.Steps {
     }
 
     /** Repeats the deletion until it completes. Each command ends a limited number of allocations. */
-    private void end(int segment, Command end) {
-        Outcome outcome = decided(segment, end, random.nextLong());
+    private void deletePool(int segment, Command command) {
+        Outcome outcome = execute(segment, command, random.nextLong());
         while (outcome instanceof Outcome.Rejected rejected && rejected.reason() == Reason.OVERLOADED) {
-            outcome = decided(segment, end, random.nextLong());
+            outcome = execute(segment, command, random.nextLong());
         }
         requireAccepted(outcome);
     }
@@ -393,7 +398,7 @@ final class RecoveryRun implements RecoverySequencer.Steps {
     private InspectReply poolsInTails() throws IOException, InterruptedException {
         InspectReply.Builder pools = InspectReply.newBuilder();
         for (RebuildPlan plan :
-                plans(ports.layout().current().segments().boxed().toList())) {
+                plans(context.topology().current().segments().boxed().toList())) {
             TailPlan.Tail tail = plan.tails().replayed();
             if (tail != null && tail.log().lastPoolChange() >= tail.firstIndex()) {
                 try (ScratchCopy copy = tails.copySource(plan)) {
@@ -406,7 +411,7 @@ final class RecoveryRun implements RecoverySequencer.Steps {
     }
 
     private Outcome.Accepted submit(int segment, Command command, long commandId) throws InterruptedException {
-        return requireAccepted(decided(segment, command, commandId));
+        return requireAccepted(execute(segment, command, commandId));
     }
 
     private static Outcome.Accepted requireAccepted(Outcome outcome) {
@@ -417,10 +422,10 @@ final class RecoveryRun implements RecoverySequencer.Steps {
         throw Problem.of(rejected.reason(), "%s", rejected.detail()).exception();
     }
 
-    private Outcome decided(int segment, Command command, long commandId) {
+    private Outcome execute(int segment, Command command, long commandId) {
         try {
-            return ports.router()
-                    .submit(segment, commandId, command, System.nanoTime() + DECIDE_NANOS)
+            return context.router()
+                    .submit(segment, commandId, command, System.nanoTime() + COMMAND_TIMEOUT_NANOS)
                     .join()
                     .outcome();
         } catch (CompletionException e) {

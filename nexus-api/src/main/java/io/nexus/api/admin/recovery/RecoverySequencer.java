@@ -37,7 +37,7 @@ final class RecoverySequencer {
     /** The operations on one segment. */
     interface Steps {
         /** Surveys the segment again and returns a fresh plan. */
-        RebuildPlan look(int segment);
+        RebuildPlan replan(int segment);
 
         /** Starts a new Raft group, which refuses new allocations until it is settled. */
         void rebuild(RebuildPlan lost) throws IOException, InterruptedException;
@@ -45,9 +45,9 @@ final class RecoverySequencer {
         /**
          * Sends a segment the pool changes that it missed. Throws {@link ProblemException} if they are not known yet.
          *
-         * @param isLast true for the final attempt, which may wait longer because it delays no healthy segment
+         * @param isFinalAttempt true for the final attempt, which may wait longer because it delays no healthy segment
          */
-        void inform(int segment, boolean isLast) throws InterruptedException;
+        void updatePools(int segment, boolean isFinalAttempt) throws InterruptedException;
 
         /** Submits the pending orphans and settles the segment. Returns false if it was already settled. */
         boolean settle(int segment) throws IOException, InterruptedException;
@@ -67,25 +67,26 @@ final class RecoverySequencer {
     void run(List<RebuildPlan> surveyed) throws InterruptedException {
         surveyed.forEach(this::check);
         List<ProblemException> failures = new ArrayList<>();
-        List<Integer> late = new ArrayList<>();
+        List<Integer> deferred = new ArrayList<>();
         // An earlier recovery may have left the catalogue unsettled, which blocks the pool updates of all segments.
-        if (surveyed.stream().noneMatch(plan -> plan.segment() == META_SEGMENT) && open(META_SEGMENT, false) != null) {
-            late.add(META_SEGMENT);
+        if (surveyed.stream().noneMatch(plan -> plan.segment() == META_SEGMENT)
+                && finish(META_SEGMENT, false) != null) {
+            deferred.add(META_SEGMENT);
         }
-        for (RebuildPlan seen : surveyed) {
-            int segment = seen.segment();
-            ProblemException problem = seen.verdict() == Verdict.LOST ? rebuild(segment) : null;
+        for (RebuildPlan surveyedPlan : surveyed) {
+            int segment = surveyedPlan.segment();
+            ProblemException problem = surveyedPlan.verdict() == Verdict.LOST ? rebuild(segment) : null;
             if (problem != null && segment == META_SEGMENT) {
                 throw problem;
             }
             if (problem != null) {
                 failures.add(problem);
-            } else if (open(segment, false) != null) {
-                late.add(segment);
+            } else if (finish(segment, false) != null) {
+                deferred.add(segment);
             }
         }
-        for (int segment : late) {
-            ProblemException problem = open(segment, true);
+        for (int segment : deferred) {
+            ProblemException problem = finish(segment, true);
             if (problem != null) {
                 failures.add(problem);
             }
@@ -97,8 +98,8 @@ final class RecoverySequencer {
 
     /** Returns the failure, or null if the segment was rebuilt or has regained its quorum. */
     private @Nullable ProblemException rebuild(int segment) throws InterruptedException {
-        return failure(segment, () -> {
-            RebuildPlan plan = steps.look(segment);
+        return attempt(segment, () -> {
+            RebuildPlan plan = steps.replan(segment);
             check(plan);
             if (plan.verdict() == Verdict.LOST) {
                 steps.rebuild(plan);
@@ -107,16 +108,17 @@ final class RecoverySequencer {
     }
 
     /** Updates the segment's pools and settles it. Returns the failure, or null on success. */
-    private @Nullable ProblemException open(int segment, boolean isLast) throws InterruptedException {
-        return failure(segment, () -> {
-            steps.inform(segment, isLast);
+    private @Nullable ProblemException finish(int segment, boolean isFinalAttempt) throws InterruptedException {
+        return attempt(segment, () -> {
+            steps.updatePools(segment, isFinalAttempt);
             if (!settled.contains(segment)) {
                 boolean isSettled = steps.settle(segment);
                 settled.add(segment);
                 if (isSettled) {
-                    steps.inform(
+                    steps.updatePools(
                             segment,
-                            isLast); // Some pools are deleted only if empty, which is known only after adoption.
+                            isFinalAttempt); // Some pools are deleted only if empty, which is known only after
+                                             // adoption.
                 }
             }
         });
@@ -124,23 +126,23 @@ final class RecoverySequencer {
 
     /** One step in the recovery of a segment. */
     @FunctionalInterface
-    private interface Part {
+    private interface Action {
         void run() throws IOException, InterruptedException;
     }
 
-    private static @Nullable ProblemException failure(int segment, Part part) throws InterruptedException {
+    private static @Nullable ProblemException attempt(int segment, Action action) throws InterruptedException {
         try {
-            part.run();
+            action.run();
             return null;
         } catch (ProblemException e) {
             return e;
         } catch (IOException | UncheckedIOException | StorageFailure | MalformedBytes e) {
-            return brokeOff(segment, e);
+            return segmentFailure(segment, e);
         }
     }
 
     /** Turns an unreadable replica or recovery file into a failure of this segment alone. */
-    private static ProblemException brokeOff(int segment, Exception cause) {
+    private static ProblemException segmentFailure(int segment, Exception cause) {
         LOG.atWarn().addKeyValue("segment", segment).setCause(cause).log("Recovery of a segment failed");
         return Problem.retry(
                         Reason.OWNER_UNREACHABLE,
@@ -166,7 +168,7 @@ final class RecoverySequencer {
                             outdated.name())
                     .exception();
         }
-        if (plan.verdict() == Verdict.LOST && plan.mayLose() && !acceptDataLoss) {
+        if (plan.verdict() == Verdict.LOST && plan.mayLoseData() && !acceptDataLoss) {
             throw Problem.field(
                             "accept_data_loss",
                             "Recovering %s may lose acknowledged writes: %s. If the missing nodes cannot return, add"

@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  * @param position the last applied position; null if the node has no rows
  * @param intact false if the node suspects that its rows are corrupt, or is replacing them
  * @param branches the replica's fork table
- * @param hosted the incarnation of the Raft group in which the node votes; 0 if there is none
- * @param ready true if the node leads that group and serves requests
+ * @param hostedIncarnation the incarnation of the Raft group in which the node votes; 0 if there is none
+ * @param readyLeader true if the node leads that group and serves requests
  * @param logEnd the last index in the node's Raft log, committed or not; -1 if it has no log
- * @param heard the highest sequence number in the replica's incarnation that peers have reported to the node
+ * @param highestPeerSeq the highest sequence number in the replica's incarnation that peers have reported to the node
  * @param unsettled true if the segment was rebuilt and this replica has not applied the adoption of the orphans
- * @param findings the earlier recoveries whose orphans the node has on disk
+ * @param savedRecoveries the earlier recoveries whose orphans the node has on disk
  * @param logs the segment's Raft logs on the node; null if they were not requested, or if its version cannot send them
  */
 record ReplicaReport(
@@ -28,12 +28,12 @@ record ReplicaReport(
         @Nullable Position position,
         boolean intact,
         Branches branches,
-        int hosted,
-        boolean ready,
+        int hostedIncarnation,
+        boolean readyLeader,
         long logEnd,
-        long heard,
+        long highestPeerSeq,
         boolean unsettled,
-        List<PendingOrphanStore.Rebuilt> findings,
+        List<PendingOrphanStore.RecoveryId> savedRecoveries,
         @Nullable List<LogSummary> logs) {
 
     /** Creates a report without saved orphans or log summaries. */
@@ -44,13 +44,24 @@ record ReplicaReport(
             @Nullable Position position,
             boolean intact,
             Branches branches,
-            int hosted,
-            boolean ready,
+            int hostedIncarnation,
+            boolean readyLeader,
             long logEnd,
-            long heard,
+            long highestPeerSeq,
             boolean unsettled) {
         this(
-                nodeId, name, reachable, position, intact, branches, hosted, ready, logEnd, heard, unsettled, List.of(),
+                nodeId,
+                name,
+                reachable,
+                position,
+                intact,
+                branches,
+                hostedIncarnation,
+                readyLeader,
+                logEnd,
+                highestPeerSeq,
+                unsettled,
+                List.of(),
                 null);
     }
 
@@ -58,8 +69,8 @@ record ReplicaReport(
      * Adds the log summaries. A node that never stored a row counts as an empty replica at {@code genesis}, provided
      * that its log starts there.
      */
-    ReplicaReport withLogs(List<LogSummary> described, Position genesis) {
-        boolean isEmpty = position == null && described.stream().anyMatch(log -> log.continues(genesis));
+    ReplicaReport withLogs(List<LogSummary> summaries, Position genesis) {
+        boolean isEmpty = position == null && summaries.stream().anyMatch(log -> log.continues(genesis));
         return new ReplicaReport(
                 nodeId,
                 name,
@@ -67,16 +78,16 @@ record ReplicaReport(
                 isEmpty ? genesis : position,
                 intact,
                 branches,
-                hosted,
-                ready,
+                hostedIncarnation,
+                readyLeader,
                 logEnd,
-                heard,
+                highestPeerSeq,
                 unsettled,
-                findings,
-                described);
+                savedRecoveries,
+                summaries);
     }
 
-    static ReplicaReport gone(String nodeId, String name) {
+    static ReplicaReport unreachable(String nodeId, String name) {
         return new ReplicaReport(nodeId, name, false, null, false, Branches.NONE, 0, false, -1, 0, false);
     }
 

@@ -74,7 +74,7 @@ record TailPlan(@Nullable Tail replayed, List<Tail> conflicting, List<String> lo
             ReplicaReport copy, LogSummary log, Position rows, List<Tail> candidates, List<String> losses) {
         if (log.continues(rows)) {
             candidates.add(new Tail(copy, log, log.indexAfter(rows)));
-            if (log.incarnation() == copy.hosted() && log.lastIndex() < copy.logEnd()) {
+            if (log.incarnation() == copy.hostedIncarnation() && log.lastIndex() < copy.logEnd()) {
                 losses.add("the log of " + copy.name() + " cannot be read after entry " + log.lastIndex());
             }
             return;
@@ -88,7 +88,7 @@ record TailPlan(@Nullable Tail replayed, List<Tail> conflicting, List<String> lo
 
     private static void addUnreadLoss(ReplicaReport copy, Position rows, List<String> losses) {
         Position own = Objects.requireNonNullElse(copy.position(), Position.start(rows.stream(), 1, 0));
-        long applied = own.incarnation() < copy.hosted() ? -1 : own.index();
+        long applied = own.incarnation() < copy.hostedIncarnation() ? -1 : own.index();
         if (copy.reachable() && copy.logEnd() > applied) {
             losses.add("the log of " + copy.name() + " goes on to entry " + copy.logEnd() + ", its rows end at "
                     + applied + ", and its version cannot send the log: restart it with this version first");

@@ -25,9 +25,9 @@ final class TailReplay {
 
     /** Access to the rows and logs of the reachable nodes, including this one. */
     interface Survivors {
-        ReplicaRowCursor open(ReplicaReport copy, int segment) throws IOException;
+        ReplicaRowCursor open(ReplicaReport replica, int segment) throws IOException;
 
-        LogReader log(ReplicaReport copy, int segment, int incarnation);
+        LogReader log(ReplicaReport replica, int segment, int incarnation);
     }
 
     TailReplay(RecoveryFiles files, Survivors survivors) {
@@ -63,9 +63,9 @@ final class TailReplay {
      *
      * @param recovered the rows from which the segment continues
      */
-    Map<OrphanSearch.Found, ReplicaReport> conflicts(RebuildPlan plan, RowReader recovered)
+    Map<OrphanSearch.Candidate, ReplicaReport> conflicts(RebuildPlan plan, RowReader recovered)
             throws IOException, InterruptedException {
-        Map<OrphanSearch.Found, ReplicaReport> orphans = new LinkedHashMap<>();
+        Map<OrphanSearch.Candidate, ReplicaReport> orphans = new LinkedHashMap<>();
         for (Tail tail : plan.tails().conflicting()) {
             try (ScratchCopy copy = copySource(plan)) {
                 if (!replay(copy, tail, tail.firstIndex() - 1)) {
@@ -76,7 +76,7 @@ final class TailReplay {
                 copy.allocationsAfter(common, found -> {
                     byte[] row = recovered.get(RowKeys.allocation(
                             found.orphan().instance(), found.orphan().unit()));
-                    if (!OrphanSearch.isIn(
+                    if (!OrphanSearch.covers(
                             row, AllocationRow.decode(found.orphan().row()))) {
                         orphans.put(found, tail.node());
                     }

@@ -52,7 +52,7 @@ class EndedPoolsTest {
     }
 
     /** @param rebuilt segments */
-    private EndedPools copies(int... rebuilt) {
+    private PoolCatchUp copies(int... rebuilt) {
         List<RowUpdate> catalogue = new ArrayList<>();
         for (PoolEntry pool : List.of(same, after)) {
             catalogue.add(new RowUpdate(CatalogueKeys.entry(pool.instance()), null, PoolEntryCodec.encode(pool)));
@@ -73,29 +73,29 @@ class EndedPoolsTest {
             pools.add(new RowUpdate(RowKeys.pool(pool.instance()), null, row));
         }
         store.segment(SEGMENT).commit(at(SEGMENT, 2), pools);
-        return new EndedPools(store, new Incarnations(store.segment(0), new RecoveryFiles(dir)));
+        return new PoolCatchUp(store, new Incarnations(store.segment(0), new RecoveryFiles(dir)));
     }
 
     @Test
     void news_ofDeletedAndChangedPools_andOfNoOthers() {
-        assertThat(copies(SEGMENT).news(SEGMENT, 2, 0))
+        assertThat(copies(SEGMENT).commands(SEGMENT, 2, 0))
                 .containsExactly(new Command.EndPool(gone.instance()), new Command.OpenPool(after));
     }
 
     @Test
     void news_fromARebuiltCatalogue_endsOnlyWhatIsEmpty() {
-        assertThat(copies(SEGMENT, 0).news(SEGMENT, 2, 0))
+        assertThat(copies(SEGMENT, 0).commands(SEGMENT, 2, 0))
                 .containsExactly(new Command.SealPool(gone.instance()), new Command.OpenPool(after));
     }
 
     @Test
     void news_fromARebuiltCatalogue_endsWhatAnotherPoolHasTakenThePlaceOf() {
         others.add(TestLog.pool("other", "10.2.0.128/25", 9, 1));
-        assertThat(copies(SEGMENT, 0).news(SEGMENT, 2, 0)).contains(new Command.EndPool(gone.instance()));
+        assertThat(copies(SEGMENT, 0).commands(SEGMENT, 2, 0)).contains(new Command.EndPool(gone.instance()));
     }
 
     @Test
     void news_forASegmentThatWasNeverRebuilt_isNone() {
-        assertThat(copies().news(SEGMENT, 1, 0)).isEmpty();
+        assertThat(copies().commands(SEGMENT, 1, 0)).isEmpty();
     }
 }

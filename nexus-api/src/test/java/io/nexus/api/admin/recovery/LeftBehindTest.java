@@ -55,12 +55,12 @@ class LeftBehindTest {
             new OrphanRecorder("n2", files).beforeBranchReplaced(rows, branches);
         }
         List<String> owners = new ArrayList<>();
-        for (LatePages.Page page : LatePages.waiting(files)) {
+        for (LateOrphanFiles.Page page : LateOrphanFiles.pending(files)) {
             assertThat(page.segment()).isEqualTo(SEGMENT);
             assertThat(page.incarnation()).isEqualTo(incarnation);
             page.read().forEach((found, at) -> {
                 assertThat(at.name()).isEqualTo("n2");
-                owners.add(found.owner().subscriber());
+                owners.add(found.holder().subscriber());
             });
         }
         return owners;
@@ -76,8 +76,8 @@ class LeftBehindTest {
             log.allocate(POOL, "s" + i);
         }
         assertThat(left(new RecoveryFiles(dir), fork)).hasSize(4_500).doesNotContain("seen");
-        assertThat(LatePages.waiting(new RecoveryFiles(dir)))
-                .extracting(LatePages.Page::number)
+        assertThat(LateOrphanFiles.pending(new RecoveryFiles(dir)))
+                .extracting(LateOrphanFiles.Page::number)
                 .containsExactly(1, 2, 3);
     }
 
@@ -88,16 +88,16 @@ class LeftBehindTest {
         long fork = seq();
         log.allocate(POOL, "found");
         RecoveryFiles files = new RecoveryFiles(dir);
-        OrphanSearch.Found found = first(new RecoveryFiles(dir.resolve("other")), fork);
+        OrphanSearch.Candidate found = first(new RecoveryFiles(dir.resolve("other")), fork);
         Incarnation rebuilt = new Incarnation(SEGMENT, 2, 5, Position.start(SEGMENT, 1, 7), List.of("n1"), true);
-        PendingOrphanStore.pages(rebuilt, Map.of(found, ReplicaReport.gone("", "n2")))
-                .forEach(page -> PendingOrphanStore.keep(files, page));
+        PendingOrphanStore.toPages(rebuilt, Map.of(found, ReplicaReport.unreachable("", "n2")))
+                .forEach(page -> PendingOrphanStore.save(files, page));
         log.allocate(POOL, "late");
 
         assertThat(left(files, fork)).containsExactly("late");
-        assertThat(Objects.requireNonNull(PendingOrphanStore.found(files, PendingOrphanStore.Rebuilt.as(rebuilt)))
+        assertThat(Objects.requireNonNull(PendingOrphanStore.load(files, PendingOrphanStore.RecoveryId.of(rebuilt)))
                         .keySet())
-                .extracting(each -> each.owner().subscriber())
+                .extracting(each -> each.holder().subscriber())
                 .containsExactly("found");
     }
 
@@ -110,20 +110,21 @@ class LeftBehindTest {
         store.segment(SEGMENT).commit(other, List.of(new RowUpdate(RowKeys.allocation(1, 9), null, row.encode())));
         assertThat(left(new RecoveryFiles(dir), 0, 2)).containsExactly("anna");
 
-        LatePages.Page page = LatePages.waiting(new RecoveryFiles(dir)).get(0);
-        assertThat(page.isBefore(incarnation(2, 9)))
+        LateOrphanFiles.Page page =
+                LateOrphanFiles.pending(new RecoveryFiles(dir)).get(0);
+        assertThat(page.isSupersededBy(incarnation(2, 9)))
                 .as("this node has not heard of what came after it")
                 .isFalse();
-        assertThat(page.isBefore(incarnation(2, 5))).isTrue();
-        assertThat(page.isBefore(incarnation(3, 9))).isTrue();
+        assertThat(page.isSupersededBy(incarnation(2, 5))).isTrue();
+        assertThat(page.isSupersededBy(incarnation(3, 9))).isTrue();
     }
 
     private static Incarnation incarnation(int number, long nonce) {
         return new Incarnation(SEGMENT, number, nonce, Position.start(SEGMENT, 1, 7), List.of("n1"), true);
     }
 
-    private OrphanSearch.Found first(RecoveryFiles files, long fork) throws IOException {
+    private OrphanSearch.Candidate first(RecoveryFiles files, long fork) throws IOException {
         assertThat(left(files, fork)).hasSize(1);
-        return LatePages.waiting(files).get(0).read().keySet().iterator().next();
+        return LateOrphanFiles.pending(files).get(0).read().keySet().iterator().next();
     }
 }

@@ -72,10 +72,10 @@ class OrphanSearchTest {
         return new FormerRow(FormerRow.Kind.KEPT, Identity.of(subscriber), 2, 1, 1, 1_000, 60_000, 0);
     }
 
-    private List<OrphanSearch.Found> search() throws Exception {
+    private List<OrphanSearch.Candidate> search() throws Exception {
         try (ReplicaRowCursor mine = theirs.open();
                 ReplicaRowCursor other = ours.open()) {
-            return OrphanSearch.in(mine, other, row -> row.seq() <= forkSeq);
+            return OrphanSearch.find(mine, other, row -> row.seq() <= forkSeq);
         }
     }
 
@@ -90,7 +90,8 @@ class OrphanSearchTest {
                 .with(9, of("last"));
         ours.with(1, of("same")).with(2, of("anna")).with(4, of("only-here")).with(5, formerOf("ended-here"));
         assertThat(search())
-                .extracting(found -> found.orphan().unit() + " " + found.owner().subscriber())
+                .extracting(
+                        found -> found.orphan().unit() + " " + found.holder().subscriber())
                 .containsExactly("2 walter", "3 only-there", "5 ended-here", "9 last");
     }
 
@@ -126,18 +127,18 @@ class OrphanSearchTest {
     void whatWasFound_isThereAgainAfterARestart() throws Exception {
         theirs.with(3, of("walter"));
         Incarnation incarnation = new Incarnation(SEGMENT, 2, 5, Position.start(SEGMENT, 1, 9), List.of("n1"), true);
-        Map<OrphanSearch.Found, ReplicaReport> orphans = new LinkedHashMap<>();
-        search().forEach(found -> orphans.put(found, ReplicaReport.gone("id", "n4")));
+        Map<OrphanSearch.Candidate, ReplicaReport> orphans = new LinkedHashMap<>();
+        search().forEach(found -> orphans.put(found, ReplicaReport.unreachable("id", "n4")));
         RecoveryFiles files = new RecoveryFiles(dir.resolve("recovery"));
-        assertThat(PendingOrphanStore.found(files, PendingOrphanStore.Rebuilt.as(incarnation)))
+        assertThat(PendingOrphanStore.load(files, PendingOrphanStore.RecoveryId.of(incarnation)))
                 .isNull();
-        PendingOrphanStore.pages(incarnation, orphans).forEach(page -> PendingOrphanStore.keep(files, page));
+        PendingOrphanStore.toPages(incarnation, orphans).forEach(page -> PendingOrphanStore.save(files, page));
 
-        Map<OrphanSearch.Found, ReplicaReport> again = Objects.requireNonNull(PendingOrphanStore.found(
-                new RecoveryFiles(dir.resolve("recovery")), PendingOrphanStore.Rebuilt.as(incarnation)));
+        Map<OrphanSearch.Candidate, ReplicaReport> again = Objects.requireNonNull(PendingOrphanStore.load(
+                new RecoveryFiles(dir.resolve("recovery")), PendingOrphanStore.RecoveryId.of(incarnation)));
         assertThat(again.values()).extracting(ReplicaReport::name).containsExactly("n4");
-        OrphanSearch.Found found = again.keySet().iterator().next();
-        assertThat(found.owner()).isEqualTo(Identity.of("walter"));
+        OrphanSearch.Candidate found = again.keySet().iterator().next();
+        assertThat(found.holder()).isEqualTo(Identity.of("walter"));
         assertThat(found.orphan().row())
                 .isEqualTo(orphans.keySet().iterator().next().orphan().row());
     }
@@ -148,16 +149,16 @@ class OrphanSearchTest {
         Incarnation other = new Incarnation(0, 2, 6, Position.start(0, 1, 9), List.of("n2"), true);
         Incarnation third = new Incarnation(0, 3, 6, Position.start(0, 1, 9), List.of("n2"), true);
         RecoveryFiles files = new RecoveryFiles(dir.resolve("recovery"));
-        assertThat(files.agree(second)).isNull();
-        assertThat(files.agree(second)).isNull();
-        assertThat(files.agree(other)).contains("accepted incarnation 2");
-        files.make(3, 2);
+        assertThat(files.acceptMetaIncarnation(second)).isNull();
+        assertThat(files.acceptMetaIncarnation(second)).isNull();
+        assertThat(files.acceptMetaIncarnation(other)).contains("accepted incarnation 2");
+        files.markGroupCreated(3, 2);
         RecoveryFiles again = new RecoveryFiles(dir.resolve("recovery"));
-        assertThat(again.meta()).isEqualTo(second);
-        assertThat(again.made(3, 2)).isTrue();
-        assertThat(again.made(3, 3)).isFalse();
-        assertThat(again.made(1, 1)).isTrue();
-        assertThat(again.agree(third)).isNull();
-        assertThat(again.agree(second)).isNotNull();
+        assertThat(again.acceptedMetaIncarnation()).isEqualTo(second);
+        assertThat(again.isGroupCreated(3, 2)).isTrue();
+        assertThat(again.isGroupCreated(3, 3)).isFalse();
+        assertThat(again.isGroupCreated(1, 1)).isTrue();
+        assertThat(again.acceptMetaIncarnation(third)).isNull();
+        assertThat(again.acceptMetaIncarnation(second)).isNotNull();
     }
 }

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A segment was rebuilt as incarnation 3, and is lost again. The copies that had more were put right meanwhile. */
-class OrphansTest implements Orphans.Nodes {
+class OrphansTest implements OrphanCollector.Nodes {
     private static final int SEGMENT = 4;
     private static final int BEGUN = 3;
     private static final long NONCE = 77;
@@ -61,7 +61,7 @@ class OrphansTest implements Orphans.Nodes {
     }
 
     @Override
-    public boolean fetch(PendingOrphanStore.Rebuilt rebuilt) {
+    public boolean fetch(PendingOrphanStore.RecoveryId rebuilt) {
         if (answers) {
             writeDown(here(), rebuilt.segment(), rebuilt.incarnation());
         }
@@ -79,11 +79,11 @@ class OrphansTest implements Orphans.Nodes {
     }
 
     private static void writeDown(RecoveryFiles files, int segment, int incarnation, Identity owner, byte[] row) {
-        OrphanSearch.Found found = new OrphanSearch.Found(new Orphan(1, 9, row), owner);
+        OrphanSearch.Candidate found = new OrphanSearch.Candidate(new Orphan(1, 9, row), owner);
         Incarnation begun =
                 new Incarnation(segment, incarnation, NONCE, Position.start(segment, 1, 9), List.of("n1"), true);
-        PendingOrphanStore.pages(begun, Map.of(found, ReplicaReport.gone("", "n1")))
-                .forEach(page -> PendingOrphanStore.keep(files, page));
+        PendingOrphanStore.toPages(begun, Map.of(found, ReplicaReport.unreachable("", "n1")))
+                .forEach(page -> PendingOrphanStore.save(files, page));
     }
 
     private static RebuildPlan plan(boolean unsettled) {
@@ -106,9 +106,9 @@ class OrphansTest implements Orphans.Nodes {
 
     private List<String> owners(boolean unsettled, boolean acceptDataLoss) throws Exception {
         List<String> owners = new ArrayList<>();
-        new Orphans(here(), this, acceptDataLoss)
-                .of(plan(unsettled))
-                .forEach((found, at) -> owners.add(found.owner().subscriber() + " on " + at.name()));
+        new OrphanCollector(here(), this, acceptDataLoss)
+                .collect(plan(unsettled))
+                .forEach((found, at) -> owners.add(found.holder().subscriber() + " on " + at.name()));
         return owners;
     }
 
@@ -143,31 +143,34 @@ class OrphansTest implements Orphans.Nodes {
                 new Position(SEGMENT, 2, 5, 500, 1, 500, 0, Digest.ZERO, 0),
                 Branches.NONE.with(new Branches.Branch(2, 5, 250)),
                 given);
-        List<ReplicaReport> found = List.of(ReplicaReport.gone("n1", "n1"), older, newer);
+        List<ReplicaReport> found = List.of(ReplicaReport.unreachable("n1", "n1"), older, newer);
         RebuildPlan plan = RebuildPlan.of(SEGMENT, List.of("n1", "n2", "n3"), found, "n2", 2, null);
-        assertThat(new Orphans(here(), this, true).of(plan).keySet())
-                .extracting(each -> each.owner().subscriber())
+        assertThat(new OrphanCollector(here(), this, true).collect(plan).keySet())
+                .extracting(each -> each.holder().subscriber())
                 .containsExactly("anna");
     }
 
     /** Data loss is accepted for what is named, so this has to be named too. */
     @Test
     void whatNobodyHasWhoAnswers_isAmongTheLosses_beforeTheyAreAccepted() {
-        Orphans orphans = new Orphans(here(), this, true);
-        assertThat(orphans.checked(plan(false)).losses()).isEmpty();
-        assertThat(orphans.checked(plan(true)).losses())
+        OrphanCollector orphans = new OrphanCollector(here(), this, true);
+        assertThat(orphans.checkEarlierRecoveries(plan(false)).losses()).isEmpty();
+        assertThat(orphans.checkEarlierRecoveries(plan(true)).losses())
                 .singleElement()
                 .asString()
                 .contains("no node that answers");
         answers = true;
-        assertThat(orphans.checked(plan(true)).losses()).isEmpty();
+        assertThat(orphans.checkEarlierRecoveries(plan(true)).losses()).isEmpty();
     }
 
     /** Or one bad file of one segment would keep all others from being surveyed. */
     @Test
     void whatCannotBeRead_failsOnlyWhenItIsNeeded() {
         writeDown(here(), SEGMENT, BEGUN, Identity.of("anna"), new byte[] {99});
-        assertThat(new Orphans(here(), this, true).checked(plan(true)).losses()).isEmpty();
+        assertThat(new OrphanCollector(here(), this, true)
+                        .checkEarlierRecoveries(plan(true))
+                        .losses())
+                .isEmpty();
         assertThatThrownBy(() -> owners(true, true)).isInstanceOf(MalformedBytes.class);
     }
 }

@@ -2,7 +2,7 @@ package io.nexus.api.admin.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.admin.recovery.RebuildPlan.Standing;
+import io.nexus.api.admin.recovery.RebuildPlan.ReplicaStatus;
 import io.nexus.api.admin.recovery.RebuildPlan.Verdict;
 import io.nexus.crdt.Branches;
 import io.nexus.crdt.Branches.Branch;
@@ -40,7 +40,7 @@ class RebuildPlanTest {
     }
 
     private static ReplicaReport gone(String id) {
-        return ReplicaReport.gone(id, "node-" + id);
+        return ReplicaReport.unreachable(id, "node-" + id);
     }
 
     private static RebuildPlan plan(ReplicaReport... copies) {
@@ -63,12 +63,12 @@ class RebuildPlanTest {
         assertThat(Objects.requireNonNull(plan.source()).nodeId()).isEqualTo("d");
         assertThat(plan.number()).isEqualTo(2);
         assertThat(plan.members()).containsExactly("d", "c", "e");
-        assertThat(plan.orphanages()).isEmpty();
-        assertThat(plan.mayLose()).isTrue();
-        assertThat(plan.standings())
-                .containsEntry("a", Standing.GONE)
-                .containsEntry("c", Standing.BEHIND)
-                .containsEntry("d", Standing.SOURCE);
+        assertThat(plan.divergedReplicas()).isEmpty();
+        assertThat(plan.mayLoseData()).isTrue();
+        assertThat(plan.statuses())
+                .containsEntry("a", ReplicaStatus.GONE)
+                .containsEntry("c", ReplicaStatus.BEHIND)
+                .containsEntry("d", ReplicaStatus.SOURCE);
     }
 
     @Test
@@ -78,8 +78,8 @@ class RebuildPlanTest {
                 plan(gone("a"), gone("b"), copy("c", 9, 0), copy("d", at(2, 5, 6), 0, table), copy("e", 4, 0));
         assertThat(Objects.requireNonNull(plan.source()).nodeId()).isEqualTo("d");
         assertThat(plan.number()).isEqualTo(3);
-        assertThat(plan.orphanages()).extracting(ReplicaReport::nodeId).containsExactly("c");
-        assertThat(plan.standings()).containsEntry("e", Standing.BEHIND);
+        assertThat(plan.divergedReplicas()).extracting(ReplicaReport::nodeId).containsExactly("c");
+        assertThat(plan.statuses()).containsEntry("e", ReplicaStatus.BEHIND);
     }
 
     @Test
@@ -96,7 +96,7 @@ class RebuildPlanTest {
     @Test
     void aRebuiltSegment_givesNothingNew_untilItIsSettled_alsoWhereNoOtherCopyHeldAnything() {
         RebuildPlan plan = plan(gone("a"), gone("b"), copy("c", 5, 1));
-        assertThat(plan.orphanages()).isEmpty();
+        assertThat(plan.divergedReplicas()).isEmpty();
         assertThat(plan.incarnation(7, 1).holding()).isTrue();
     }
 
@@ -107,11 +107,11 @@ class RebuildPlanTest {
         ReplicaReport waits =
                 new ReplicaReport("c", "c", true, at(2, 5, 7), true, Branches.NONE, 2, false, 17, 0, true);
         assertThat(RebuildPlan.of(1, SEATS, List.of(gone("a"), gone("b"), waits), "", 3, decided)
-                        .unsettled())
-                .containsExactly(new PendingOrphanStore.Rebuilt(1, 2, 5), PendingOrphanStore.Rebuilt.as(decided));
+                        .unfinishedRecoveries())
+                .containsExactly(new PendingOrphanStore.RecoveryId(1, 2, 5), PendingOrphanStore.RecoveryId.of(decided));
         ReplicaReport entered = copy("c", at(3, 6, 12), 3, Branches.NONE);
         assertThat(RebuildPlan.of(1, SEATS, List.of(gone("a"), gone("b"), entered), "", 3, decided)
-                        .unsettled())
+                        .unfinishedRecoveries())
                 .isEmpty();
     }
 
@@ -146,7 +146,7 @@ class RebuildPlanTest {
     void oneOfTwo_hadASayInEverything() {
         RebuildPlan plan = RebuildPlan.of(1, List.of("a", "b"), List.of(copy("a", 5, 1), gone("b")), "", 1, null);
         assertThat(plan.verdict()).isEqualTo(Verdict.LOST);
-        assertThat(plan.mayLose()).isFalse();
+        assertThat(plan.mayLoseData()).isFalse();
         assertThat(plan.members()).containsExactly("a");
     }
 
@@ -158,7 +158,7 @@ class RebuildPlanTest {
                 new ReplicaReport("d", "node-d", true, at(1, 9, 8), false, Branches.NONE, 0, false, -1, 0, false);
         RebuildPlan plan = plan(gone("a"), gone("b"), copy("c", 5, 1), wrong);
         assertThat(Objects.requireNonNull(plan.source()).nodeId()).isEqualTo("c");
-        assertThat(plan.standings()).containsEntry("d", Standing.WRONG);
+        assertThat(plan.statuses()).containsEntry("d", ReplicaStatus.WRONG);
         assertThat(plan(gone("a"), gone("b"), gone("c"), wrong).verdict()).isEqualTo(Verdict.HOPELESS);
     }
 }

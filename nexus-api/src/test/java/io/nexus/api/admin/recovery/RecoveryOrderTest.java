@@ -29,7 +29,7 @@ final class RecoveryOrderTest implements RecoverySequencer.Steps {
     private int lostAgain = -1;
 
     @Override
-    public RebuildPlan look(int segment) {
+    public RebuildPlan replan(int segment) {
         Verdict verdict = lost.contains(segment) ? Verdict.LOST : Verdict.HEALTHY;
         return new RebuildPlan(segment, verdict, "", null, 2, List.of(), List.of(), losses, List.of(), Map.of(), null);
     }
@@ -59,7 +59,7 @@ final class RecoveryOrderTest implements RecoverySequencer.Steps {
     }
 
     @Override
-    public void inform(int segment, boolean isLast) {
+    public void updatePools(int segment, boolean isLast) {
         done.add((isLast ? "inform at last " : "inform ") + segment);
         if (segment == 1) {
             throw Problem.of(Reason.SEGMENT_RECOVERING, "not yet").exception();
@@ -70,7 +70,7 @@ final class RecoveryOrderTest implements RecoverySequencer.Steps {
     }
 
     private List<RebuildPlan> survey() {
-        return List.of(look(0), look(1), look(2), look(3));
+        return List.of(replan(0), replan(1), replan(2), replan(3));
     }
 
     @Test
@@ -102,7 +102,7 @@ final class RecoveryOrderTest implements RecoverySequencer.Steps {
     @Test
     void aSegmentThatIsLostAgainOnceItIsSettled_holdsUpNoOther_andIsTold() {
         lostAgain = 2;
-        assertThatThrownBy(() -> new RecoverySequencer(false, this).run(List.of(look(2), look(3))))
+        assertThatThrownBy(() -> new RecoverySequencer(false, this).run(List.of(replan(2), replan(3))))
                 .hasMessageContaining("lost again");
         assertThat(done)
                 .containsSubsequence(
@@ -121,7 +121,7 @@ final class RecoveryOrderTest implements RecoverySequencer.Steps {
     @Test
     void aSegmentThatCannotBeRebuilt_holdsUpNoOther_andIsTold() {
         failures.add("rebuild 3");
-        assertThatThrownBy(() -> new RecoverySequencer(false, this).run(List.of(look(3), look(2))))
+        assertThatThrownBy(() -> new RecoverySequencer(false, this).run(List.of(replan(3), replan(2))))
                 .hasMessageContaining("did not begin");
         assertThat(done).contains("rebuild 3", "settle 2").doesNotContain("settle 3");
     }
@@ -130,7 +130,7 @@ final class RecoveryOrderTest implements RecoverySequencer.Steps {
     @CsvSource({"read 3, ended before", "decode 3, row of version 99"})
     void aCopyThatCannotBeRead_holdsUpNoOtherSegment_andIsTold(String failure, String why) {
         failures.add(failure);
-        assertThatThrownBy(() -> new RecoverySequencer(false, this).run(List.of(look(3), look(2))))
+        assertThatThrownBy(() -> new RecoverySequencer(false, this).run(List.of(replan(3), replan(2))))
                 .isInstanceOf(ProblemException.class)
                 .hasMessageContaining("segment 3 failed: " + why);
         assertThat(done).contains("rebuild 3", "settle 2").doesNotContain("settle 3");
@@ -139,7 +139,7 @@ final class RecoveryOrderTest implements RecoverySequencer.Steps {
     /** Or the others could not hear of their pools. */
     @Test
     void aCatalogueThatWasNotSettled_isSettledFirst_whateverIsAskedFor() throws Exception {
-        new RecoverySequencer(false, this).run(List.of(look(3)));
+        new RecoverySequencer(false, this).run(List.of(replan(3)));
         assertThat(done).containsExactly("inform 0", "settle 0", "rebuild 3", "inform 3", "settle 3");
     }
 

@@ -139,10 +139,10 @@ class RemoteTailIntegrationTest {
     private static void keepFinding(Path data, int pool, long unit, String subscriber) {
         Identity holder = Identity.of(subscriber);
         AllocationRow row = new AllocationRow(AllocType.PERMANENT, 1, 1, 50, 7, holder, new byte[0], 10, 10, 0);
-        OrphanSearch.Found found = new OrphanSearch.Found(new Orphan(pool, unit, row.encode()), holder);
+        OrphanSearch.Candidate found = new OrphanSearch.Candidate(new Orphan(pool, unit, row.encode()), holder);
         Incarnation forgotten = new Incarnation(SEGMENT, 2, 77, Position.start(SEGMENT, 1, 9), List.of("gone"), true);
-        PendingOrphanStore.pages(forgotten, Map.of(found, ReplicaReport.gone("", "gone")))
-                .forEach(page -> PendingOrphanStore.keep(new RecoveryFiles(data.resolve("recovery")), page));
+        PendingOrphanStore.toPages(forgotten, Map.of(found, ReplicaReport.unreachable("", "gone")))
+                .forEach(page -> PendingOrphanStore.save(new RecoveryFiles(data.resolve("recovery")), page));
     }
 
     private static void copyTree(Path from, Path to) throws IOException {

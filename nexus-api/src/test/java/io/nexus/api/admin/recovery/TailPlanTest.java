@@ -145,8 +145,8 @@ class TailPlanTest {
 
     @Test
     void findingsOfARecoveryThatTheCatalogueForgot_areUsed() {
-        PendingOrphanStore.Rebuilt forgotten = new PendingOrphanStore.Rebuilt(1, 3, 77);
-        PendingOrphanStore.Rebuilt settled = new PendingOrphanStore.Rebuilt(1, 2, 9);
+        PendingOrphanStore.RecoveryId forgotten = new PendingOrphanStore.RecoveryId(1, 3, 77);
+        PendingOrphanStore.RecoveryId settled = new PendingOrphanStore.RecoveryId(1, 2, 9);
         Position rows = new Position(1, 2, 9, 5, 1, 5, 0, Digest.ZERO, 0);
         ReplicaReport survivor = new ReplicaReport(
                 "a",
@@ -163,6 +163,6 @@ class TailPlanTest {
                 List.of(settled, forgotten),
                 List.of());
 
-        assertThat(plan(survivor).unsettled()).containsExactly(forgotten);
+        assertThat(plan(survivor).unfinishedRecoveries()).containsExactly(forgotten);
     }
 }

@@ -82,7 +82,7 @@ class TailReplayTest implements TailReplay.Survivors, FeedListener {
 
     private RecoveryFiles files;
     private TailReplay replay;
-    private Map<OrphanSearch.Found, ReplicaReport> conflicts;
+    private Map<OrphanSearch.Candidate, ReplicaReport> conflicts;
 
     @BeforeEach
     void commitOneAllocation(@TempDir Path dir) {
@@ -172,7 +172,7 @@ class TailReplayTest implements TailReplay.Survivors, FeedListener {
 
         assertThat(conflicts.keySet())
                 .extracting(found ->
-                        found.owner().subscriber() + " " + found.orphan().unit())
+                        found.holder().subscriber() + " " + found.orphan().unit())
                 .containsExactly("deposed 7", "brief 8");
         assertThat(conflicts.values()).extracting(ReplicaReport::name).containsOnly("b");
     }

@@ -165,8 +165,8 @@ final class UnfinishedRecoveryIntegrationTest {
     private void writeDown(Incarnation rebuilt, int instance, long unit, String subscriber) {
         Identity owner = Identity.of(subscriber);
         AllocationRow row = new AllocationRow(AllocType.PERMANENT, 1, 1, 5, 7, owner, new byte[0], 10, 10, 0);
-        OrphanSearch.Found found = new OrphanSearch.Found(new Orphan(instance, unit, row.encode()), owner);
-        PendingOrphanStore.pages(rebuilt, Map.of(found, ReplicaReport.gone("", "gone")))
+        OrphanSearch.Candidate found = new OrphanSearch.Candidate(new Orphan(instance, unit, row.encode()), owner);
+        PendingOrphanStore.toPages(rebuilt, Map.of(found, ReplicaReport.unreachable("", "gone")))
                 .forEach(page -> assertThat(RecoveryPeerServiceGrpc.newBlockingStub(peer)
                                 .keepFound(
                                         page.toBuilder().setClusterId(cluster).build()))

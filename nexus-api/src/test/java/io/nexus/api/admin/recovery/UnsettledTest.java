@@ -27,19 +27,21 @@ class UnsettledTest {
     @TempDir
     Path dir;
 
-    private static Map<OrphanSearch.Found, ReplicaReport> orphans(int count) {
-        Map<OrphanSearch.Found, ReplicaReport> orphans = new LinkedHashMap<>();
+    private static Map<OrphanSearch.Candidate, ReplicaReport> orphans(int count) {
+        Map<OrphanSearch.Candidate, ReplicaReport> orphans = new LinkedHashMap<>();
         for (int i = 0; i < count; i++) {
             Identity owner = Identity.of("s" + i);
             AllocationRow row = new AllocationRow(AllocType.PERMANENT, 1, 1, 5, i, owner, new byte[0], 10, 10, 0);
-            orphans.put(new OrphanSearch.Found(new Orphan(1, i, row.encode()), owner), ReplicaReport.gone("id", "n3"));
+            orphans.put(
+                    new OrphanSearch.Candidate(new Orphan(1, i, row.encode()), owner),
+                    ReplicaReport.unreachable("id", "n3"));
         }
         return orphans;
     }
 
-    private static List<String> owners(Map<OrphanSearch.Found, ReplicaReport> orphans) {
+    private static List<String> owners(Map<OrphanSearch.Candidate, ReplicaReport> orphans) {
         return orphans.keySet().stream()
-                .map(found -> found.owner().subscriber() + found.orphan().unit())
+                .map(found -> found.holder().subscriber() + found.orphan().unit())
                 .toList();
     }
 
@@ -48,19 +50,20 @@ class UnsettledTest {
         RecoveryFiles asked = new RecoveryFiles(dir.resolve("asked"));
         RecoveryFiles other = new RecoveryFiles(dir.resolve("other"));
         for (int count : List.of(1, 2_000, 4_500)) {
-            Map<OrphanSearch.Found, ReplicaReport> orphans = orphans(count);
+            Map<OrphanSearch.Candidate, ReplicaReport> orphans = orphans(count);
             Incarnation rebuilt = new Incarnation(3, count + 2, 77, REBUILT.parent(), REBUILT.members(), true);
-            List<FoundPage> pages = PendingOrphanStore.pages(rebuilt, orphans);
+            List<FoundPage> pages = PendingOrphanStore.toPages(rebuilt, orphans);
             for (FoundPage page : pages) {
-                assertThat(PendingOrphanStore.found(other, PendingOrphanStore.Rebuilt.as(rebuilt)))
+                assertThat(PendingOrphanStore.load(other, PendingOrphanStore.RecoveryId.of(rebuilt)))
                         .as("not all of it yet")
                         .isNull();
-                PendingOrphanStore.keep(asked, page);
-                PendingOrphanStore.keep(
-                        other, PendingOrphanStore.page(asked, PendingOrphanStore.Rebuilt.as(rebuilt), page.getPage()));
+                PendingOrphanStore.save(asked, page);
+                PendingOrphanStore.save(
+                        other,
+                        PendingOrphanStore.readPage(asked, PendingOrphanStore.RecoveryId.of(rebuilt), page.getPage()));
             }
-            Map<OrphanSearch.Found, ReplicaReport> found =
-                    PendingOrphanStore.found(other, PendingOrphanStore.Rebuilt.as(rebuilt));
+            Map<OrphanSearch.Candidate, ReplicaReport> found =
+                    PendingOrphanStore.load(other, PendingOrphanStore.RecoveryId.of(rebuilt));
             assertThat(found).isNotNull();
             assertThat(owners(found)).isEqualTo(owners(orphans));
             assertThat(found.values()).allMatch(copy -> copy.name().equals("n3"));
@@ -71,10 +74,10 @@ class UnsettledTest {
     void anotherIncarnation_isNotTakenForIt() throws IOException {
         RecoveryFiles files = new RecoveryFiles(dir);
         Incarnation twentieth = new Incarnation(3, 20, 77, REBUILT.parent(), REBUILT.members(), true);
-        PendingOrphanStore.pages(twentieth, orphans(1)).forEach(page -> PendingOrphanStore.keep(files, page));
-        assertThat(PendingOrphanStore.found(files, PendingOrphanStore.Rebuilt.as(REBUILT)))
+        PendingOrphanStore.toPages(twentieth, orphans(1)).forEach(page -> PendingOrphanStore.save(files, page));
+        assertThat(PendingOrphanStore.load(files, PendingOrphanStore.RecoveryId.of(REBUILT)))
                 .isNull();
-        assertThat(PendingOrphanStore.page(files, PendingOrphanStore.Rebuilt.as(REBUILT), 1)
+        assertThat(PendingOrphanStore.readPage(files, PendingOrphanStore.RecoveryId.of(REBUILT), 1)
                         .getPages())
                 .isZero();
     }
@@ -84,13 +87,13 @@ class UnsettledTest {
     void whatAnAttemptFoundThatFailed_isNotTakenForIt() throws IOException {
         RecoveryFiles files = new RecoveryFiles(dir);
         Incarnation failed = new Incarnation(3, 2, 0, REBUILT.parent(), REBUILT.members(), true);
-        PendingOrphanStore.pages(failed, orphans(0)).forEach(page -> PendingOrphanStore.keep(files, page));
-        assertThat(PendingOrphanStore.found(files, PendingOrphanStore.Rebuilt.as(REBUILT)))
+        PendingOrphanStore.toPages(failed, orphans(0)).forEach(page -> PendingOrphanStore.save(files, page));
+        assertThat(PendingOrphanStore.load(files, PendingOrphanStore.RecoveryId.of(REBUILT)))
                 .isNull();
-        PendingOrphanStore.pages(REBUILT, orphans(2_500)).forEach(page -> PendingOrphanStore.keep(files, page));
-        assertThat(PendingOrphanStore.found(files, PendingOrphanStore.Rebuilt.as(REBUILT)))
+        PendingOrphanStore.toPages(REBUILT, orphans(2_500)).forEach(page -> PendingOrphanStore.save(files, page));
+        assertThat(PendingOrphanStore.load(files, PendingOrphanStore.RecoveryId.of(REBUILT)))
                 .hasSize(2_500);
-        assertThat(PendingOrphanStore.found(files, PendingOrphanStore.Rebuilt.as(failed)))
+        assertThat(PendingOrphanStore.load(files, PendingOrphanStore.RecoveryId.of(failed)))
                 .isEmpty();
     }
 }

@@ -20,71 +20,72 @@ import org.jspecify.annotations.Nullable;
  * in key order, and keeps only the differences in memory.
  */
 public final class OrphanSearch {
-    private final ReplicaRowCursor theirs;
-    private final ReplicaRowCursor ours;
-    private final Predicate<AllocationRow> ofHistory;
-    private final List<Found> found = new ArrayList<>();
+    private final ReplicaRowCursor diverged;
+    private final ReplicaRowCursor source;
+    private final Predicate<AllocationRow> inSourceHistory;
+    private final List<Candidate> found = new ArrayList<>();
 
     /**
      * An orphan and its holder. The source has the address free, with a shorter lease, or allocated to another holder.
      */
-    public record Found(Orphan orphan, Identity owner) {}
+    public record Candidate(Orphan orphan, Identity holder) {}
 
-    private OrphanSearch(ReplicaRowCursor theirs, ReplicaRowCursor ours, Predicate<AllocationRow> ofHistory) {
-        this.theirs = theirs;
-        this.ours = ours;
-        this.ofHistory = ofHistory;
+    private OrphanSearch(ReplicaRowCursor diverged, ReplicaRowCursor source, Predicate<AllocationRow> inSourceHistory) {
+        this.diverged = diverged;
+        this.source = source;
+        this.inSourceHistory = inSourceHistory;
     }
 
     /**
      * Returns the orphans. Blocks while it reads the replicas.
      *
-     * @param theirs the diverged replica
-     * @param ours the source replica
-     * @param ofHistory true for a row that the source's history also wrote; if the source lacks it now, the allocation
+     * @param diverged the diverged replica
+     * @param source the source replica
+     * @param inSourceHistory true for a row that the source's history also wrote; if the source lacks it now, the allocation
      *     has ended and is no orphan
      */
-    public static List<Found> in(ReplicaRowCursor theirs, ReplicaRowCursor ours, Predicate<AllocationRow> ofHistory)
+    public static List<Candidate> find(
+            ReplicaRowCursor diverged, ReplicaRowCursor source, Predicate<AllocationRow> inSourceHistory)
             throws IOException, InterruptedException {
-        OrphanSearch search = new OrphanSearch(theirs, ours, ofHistory);
+        OrphanSearch search = new OrphanSearch(diverged, source, inSourceHistory);
         search.run();
         return search.found;
     }
 
     private void run() throws IOException, InterruptedException {
-        RowChange their = allocation(theirs);
-        RowChange our = allocation(ours);
-        while (their != null) {
-            int order = our == null ? -1 : Arrays.compareUnsigned(their.key(), our.key());
+        RowChange divergedRow = nextAllocation(diverged);
+        RowChange sourceRow = nextAllocation(source);
+        while (divergedRow != null) {
+            int order = sourceRow == null ? -1 : Arrays.compareUnsigned(divergedRow.key(), sourceRow.key());
             if (order > 0) {
-                our = allocation(ours);
+                sourceRow = nextAllocation(source);
                 continue;
             }
-            look(their, order == 0 ? our : null);
-            their = allocation(theirs);
+            compare(divergedRow, order == 0 ? sourceRow : null);
+            divergedRow = nextAllocation(diverged);
         }
     }
 
-    private void look(RowChange their, @Nullable RowChange our) {
-        byte[] value = Objects.requireNonNull(their.value());
+    private void compare(RowChange divergedRow, @Nullable RowChange sourceRow) {
+        byte[] value = Objects.requireNonNull(divergedRow.value());
         if (!(UnitRow.decode(value) instanceof AllocationRow row)) {
             return;
         }
-        if (!isIn(our == null ? null : our.value(), row) && !ofHistory.test(row)) {
-            Orphan orphan = new Orphan(RowKeys.instance(their.key()), RowKeys.unit(their.key()), value);
-            found.add(new Found(orphan, row.owner()));
+        if (!covers(sourceRow == null ? null : sourceRow.value(), row) && !inSourceHistory.test(row)) {
+            Orphan orphan = new Orphan(RowKeys.instance(divergedRow.key()), RowKeys.unit(divergedRow.key()), value);
+            found.add(new Candidate(orphan, row.owner()));
         }
     }
 
     /** True if the other row allocates the address to the same holder for at least as long. */
-    public static boolean isIn(byte @Nullable [] other, AllocationRow row) {
+    public static boolean covers(byte @Nullable [] other, AllocationRow row) {
         return other != null
                 && UnitRow.decode(other) instanceof AllocationRow known
                 && known.owner().equals(row.owner())
                 && !row.outlasts(known);
     }
 
-    private static @Nullable RowChange allocation(ReplicaRowCursor rows) throws IOException, InterruptedException {
+    private static @Nullable RowChange nextAllocation(ReplicaRowCursor rows) throws IOException, InterruptedException {
         RowChange row = rows.next();
         while (row != null && !RowKeys.isAllocation(row.key())) {
             row = rows.next();

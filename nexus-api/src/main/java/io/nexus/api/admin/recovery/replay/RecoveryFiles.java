@@ -27,8 +27,8 @@ public final class RecoveryFiles {
     private final Path directory;
     private final Path metaFile;
     private final Path groupsFile;
-    private final Map<Integer, Integer> groups = new TreeMap<>();
-    private @Nullable Incarnation meta;
+    private final Map<Integer, Integer> createdGroups = new TreeMap<>();
+    private @Nullable Incarnation acceptedMeta;
 
     /**
      * Loads the stored state.
@@ -40,12 +40,12 @@ public final class RecoveryFiles {
         this.metaFile = directory.resolve("meta-incarnation");
         this.groupsFile = directory.resolve("groups");
         try {
-            meta = Files.exists(metaFile)
+            acceptedMeta = Files.exists(metaFile)
                     ? IncarnationCodec.decode(ByteBuffer.wrap(Files.readAllBytes(metaFile)))
                     : null;
             for (String line : Files.exists(groupsFile) ? Files.readAllLines(groupsFile) : List.<String>of()) {
                 String[] words = line.split(" ");
-                groups.put(Integer.parseInt(words[0]), Integer.parseInt(words[1]));
+                createdGroups.put(Integer.parseInt(words[0]), Integer.parseInt(words[1]));
             }
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot read " + directory, e);
@@ -70,8 +70,8 @@ public final class RecoveryFiles {
     }
 
     /** Returns the latest meta group incarnation that this node accepted, or null if there is none. */
-    public synchronized @Nullable Incarnation meta() {
-        return meta;
+    public synchronized @Nullable Incarnation acceptedMetaIncarnation() {
+        return acceptedMeta;
     }
 
     /**
@@ -80,8 +80,8 @@ public final class RecoveryFiles {
      *
      * @return null if the node accepts the proposal or already has; otherwise the reason for refusing
      */
-    public synchronized @Nullable String agree(Incarnation next) {
-        Incarnation known = meta;
+    public synchronized @Nullable String acceptMetaIncarnation(Incarnation next) {
+        Incarnation known = acceptedMeta;
         if (next.equals(known)) {
             return null;
         }
@@ -89,38 +89,38 @@ public final class RecoveryFiles {
             return "it has already accepted incarnation " + known.number() + " of the meta group";
         }
         write(metaFile, IncarnationCodec.encode(next));
-        meta = next;
+        acceptedMeta = next;
         return null;
     }
 
     /** True if this node ever bootstrapped the single-replica segment, even if the Raft group is gone. */
-    public synchronized boolean founded(int segment) {
-        return groups.containsKey(segment);
+    public synchronized boolean isBootstrapped(int segment) {
+        return createdGroups.containsKey(segment);
     }
 
     /** Durably records that this node has bootstrapped a single-replica segment. */
-    public synchronized void found(int segment) {
-        if (!founded(segment)) {
-            keep(segment, 1);
+    public synchronized void markBootstrapped(int segment) {
+        if (!isBootstrapped(segment)) {
+            saveGroup(segment, 1);
         }
     }
 
     /** True if this node has created its Raft group member for this incarnation or a later one. */
-    public synchronized boolean made(int segment, int incarnation) {
-        return groups.getOrDefault(segment, 1) >= incarnation;
+    public synchronized boolean isGroupCreated(int segment, int incarnation) {
+        return createdGroups.getOrDefault(segment, 1) >= incarnation;
     }
 
     /** Durably records that this node has created its Raft group member for the incarnation. */
-    public synchronized void make(int segment, int incarnation) {
-        if (!made(segment, incarnation)) {
-            keep(segment, incarnation);
+    public synchronized void markGroupCreated(int segment, int incarnation) {
+        if (!isGroupCreated(segment, incarnation)) {
+            saveGroup(segment, incarnation);
         }
     }
 
-    private void keep(int segment, int incarnation) {
-        groups.put(segment, incarnation);
+    private void saveGroup(int segment, int incarnation) {
+        createdGroups.put(segment, incarnation);
         StringBuilder text = new StringBuilder();
-        groups.forEach(
+        createdGroups.forEach(
                 (of, number) -> text.append(of).append(' ').append(number).append('\n'));
         write(groupsFile, text.toString().getBytes(StandardCharsets.UTF_8));
     }

@@ -184,7 +184,7 @@ public final class ScratchCopy implements AutoCloseable {
      * Passes on every allocation that the replay made or changed after a position: first the current ones, then those
      * that it ended again and whose address is unallocated now.
      */
-    public void allocationsAfter(Position since, Consumer<OrphanSearch.Found> consumer) {
+    public void allocationsAfter(Position since, Consumer<OrphanSearch.Candidate> consumer) {
         rows.scan(RowKeys.allOf(RowKeys.ALLOCATION), (key, value) -> {
             if (UnitRow.decode(value) instanceof AllocationRow row && isAfter(row, since)) {
                 consumer.accept(found(RowKeys.instance(key), RowKeys.unit(key), row));
@@ -205,8 +205,8 @@ public final class ScratchCopy implements AutoCloseable {
                 || (row.incarnation() == since.incarnation() && row.seq() > since.seq());
     }
 
-    private static OrphanSearch.Found found(int instance, long unit, AllocationRow row) {
-        return new OrphanSearch.Found(new Orphan(instance, unit, row.encode()), row.owner());
+    private static OrphanSearch.Candidate found(int instance, long unit, AllocationRow row) {
+        return new OrphanSearch.Candidate(new Orphan(instance, unit, row.encode()), row.owner());
     }
 
     /**

@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
  * have missed pool changes and deletions, and a deleted pool's addresses may now belong to another pool. This class
  * reads the local replicas once they reflect the recovery. Single-threaded; blocks.
  */
-final class EndedPools {
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+final class PoolCatchUp {
+    private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final NodeStore store;
     private final Incarnations incarnations;
 
-    EndedPools(NodeStore store, Incarnations incarnations) {
+    PoolCatchUp(NodeStore store, Incarnations incarnations) {
         this.store = store;
         this.incarnations = incarnations;
     }
@@ -44,59 +44,59 @@ final class EndedPools {
      * pool. Unless another pool has replaced it, the pool then gets a {@code SealPool}, which the segment rejects while
      * the pool is in use.
      *
-     * @param patienceNanos the maximum time to wait for the local replicas to catch up
+     * @param timeoutNanos the maximum time to wait for the local replicas to catch up
      */
-    List<Command> news(int segment, int incarnation, long patienceNanos) {
+    List<Command> commands(int segment, int incarnation, long timeoutNanos) {
         if (incarnation < 2) {
             return List.of();
         }
-        awaitCopies(segment, incarnation, patienceNanos);
+        awaitLocalReplicas(segment, incarnation, timeoutNanos);
         SegmentStore catalogue = store.segment(META_SEGMENT);
-        int unheardOf = LocalReplicaInspector.unheardOf(
+        int nextInstance = LocalReplicaInspector.nextPoolInstance(
                 catalogue); // Read before the pools: a pool too new for this catalogue replica must not count as
-                            // deleted.
-        List<Command> news = new ArrayList<>();
+        // deleted.
+        List<Command> commands = new ArrayList<>();
         store.segment(segment).scan(RowKeys.allOf(RowKeys.POOL), (key, value) -> {
             PoolRow known = PoolRow.decode(value.clone());
             byte[] row = catalogue.get(CatalogueKeys.entry(known.entry().instance()));
             Command command = null;
             if (row != null && !known.sealed()) {
-                command = change(known.entry(), row);
-            } else if (!known.sealed() && known.entry().instance() < unheardOf) {
-                command = end(known.entry());
+                command = updateCommand(known.entry(), row);
+            } else if (!known.sealed() && known.entry().instance() < nextInstance) {
+                command = deleteCommand(known.entry());
             }
             if (command != null) {
-                news.add(command);
+                commands.add(command);
             }
         });
-        return news;
+        return commands;
     }
 
-    private Command end(PoolEntry gone) {
-        return incarnations.number(META_SEGMENT) > 1 && !isSucceeded(gone.spec())
-                ? new Command.SealPool(gone.instance())
-                : new Command.EndPool(gone.instance());
+    private Command deleteCommand(PoolEntry missing) {
+        return incarnations.number(META_SEGMENT) > 1 && !isReplaced(missing.spec())
+                ? new Command.SealPool(missing.instance())
+                : new Command.EndPool(missing.instance());
     }
 
     /**
      * True if another pool has this pool's id or addresses. That proves a deletion, since a catalogue reuses neither
      * before it.
      */
-    private boolean isSucceeded(PoolSpec gone) {
-        boolean[] succeeded = {false};
+    private boolean isReplaced(PoolSpec missing) {
+        boolean[] replaced = {false};
         store.segment(META_SEGMENT).scan(CatalogueKeys.prefix(CatalogueKeys.ENTRY), (key, value) -> {
             PoolSpec other =
                     PoolEntryCodec.decode(ByteBuffer.wrap(value.clone())).spec();
-            succeeded[0] |= other.id().equals(gone.id())
-                    || (other.space().equals(gone.space())
-                            && other.stayingAddresses().overlaps(gone.stayingAddresses()));
+            replaced[0] |= other.id().equals(missing.id())
+                    || (other.space().equals(missing.space())
+                            && other.stayingAddresses().overlaps(missing.stayingAddresses()));
         });
-        return succeeded[0];
+        return replaced[0];
     }
 
-    private static @Nullable Command change(PoolEntry known, byte[] row) {
-        PoolEntry now = PoolEntryCodec.decode(ByteBuffer.wrap(row));
-        return now.revision() > known.revision() ? new Command.OpenPool(now) : null;
+    private static @Nullable Command updateCommand(PoolEntry known, byte[] row) {
+        PoolEntry current = PoolEntryCodec.decode(ByteBuffer.wrap(row));
+        return current.revision() > known.revision() ? new Command.OpenPool(current) : null;
     }
 
     /**
@@ -104,12 +104,12 @@ final class EndedPools {
      * incarnation. Deletions are permanent, so such a catalogue is recent enough: it has every deletion that preceded
      * the decision.
      */
-    private void awaitCopies(int segment, int incarnation, long patienceNanos) {
-        long end = System.nanoTime() + patienceNanos;
+    private void awaitLocalReplicas(int segment, int incarnation, long timeoutNanos) {
+        long deadlineNanos = System.nanoTime() + timeoutNanos;
         while (incarnations.number(segment) < incarnation
-                || !isThere(segment, incarnation)
-                || PendingOrphanStore.is(store, META_SEGMENT)) {
-            if (System.nanoTime() - end > 0) {
+                || !hasIncarnation(segment, incarnation)
+                || PendingOrphanStore.isUnsettled(store, META_SEGMENT)) {
+            if (System.nanoTime() - deadlineNanos > 0) {
                 throw Problem.of(
                                 Reason.SEGMENT_RECOVERING,
                                 "Segment %d was rebuilt, but this node has not caught up enough to check its pools against"
@@ -117,11 +117,11 @@ final class EndedPools {
                                 segment)
                         .exception();
             }
-            LockSupport.parkNanos(LOOK_NANOS);
+            LockSupport.parkNanos(POLL_INTERVAL_NANOS);
         }
     }
 
-    private boolean isThere(int segment, int incarnation) {
+    private boolean hasIncarnation(int segment, int incarnation) {
         Position position = store.segment(segment).position();
         return position != null && position.incarnation() >= incarnation;
     }

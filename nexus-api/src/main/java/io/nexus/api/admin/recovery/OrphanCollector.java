@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
  * lacks. They come from diverged replicas and from the files of earlier, unfinished recoveries. Those files are needed
  * because diverged replicas are overwritten as soon as a new Raft group starts. Single-threaded; blocks.
  */
-final class Orphans {
-    private static final String MISSING = "no node that answers has what other copies held when the segment was rebuilt"
-            + " before: bring back the node that was asked then, or whoever had that loses it";
+final class OrphanCollector {
+    private static final String MISSING_ORPHANS_LOSS =
+            "no node that answers has what other copies held when the segment was rebuilt"
+                    + " before: bring back the node that was asked then, or whoever had that loses it";
 
     private final RecoveryFiles files;
     private final Nodes nodes;
@@ -29,10 +30,10 @@ final class Orphans {
 
     /** Access to the reachable nodes. */
     interface Nodes {
-        ReplicaRowCursor open(ReplicaReport copy, int segment) throws IOException;
+        ReplicaRowCursor open(ReplicaReport replica, int segment) throws IOException;
 
         /** Fetches the orphans that another node saved for a recovery. Returns true if this node now has all pages. */
-        boolean fetch(PendingOrphanStore.Rebuilt rebuilt);
+        boolean fetch(PendingOrphanStore.RecoveryId recovery);
     }
 
     /**
@@ -40,7 +41,7 @@ final class Orphans {
      *
      * @param acceptDataLoss true to continue if no reachable node has the orphans of an earlier recovery
      */
-    Orphans(RecoveryFiles files, Nodes nodes, boolean acceptDataLoss) {
+    OrphanCollector(RecoveryFiles files, Nodes nodes, boolean acceptDataLoss) {
         this.files = files;
         this.nodes = nodes;
         this.acceptDataLoss = acceptDataLoss;
@@ -50,11 +51,11 @@ final class Orphans {
      * Returns the plan, with an added loss if no reachable node has the pending orphans of an earlier recovery. As a
      * side effect, it copies such orphans from other nodes to this one.
      */
-    RebuildPlan checked(RebuildPlan plan) {
+    RebuildPlan checkEarlierRecoveries(RebuildPlan plan) {
         try {
-            for (PendingOrphanStore.Rebuilt earlier : plan.unsettled()) {
-                if (found(earlier) == null) {
-                    return plan.losingAlso(MISSING);
+            for (PendingOrphanStore.RecoveryId earlier : plan.unfinishedRecoveries()) {
+                if (loadOrFetch(earlier) == null) {
+                    return plan.withLoss(MISSING_ORPHANS_LOSS);
                 }
             }
             return plan;
@@ -64,18 +65,18 @@ final class Orphans {
     }
 
     /** Returns each orphan with the replica on which it was found. Must run before the segment is rebuilt. */
-    Map<OrphanSearch.Found, ReplicaReport> of(RebuildPlan plan) throws IOException, InterruptedException {
+    Map<OrphanSearch.Candidate, ReplicaReport> collect(RebuildPlan plan) throws IOException, InterruptedException {
         ReplicaReport source = Objects.requireNonNull(plan.source());
-        Map<OrphanSearch.Found, ReplicaReport> orphans = new LinkedHashMap<>();
-        for (ReplicaReport orphanage : plan.orphanages()) {
-            try (ReplicaRowCursor theirs = nodes.open(orphanage, plan.segment());
-                    ReplicaRowCursor ours = nodes.open(source, plan.segment())) {
-                OrphanSearch.in(theirs, ours, row -> ofHistory(row, orphanage, source))
-                        .forEach(found -> orphans.put(found, orphanage));
+        Map<OrphanSearch.Candidate, ReplicaReport> orphans = new LinkedHashMap<>();
+        for (ReplicaReport diverged : plan.divergedReplicas()) {
+            try (ReplicaRowCursor divergedRows = nodes.open(diverged, plan.segment());
+                    ReplicaRowCursor sourceRows = nodes.open(source, plan.segment())) {
+                OrphanSearch.find(divergedRows, sourceRows, row -> isInSourceHistory(row, diverged, source))
+                        .forEach(found -> orphans.put(found, diverged));
             }
         }
-        for (PendingOrphanStore.Rebuilt earlier : plan.unsettled()) {
-            orphans.putAll(writtenDown(earlier)); // Their replicas may have been overwritten.
+        for (PendingOrphanStore.RecoveryId earlier : plan.unfinishedRecoveries()) {
+            orphans.putAll(requireSaved(earlier)); // Their replicas may have been overwritten.
         }
         return orphans;
     }
@@ -84,17 +85,18 @@ final class Orphans {
      * True if the source's history includes the write of this row. False if the replicas belong to different
      * incarnations with the same number, because their sequence numbers are then not comparable.
      */
-    private static boolean ofHistory(AllocationRow row, ReplicaReport orphanage, ReplicaReport source) {
-        Position their = position(orphanage);
-        Position our = position(source);
-        boolean twoHistories = their.incarnation() == our.incarnation() && their.nonce() != our.nonce();
-        boolean isLater = row.incarnation() > our.incarnation() // The source's fork table cannot cover it.
-                || (row.incarnation() == our.incarnation() && row.seq() > our.seq());
+    private static boolean isInSourceHistory(AllocationRow row, ReplicaReport diverged, ReplicaReport source) {
+        Position divergedPosition = position(diverged);
+        Position sourcePosition = position(source);
+        boolean twoHistories = divergedPosition.incarnation() == sourcePosition.incarnation()
+                && divergedPosition.nonce() != sourcePosition.nonce();
+        boolean isLater = row.incarnation() > sourcePosition.incarnation() // The source's fork table cannot cover it.
+                || (row.incarnation() == sourcePosition.incarnation() && row.seq() > sourcePosition.seq());
         return !twoHistories && !isLater && source.branches().valid(row.incarnation(), row.seq());
     }
 
-    private static Position position(ReplicaReport copy) {
-        return Objects.requireNonNull(copy.position());
+    private static Position position(ReplicaReport replica) {
+        return Objects.requireNonNull(replica.position());
     }
 
     /**
@@ -102,23 +104,23 @@ final class Orphans {
      *
      * @throws io.nexus.api.error.ProblemException if no reachable node has them and data loss is not accepted
      */
-    Map<OrphanSearch.Found, ReplicaReport> writtenDown(PendingOrphanStore.Rebuilt rebuilt) throws IOException {
-        Map<OrphanSearch.Found, ReplicaReport> found = found(rebuilt);
+    Map<OrphanSearch.Candidate, ReplicaReport> requireSaved(PendingOrphanStore.RecoveryId recovery) throws IOException {
+        Map<OrphanSearch.Candidate, ReplicaReport> found = loadOrFetch(recovery);
         if (found == null && !acceptDataLoss) {
             throw Problem.field(
                             "accept_data_loss",
                             "No reachable node has the allocations that an earlier recovery of segment %d saved from"
                                     + " other replicas. Start the node that ran that recovery, or add --accept-data-loss to"
                                     + " continue without them.",
-                            rebuilt.segment())
+                            recovery.segment())
                     .exception();
         }
         return found == null ? Map.of() : found;
     }
 
-    private @Nullable Map<OrphanSearch.Found, ReplicaReport> found(PendingOrphanStore.Rebuilt rebuilt)
+    private @Nullable Map<OrphanSearch.Candidate, ReplicaReport> loadOrFetch(PendingOrphanStore.RecoveryId recovery)
             throws IOException {
-        Map<OrphanSearch.Found, ReplicaReport> here = PendingOrphanStore.found(files, rebuilt);
-        return here == null && nodes.fetch(rebuilt) ? PendingOrphanStore.found(files, rebuilt) : here;
+        Map<OrphanSearch.Candidate, ReplicaReport> local = PendingOrphanStore.load(files, recovery);
+        return local == null && nodes.fetch(recovery) ? PendingOrphanStore.load(files, recovery) : local;
     }
 }

@@ -4,13 +4,13 @@ import io.nexus.api.error.Problem;
 import org.jspecify.annotations.Nullable;
 
 /** Receives the responses of an audit or a verification. The audit threads call it, never concurrently. */
-interface AuditCaller<T> {
-    void answered(T answer);
+interface AuditObserver<T> {
+    void onResponse(T response);
 
     /**
      * Ends the stream; no call follows.
      *
      * @param failure null if all responses were delivered
      */
-    void ended(@Nullable Problem failure);
+    void onFinished(@Nullable Problem failure);
 }

@@ -19,17 +19,17 @@ import java.util.stream.Stream;
 
 /**
  * Writes and lists the files of late orphans: allocations that only this node had when it left an incarnation. Each
- * file is a page of up to {@value #LINES_IN_PAGE} allocations, and is adopted independently. Single-threaded; blocks on
+ * file is a page of up to {@value #LINES_PER_PAGE} allocations, and is adopted independently. Single-threaded; blocks on
  * disk.
  */
-final class LatePages {
-    private static final int LINES_IN_PAGE = 2_000;
+final class LateOrphanFiles {
+    private static final int LINES_PER_PAGE = 2_000;
     private static final String LOG_SERIES = "-log";
     private static final Pattern NAME =
             Pattern.compile("segment-(\\d+)-left-incarnation-(\\d+)-(\\p{XDigit}{16})(-log)?-page-(\\d+)\\.jsonl");
 
     private final RecoveryFiles files;
-    private final Position left;
+    private final Position oldPosition;
     private final String series;
     private final StringBuilder lines = new StringBuilder();
     private int count;
@@ -37,21 +37,21 @@ final class LatePages {
     /**
      * Creates a writer for the orphans in a replica's rows.
      *
-     * @param left the replica's last position on the old branch
+     * @param oldPosition the replica's last position on the old branch
      */
-    LatePages(RecoveryFiles files, Position left) {
-        this(files, left, "");
+    LateOrphanFiles(RecoveryFiles files, Position oldPosition) {
+        this(files, oldPosition, "");
     }
 
-    private LatePages(RecoveryFiles files, Position left, String series) {
+    private LateOrphanFiles(RecoveryFiles files, Position oldPosition, String series) {
         this.files = files;
-        this.left = left;
+        this.oldPosition = oldPosition;
         this.series = series;
     }
 
     /** Creates a writer for the orphans in a log tail. Its file names differ from those for the rows. */
-    static LatePages ofLog(RecoveryFiles files, Position left) {
-        return new LatePages(files, left, LOG_SERIES);
+    static LateOrphanFiles ofLog(RecoveryFiles files, Position oldPosition) {
+        return new LateOrphanFiles(files, oldPosition, LOG_SERIES);
     }
 
     /**
@@ -61,25 +61,25 @@ final class LatePages {
      */
     record Page(Path file, int segment, int incarnation, long nonce, boolean ofLog, int number) {
         /** True if the given incarnation has replaced the one that this page came from. */
-        boolean isBefore(Incarnation now) {
-            return now.number() > incarnation || (now.number() == incarnation && now.nonce() != nonce);
+        boolean isSupersededBy(Incarnation current) {
+            return current.number() > incarnation || (current.number() == incarnation && current.nonce() != nonce);
         }
 
-        Map<OrphanSearch.Found, ReplicaReport> read() throws IOException {
-            return PendingOrphanStore.read(Files.readString(file));
+        Map<OrphanSearch.Candidate, ReplicaReport> read() throws IOException {
+            return PendingOrphanStore.decodeLines(Files.readString(file));
         }
     }
 
-    void add(OrphanSearch.Found found, String foundOn) {
-        lines.append(PendingOrphanStore.line(found, foundOn));
+    void add(OrphanSearch.Candidate found, String foundOn) {
+        lines.append(PendingOrphanStore.encodeLine(found, foundOn));
         count++;
-        if (count % LINES_IN_PAGE == 0) {
+        if (count % LINES_PER_PAGE == 0) {
             write();
         }
     }
 
     /** Writes the last page. All pages are durable on return. */
-    void end() {
+    void finish() {
         if (!lines.isEmpty()) {
             write();
         }
@@ -90,15 +90,15 @@ final class LatePages {
     }
 
     private void write() {
-        int page = (count + LINES_IN_PAGE - 1) / LINES_IN_PAGE;
+        int page = (count + LINES_PER_PAGE - 1) / LINES_PER_PAGE;
         files.write(
-                "segment-" + left.stream() + "-left-incarnation-" + left.incarnation() + "-"
-                        + HexFormat.of().toHexDigits(left.nonce()) + series + "-page-" + page + ".jsonl",
+                "segment-" + oldPosition.stream() + "-left-incarnation-" + oldPosition.incarnation() + "-"
+                        + HexFormat.of().toHexDigits(oldPosition.nonce()) + series + "-page-" + page + ".jsonl",
                 lines.toString().getBytes(StandardCharsets.UTF_8));
         lines.setLength(0);
     }
 
-    static List<Page> waiting(RecoveryFiles files) {
+    static List<Page> pending(RecoveryFiles files) {
         try (Stream<Path> all = Files.exists(files.directory()) ? Files.list(files.directory()) : Stream.empty()) {
             return all.map(file -> NAME.matcher(file.getFileName().toString()))
                     .filter(Matcher::matches)

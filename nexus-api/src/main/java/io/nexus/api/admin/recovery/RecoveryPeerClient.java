@@ -41,38 +41,40 @@ import org.jspecify.annotations.Nullable;
  * The recovery coordinator's client for all nodes of the cluster, including the local one. It inspects their replicas,
  * reads their rows and logs, and distributes orphans and the meta group's recovery decision. Single-threaded; blocks.
  */
-final class Survey implements Orphans.Nodes, TailReplay.Survivors {
-    private static final long ANSWER_SECONDS = 5;
+final class RecoveryPeerClient implements OrphanCollector.Nodes, TailReplay.Survivors {
+    private static final long REQUEST_TIMEOUT_SECONDS = 5;
     /** Long, because a node reads its whole log to summarize it. */
-    private static final long LOG_SECONDS = 120;
+    private static final long LOG_TIMEOUT_SECONDS = 120;
     /** Fits all pools of a full catalogue, which is by far the largest response. */
-    private static final int ANSWER_BYTES_MAX = 64 << 20;
+    private static final int MAX_RESPONSE_BYTES = 64 << 20;
 
-    private final RecoveryContext ports;
-    private final LocalReplicaInspector own;
-    private final NodeLogs ownLogs;
+    private final RecoveryContext context;
+    private final LocalReplicaInspector localInspector;
+    private final NodeLogs localLogs;
 
-    Survey(RecoveryContext ports) {
-        this.ports = ports;
-        this.own = new LocalReplicaInspector(ports);
-        this.ownLogs = new NodeLogs(ports.raftDirectory(), ports.files());
+    RecoveryPeerClient(RecoveryContext context) {
+        this.context = context;
+        this.localInspector = new LocalReplicaInspector(context);
+        this.localLogs = new NodeLogs(context.raftDirectory(), context.files());
     }
 
-    List<NodeEntry> roster() {
-        return ports.layout().current().nodes();
+    List<NodeEntry> nodes() {
+        return context.topology().current().nodes();
     }
 
     /** Returns the reply of each reachable node, by node id. */
     Map<String, InspectReply> inspect(List<Integer> segments, boolean pools) {
         InspectRequest request = InspectRequest.newBuilder()
-                .setClusterId(ports.layout().current().clusterId())
+                .setClusterId(context.topology().current().clusterId())
                 .addAllSegments(segments)
                 .setPools(pools)
                 .build();
         Map<String, InspectReply> replies = new ConcurrentHashMap<>();
         // Query in parallel, because a request to a powered-off machine fails only by timing out.
-        roster().parallelStream().forEach(node -> {
-            InspectReply reply = node.nodeId().equals(ports.selfId()) ? own.look(request) : ask(node, request);
+        nodes().parallelStream().forEach(node -> {
+            InspectReply reply = node.nodeId().equals(context.selfId())
+                    ? localInspector.inspect(request)
+                    : inspectPeer(node, request);
             if (reply != null) {
                 replies.put(node.nodeId(), reply);
             }
@@ -80,7 +82,7 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
         return replies;
     }
 
-    private @Nullable InspectReply ask(NodeEntry node, InspectRequest request) {
+    private @Nullable InspectReply inspectPeer(NodeEntry node, InspectRequest request) {
         RecoveryPeerServiceGrpc.RecoveryPeerServiceBlockingStub stub = stub(node.nodeId());
         try {
             return stub == null ? null : stub.inspect(request);
@@ -91,9 +93,9 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
 
     /** Asks a node to accept a new incarnation of the meta group. Returns null if it does, and otherwise the reason. */
     @Nullable
-    String agree(String nodeId, Incarnation next) {
-        if (nodeId.equals(ports.selfId())) {
-            return ports.files().agree(next);
+    String proposeMetaIncarnation(String nodeId, Incarnation next) {
+        if (nodeId.equals(context.selfId())) {
+            return context.files().acceptMetaIncarnation(next);
         }
         RecoveryPeerServiceGrpc.RecoveryPeerServiceBlockingStub stub = stub(nodeId);
         if (stub == null) {
@@ -101,7 +103,7 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
         }
         try {
             AgreeMetaReply reply = stub.agreeMeta(AgreeMetaRequest.newBuilder()
-                    .setClusterId(ports.layout().current().clusterId())
+                    .setClusterId(context.topology().current().clusterId())
                     .setIncarnation(ByteString.copyFrom(IncarnationCodec.encode(next)))
                     .build());
             return reply.getRefusal().isEmpty() ? null : reply.getRefusal();
@@ -111,13 +113,13 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
     }
 
     /** Copies a page of orphans to every other reachable node, so that any of them can resume the recovery. */
-    void share(FoundPage page) {
-        FoundPage named = page.toBuilder()
-                .setClusterId(ports.layout().current().clusterId())
+    void replicateOrphans(FoundPage page) {
+        FoundPage request = page.toBuilder()
+                .setClusterId(context.topology().current().clusterId())
                 .build();
-        others().forEach(node -> {
+        peerStubs().forEach(node -> {
             try {
-                var unused = node.keepFound(named);
+                var unused = node.keepFound(request);
             } catch (StatusRuntimeException e) {
                 return; // Best effort: a resumed recovery asks every node for the page.
             }
@@ -125,31 +127,31 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
     }
 
     @Override
-    public ReplicaRowCursor open(ReplicaReport copy, int segment) throws IOException {
+    public ReplicaRowCursor open(ReplicaReport replica, int segment) throws IOException {
         return ReplicaRowCursor.open(
-                copy.nodeId(), segment, ports.layout().current().clusterId(), ports.peers(), ports.store());
+                replica.nodeId(), segment, context.topology().current().clusterId(), context.peers(), context.store());
     }
 
     /**
      * Adds the log summaries to the reports. Fails if a reachable node does not deliver them, because its log would be
      * ignored.
      */
-    List<ReplicaReport> withLogs(int segment, List<ReplicaReport> copies) {
+    List<ReplicaReport> withLogs(int segment, List<ReplicaReport> replicas) {
         List<ReplicaReport> described = new ArrayList<>();
-        for (ReplicaReport copy : copies) {
+        for (ReplicaReport replica : replicas) {
             try {
-                List<LogSummary> logs = copy.reachable() ? logs(copy, segment) : null;
+                List<LogSummary> logs = replica.reachable() ? logs(replica, segment) : null;
                 described.add(
                         logs == null
-                                ? copy
-                                : copy.withLogs(logs, ports.genesis().apply(segment)));
+                                ? replica
+                                : replica.withLogs(logs, context.genesis().apply(segment)));
             } catch (IOException | StatusRuntimeException e) {
                 throw Problem.of(
                                 Reason.OWNER_UNREACHABLE,
                                 "Cannot read the log of segment %d on %s: %s. Repeat the command, or stop that node to"
                                         + " recover without it.",
                                 segment,
-                                copy.name(),
+                                replica.name(),
                                 String.valueOf(e.getMessage()))
                         .exception();
             }
@@ -158,14 +160,14 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
     }
 
     /** Returns null if the node's version cannot send its logs. */
-    private @Nullable List<LogSummary> logs(ReplicaReport copy, int segment) throws IOException {
-        if (copy.nodeId().equals(ports.selfId())) {
-            return ownLogs.summaries(segment);
+    private @Nullable List<LogSummary> logs(ReplicaReport replica, int segment) throws IOException {
+        if (replica.nodeId().equals(context.selfId())) {
+            return localLogs.summaries(segment);
         }
         try {
-            return logStub(copy)
+            return logStub(replica)
                     .describeLogs(DescribeLogsRequest.newBuilder()
-                            .setClusterId(ports.layout().current().clusterId())
+                            .setClusterId(context.topology().current().clusterId())
                             .setSegment(segment)
                             .build())
                     .getLogsList()
@@ -181,52 +183,52 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
     }
 
     @Override
-    public LogReader log(ReplicaReport copy, int segment, int incarnation) {
-        if (copy.nodeId().equals(ports.selfId())) {
-            return ownLogs.reader(segment, incarnation);
+    public LogReader log(ReplicaReport replica, int segment, int incarnation) {
+        if (replica.nodeId().equals(context.selfId())) {
+            return localLogs.reader(segment, incarnation);
         }
         ReadLogRequest.Builder request = ReadLogRequest.newBuilder()
-                .setClusterId(ports.layout().current().clusterId())
+                .setClusterId(context.topology().current().clusterId())
                 .setSegment(segment)
                 .setIncarnation(incarnation);
         return from -> {
             try {
-                return logStub(copy).readLog(request.setFromIndex(from).build()).getEntriesList().stream()
+                return logStub(replica).readLog(request.setFromIndex(from).build()).getEntriesList().stream()
                         .map(entry -> new LogEntry(entry.getTerm(), entry.getIndex(), entry.getBatch()))
                         .toList();
             } catch (StatusRuntimeException e) {
-                throw new IOException("cannot read the log of " + copy.name() + ": " + e.getMessage(), e);
+                throw new IOException("cannot read the log of " + replica.name() + ": " + e.getMessage(), e);
             }
         };
     }
 
-    private RecoveryPeerServiceGrpc.RecoveryPeerServiceBlockingStub logStub(ReplicaReport copy) throws IOException {
-        Channel channel = ports.peers().bulk(copy.nodeId());
+    private RecoveryPeerServiceGrpc.RecoveryPeerServiceBlockingStub logStub(ReplicaReport replica) throws IOException {
+        Channel channel = context.peers().bulk(replica.nodeId());
         if (channel == null) {
-            throw new IOException(copy.name() + " left the cluster");
+            throw new IOException(replica.name() + " left the cluster");
         }
         return RecoveryPeerServiceGrpc.newBlockingStub(channel)
-                .withMaxInboundMessageSize(ANSWER_BYTES_MAX)
-                .withDeadlineAfter(LOG_SECONDS, TimeUnit.SECONDS);
+                .withMaxInboundMessageSize(MAX_RESPONSE_BYTES)
+                .withDeadlineAfter(LOG_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     @Override
-    public boolean fetch(PendingOrphanStore.Rebuilt rebuilt) {
-        return others().anyMatch(node -> fetch(node, rebuilt));
+    public boolean fetch(PendingOrphanStore.RecoveryId recovery) {
+        return peerStubs().anyMatch(node -> fetch(node, recovery));
     }
 
     private boolean fetch(
-            RecoveryPeerServiceGrpc.RecoveryPeerServiceBlockingStub node, PendingOrphanStore.Rebuilt rebuilt) {
+            RecoveryPeerServiceGrpc.RecoveryPeerServiceBlockingStub node, PendingOrphanStore.RecoveryId recovery) {
         int pages = 1;
         for (int number = 1; number <= pages; number++) {
             FoundPage page;
             try {
-                page = node.withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS)
+                page = node.withDeadlineAfter(REQUEST_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                         .tellFound(TellFoundRequest.newBuilder()
-                                .setClusterId(ports.layout().current().clusterId())
-                                .setSegment(rebuilt.segment())
-                                .setIncarnation(rebuilt.incarnation())
-                                .setNonce(rebuilt.nonce())
+                                .setClusterId(context.topology().current().clusterId())
+                                .setSegment(recovery.segment())
+                                .setIncarnation(recovery.incarnation())
+                                .setNonce(recovery.nonce())
                                 .setPage(number)
                                 .build());
             } catch (StatusRuntimeException e) {
@@ -235,65 +237,66 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
             if (page.getPages() == 0) {
                 return false;
             }
-            PendingOrphanStore.keep(ports.files(), page);
+            PendingOrphanStore.save(context.files(), page);
             pages = page.getPages();
         }
         return true;
     }
 
-    private Stream<RecoveryPeerServiceGrpc.RecoveryPeerServiceBlockingStub> others() {
-        return roster().stream()
-                .filter(node -> !node.nodeId().equals(ports.selfId()))
+    private Stream<RecoveryPeerServiceGrpc.RecoveryPeerServiceBlockingStub> peerStubs() {
+        return nodes().stream()
+                .filter(node -> !node.nodeId().equals(context.selfId()))
                 .map(node -> stub(node.nodeId()))
                 .filter(Objects::nonNull)
                 .map(Objects::requireNonNull);
     }
 
     private RecoveryPeerServiceGrpc.@Nullable RecoveryPeerServiceBlockingStub stub(String nodeId) {
-        Channel channel = ports.peers().live(nodeId);
+        Channel channel = context.peers().live(nodeId);
         return channel == null
                 ? null
                 : RecoveryPeerServiceGrpc.newBlockingStub(channel)
-                        .withMaxInboundMessageSize(ANSWER_BYTES_MAX)
-                        .withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS);
+                        .withMaxInboundMessageSize(MAX_RESPONSE_BYTES)
+                        .withDeadlineAfter(REQUEST_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Returns one report for each node of the cluster, reachable or not. */
-    List<ReplicaReport> copies(int segment, Map<String, InspectReply> replies) {
-        List<ReplicaReport> copies = new ArrayList<>();
-        for (NodeEntry node : roster()) {
+    List<ReplicaReport> replicaReports(int segment, Map<String, InspectReply> replies) {
+        List<ReplicaReport> replicas = new ArrayList<>();
+        for (NodeEntry node : nodes()) {
             InspectReply reply = replies.get(node.nodeId());
-            InspectedCopy copy = reply == null
+            InspectedCopy replica = reply == null
                     ? null
                     : reply.getCopiesList().stream()
                             .filter(each -> each.getSegment() == segment)
                             .findFirst()
                             .orElse(null);
-            copies.add(copy == null ? ReplicaReport.gone(node.nodeId(), node.name()) : found(node, copy));
+            replicas.add(
+                    replica == null ? ReplicaReport.unreachable(node.nodeId(), node.name()) : toReport(node, replica));
         }
-        return copies;
+        return replicas;
     }
 
-    private static ReplicaReport found(NodeEntry node, InspectedCopy copy) {
+    private static ReplicaReport toReport(NodeEntry node, InspectedCopy replica) {
         return new ReplicaReport(
                 node.nodeId(),
                 node.name(),
                 true,
-                copy.getPosition().isEmpty()
+                replica.getPosition().isEmpty()
                         ? null
-                        : PositionCodec.decode(copy.getPosition().toByteArray()),
-                copy.getIntact(),
-                copy.getBranches().isEmpty()
+                        : PositionCodec.decode(replica.getPosition().toByteArray()),
+                replica.getIntact(),
+                replica.getBranches().isEmpty()
                         ? Branches.NONE
-                        : BranchesRow.decode(copy.getBranches().toByteArray()),
-                copy.getHosted(),
-                copy.getReady(),
-                copy.getLogEnd(),
-                copy.getHeard(),
-                copy.getUnsettled(),
-                copy.getFindingsList().stream()
-                        .map(kept -> new PendingOrphanStore.Rebuilt(
-                                copy.getSegment(), kept.getIncarnation(), kept.getNonce()))
+                        : BranchesRow.decode(replica.getBranches().toByteArray()),
+                replica.getHosted(),
+                replica.getReady(),
+                replica.getLogEnd(),
+                replica.getHeard(),
+                replica.getUnsettled(),
+                replica.getFindingsList().stream()
+                        .map(saved -> new PendingOrphanStore.RecoveryId(
+                                replica.getSegment(), saved.getIncarnation(), saved.getNonce()))
                         .toList(),
                 null);
     }
@@ -302,13 +305,13 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
      * Returns the segment's highest known incarnation number. For the meta group, this includes numbers that a
      * reachable node has accepted.
      */
-    int lastNumber(int segment, Map<String, InspectReply> replies) {
-        int agreed = segment == 0
+    int highestIncarnation(int segment, Map<String, InspectReply> replies) {
+        int accepted = segment == 0
                 ? replies.values().stream()
                         .mapToInt(InspectReply::getAgreedMeta)
                         .max()
                         .orElse(0)
                 : 0;
-        return Math.max(agreed, ports.incarnations().number(segment));
+        return Math.max(accepted, context.incarnations().number(segment));
     }
 }
