@@ -94,7 +94,7 @@ final class RetryCasesTest {
         assertThat(createAndDeleteBeforeTheRetry())
                 .isInstanceOfSatisfying(
                         Outcome.Rejected.class,
-                        rejected -> assertThat(rejected.message()).contains("was deleted since"));
+                        rejected -> assertThat(rejected.message()).contains("was deleted after"));
     }
 
     /** A TCP relay loses the answer to the first attempt, and stays down until the pool is deleted. */

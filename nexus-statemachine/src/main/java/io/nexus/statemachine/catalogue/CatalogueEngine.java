@@ -89,7 +89,7 @@ public final class CatalogueEngine implements Engine {
                         && numbers.isGiven(entry.instance())
                         && plan != null
                         && plan.has(entry.segment()),
-                "pool %s of instance %d does not belong here",
+                "pool %s (instance %d) does not match its key, the instance counter or the topology",
                 entry.spec().id(),
                 entry.instance());
         pools.add(entry);
@@ -98,7 +98,7 @@ public final class CatalogueEngine implements Engine {
     @Override
     public Applied apply(Batch batch, int incarnation, long seq) {
         if (rows == null) {
-            throw new IllegalStateException("applied before it was loaded");
+            throw new IllegalStateException("The catalogue engine must be loaded before it applies a batch");
         }
         clockMillis = Math.max(clockMillis, batch.stampMillis());
         PendingRows pending = new PendingRows(rows);
@@ -121,7 +121,7 @@ public final class CatalogueEngine implements Engine {
         }
         ClusterPlan current = roster.plan();
         if (current == null) {
-            return Rejected.because(Reason.NODE_STARTING, "the cluster is not founded yet: try again");
+            return Rejected.because(Reason.NODE_STARTING, "The cluster has not finished bootstrapping. Try again.");
         }
         if (command instanceof DedupCommand) {
             long id = envelope.commandId();
@@ -177,7 +177,7 @@ public final class CatalogueEngine implements Engine {
                 ? Accepted.UNCHANGED
                 : Rejected.because(
                         Reason.INVARIANT_BROKEN,
-                        "%s is no command of the meta group",
+                        "The meta group cannot apply the command %s.",
                         command.getClass().getSimpleName());
     }
 
@@ -190,14 +190,14 @@ public final class CatalogueEngine implements Engine {
                     ? Accepted.UNCHANGED
                     : Rejected.because(
                             Reason.INVARIANT_BROKEN,
-                            "this is cluster %s and cannot become %s",
+                            "Cluster %s is already bootstrapped and cannot become cluster %s.",
                             current.clusterId(),
                             wanted.clusterId());
         }
         if (wanted.segmentCount() < 1 || wanted.segmentCount() > SEGMENTS_MAX) {
             return Rejected.because(
                     Reason.INVARIANT_BROKEN,
-                    "%d segments are not between 1 and %d",
+                    "The segment count is %d, but must be between 1 and %d.",
                     wanted.segmentCount(),
                     SEGMENTS_MAX);
         }
@@ -239,7 +239,9 @@ public final class CatalogueEngine implements Engine {
         int before = creations.instance(commandId);
         if (before != 0 && pools.byInstance(before) == null) {
             return new Rejected(
-                    Reason.NO_SUCH_POOL, "id", "pool '" + command.spec().id() + "' was deleted since this was asked");
+                    Reason.NO_SUCH_POOL,
+                    "id",
+                    "Pool '" + command.spec().id() + "' was deleted after the first attempt of this request.");
         }
         Outcome outcome = create(command, current, pending);
         if (outcome instanceof Accepted accepted && accepted.pool() != null) {
@@ -292,7 +294,7 @@ public final class CatalogueEngine implements Engine {
         }
         if (!told.add(page, pending)) {
             return Rejected.because(
-                    Reason.SEGMENT_RECOVERING, "another recovery is telling the catalogue of pools by now: ask again");
+                    Reason.SEGMENT_RECOVERING, "Another recovery is now reporting pools to the catalogue. Try again.");
         }
         AdoptPools all = told.all();
         return all == null ? Accepted.CHANGED : adopt(all, pending);
@@ -327,7 +329,7 @@ public final class CatalogueEngine implements Engine {
     /** Why a pool of a new id cannot be entered; null if it can. */
     private @Nullable Outcome refusal(PoolSpec spec) {
         if (pools.size() >= POOLS_MAX || numbers.areUsedUp()) {
-            return Rejected.because(Reason.POOL_EXHAUSTED, "the catalogue is full: %d pools", pools.size());
+            return Rejected.because(Reason.POOL_EXHAUSTED, "The catalogue is full: it has %d pools.", pools.size());
         }
         Outcome overlap = changes.overlap(spec);
         return overlap == null ? unworkable(spec) : overlap;
@@ -344,6 +346,6 @@ public final class CatalogueEngine implements Engine {
     }
 
     static Outcome noSuchPool(String poolId) {
-        return new Rejected(Reason.NO_SUCH_POOL, "pool_id", "pool '" + poolId + "' does not exist");
+        return new Rejected(Reason.NO_SUCH_POOL, "pool_id", "Pool '" + poolId + "' does not exist.");
     }
 }

@@ -155,7 +155,7 @@ public final class CatalogueKeys {
     public static int instance(byte[] key) {
         ByteReader reader = new ByteReader(key);
         if (reader.u8() != ENTRY) {
-            throw new IllegalArgumentException("not the key of an entry");
+            throw new IllegalArgumentException("The key does not belong to an ENTRY row");
         }
         int instance = (int) reader.u32();
         reader.end();

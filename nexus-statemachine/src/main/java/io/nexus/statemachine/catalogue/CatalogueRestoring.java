@@ -72,7 +72,8 @@ final class CatalogueRestoring {
         } else if (command instanceof NoteRecords note) {
             return note(note, pending);
         }
-        return Rejected.because(Reason.INVARIANT_BROKEN, "only a segment decides about rows of pools");
+        return Rejected.because(
+                Reason.INVARIANT_BROKEN, "The meta group cannot restore the rows of a pool; only its segment can.");
     }
 
     /**

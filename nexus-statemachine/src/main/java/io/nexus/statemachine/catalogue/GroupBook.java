@@ -55,7 +55,10 @@ final class GroupBook {
         nextGroup = next == null ? 1 : (int) new ByteReader(next).u32();
         rows.scan(CatalogueKeys.prefix(CatalogueKeys.GROUP), (key, value) -> {
             GroupEntry group = GroupEntryCodec.decode(ByteBuffer.wrap(value));
-            Invariant.check(group.instance() < nextGroup, "group %s has a number to come", group.id());
+            Invariant.check(
+                    group.instance() < nextGroup,
+                    "pool group %s has an instance number that was never issued",
+                    group.id());
             add(group);
         });
     }
@@ -72,7 +75,7 @@ final class GroupBook {
             if (group.pools().contains(poolId)) {
                 return Rejected.because(
                         Reason.POOL_IN_USE,
-                        "pool '%s' is in group '%s': take it out of there first",
+                        "Pool '%s' is in group '%s'. Remove it from the group first.",
                         poolId,
                         group.id());
             }
@@ -99,13 +102,15 @@ final class GroupBook {
             return taken(id, "pool");
         }
         if (groups.size() >= GROUPS_MAX || nextGroup == Integer.MAX_VALUE) {
-            return Rejected.because(Reason.POOL_EXHAUSTED, "the catalogue is full: %d groups", groups.size());
+            return Rejected.because(
+                    Reason.POOL_EXHAUSTED, "The catalogue is full: it has %d pool groups.", groups.size());
         }
         Rejected problem = problem(members);
         if (problem != null) {
             return problem;
         }
-        PoolEntry first = Invariant.present(pools.byId(members.get(0)), "pool of group %s", id);
+        PoolEntry first =
+                Invariant.present(pools.byId(members.get(0)), "the first pool of pool group %s is missing", id);
         GroupEntry group = new GroupEntry(
                 id,
                 first.spec().space(),
@@ -151,7 +156,7 @@ final class GroupBook {
     Outcome update(UpdateGroup command, PendingRows pending) {
         GroupEntry group = byInstance.get(command.instance());
         if (group == null) {
-            return Rejected.because(Reason.NO_SUCH_POOL, "the group is gone");
+            return Rejected.because(Reason.NO_SUCH_POOL, "The pool group no longer exists.");
         }
         if (group.pools().equals(command.pools())) {
             return new GroupAccepted(false, group);
@@ -159,7 +164,7 @@ final class GroupBook {
         if (command.revision() != ANY && command.revision() != group.revision()) {
             return Rejected.because(
                     Reason.VERSION_MISMATCH,
-                    "group '%s' has revision %d, not %d",
+                    "Pool group '%s' has revision %d, not %d.",
                     group.id(),
                     group.revision(),
                     command.revision());
@@ -168,30 +173,35 @@ final class GroupBook {
         if (problem != null) {
             return problem;
         }
-        PoolEntry first = Invariant.present(pools.byId(command.pools().get(0)), "pool of group %s", group.id());
+        PoolEntry first = Invariant.present(
+                pools.byId(command.pools().get(0)), "the first pool of pool group %s is missing", group.id());
         return isFor(group, first.spec().id())
                 ? store(group.with(command.pools()), pending)
-                : invalid("pools", "group '" + group.id() + "' stays " + group.family() + " in space " + group.space());
+                : invalid(
+                        "pools",
+                        "Pool group '" + group.id() + "' must remain " + group.family() + " in space " + group.space()
+                                + ".");
     }
 
     private @Nullable Rejected problem(List<String> ids) {
         if (ids.isEmpty()) {
-            return invalid("pools", "are missing: a group has at least one");
+            return invalid("pools", "A pool group needs at least one pool.");
         }
         if (ids.size() > GroupEntry.POOLS_MAX) {
             return invalid(
-                    "pools", "has " + ids.size() + " entries, at most " + GroupEntry.POOLS_MAX + " are possible");
+                    "pools",
+                    "The group lists " + ids.size() + " pools, but the limit is " + GroupEntry.POOLS_MAX + ".");
         }
         if (new HashSet<>(ids).size() < ids.size()) {
-            return invalid("pools", "names a pool twice");
+            return invalid("pools", "The group lists a pool twice.");
         }
         PoolEntry first = null;
         for (String id : ids) {
             PoolEntry pool = pools.byId(id);
             if (pool == null) {
                 return groups.containsKey(id)
-                        ? invalid("pools", "'" + id + "' is a group: a group has pools only")
-                        : new Rejected(Reason.NO_SUCH_POOL, "pools", "there is no pool '" + id + "'");
+                        ? invalid("pools", "'" + id + "' is a pool group, and a group can contain only pools.")
+                        : new Rejected(Reason.NO_SUCH_POOL, "pools", "Pool '" + id + "' does not exist.");
             }
             Rejected ending = removals.refusal(pool);
             if (ending != null) {
@@ -201,12 +211,13 @@ final class GroupBook {
             if (!pool.spec().space().equals(first.spec().space())) {
                 return invalid(
                         "pools",
-                        "'" + id + "' is in space " + pool.spec().space() + ", '"
-                                + first.spec().id() + "' in " + first.spec().space()
-                                + ": a group is in one");
+                        "Pool '" + id + "' is in space " + pool.spec().space() + ", but pool '"
+                                + first.spec().id() + "' is in space "
+                                + first.spec().space() + ". The pools of a group must share one space.");
             }
             if (pool.spec().cidr().family() != first.spec().cidr().family()) {
-                return invalid("pools", "'" + id + "' is of another family: a group is IPv4 or IPv6");
+                return invalid(
+                        "pools", "Pool '" + id + "' has a different address family. A group cannot mix IPv4 and IPv6.");
             }
         }
         String conflict = attributeConflict(specs(ids).toList());
@@ -225,7 +236,7 @@ final class GroupBook {
                     .toList());
             if (conflict != null) {
                 return invalid(
-                        "radius_attribute", conflict + ". Take the pool out of group '" + group.id() + "' first");
+                        "radius_attribute", conflict + " Remove the pool from group '" + group.id() + "' first.");
             }
         }
         return null;
@@ -243,8 +254,9 @@ final class GroupBook {
         RadiusAttribute attribute = RadiusAttribute.of(named);
         for (PoolSpec pool : members) {
             if (RadiusAttribute.of(pool) != attribute) {
-                return "pool '" + named.id() + "' uses " + attribute.text() + " and pool '" + pool.id() + "' uses "
-                        + RadiusAttribute.of(pool).text() + ": the pools of a group must agree on the RADIUS attribute";
+                return "Pool '" + named.id() + "' uses " + attribute.text() + " and pool '" + pool.id() + "' uses "
+                        + RadiusAttribute.of(pool).text()
+                        + ", but the pools of a group must agree on the RADIUS attribute.";
             }
         }
         return null;
@@ -286,11 +298,12 @@ final class GroupBook {
         return new Rejected(
                 Reason.POOL_EXISTS,
                 "id",
-                "'" + id + "' is the id of a " + what + " already: choose another, or delete that first");
+                "'" + id + "' is already the id of a " + what + ". Choose another id, or delete the " + what
+                        + " first.");
     }
 
     private static Rejected noSuchGroup(String id) {
-        return new Rejected(Reason.NO_SUCH_POOL, "id", "there is no group '" + id + "'");
+        return new Rejected(Reason.NO_SUCH_POOL, "id", "Pool group '" + id + "' does not exist.");
     }
 
     private static Rejected invalid(String field, String detail) {

@@ -65,7 +65,7 @@ final class IspBook {
             if (isp.spec().pools().contains(poolOrGroup)) {
                 return Rejected.because(
                         Reason.POOL_IN_USE,
-                        "'%s' is named by ISP '%s': take it out of there first",
+                        "'%s' is used by ISP '%s'. Remove it from the ISP first.",
                         poolOrGroup,
                         isp.spec().id());
             }
@@ -76,7 +76,7 @@ final class IspBook {
     Outcome find(String id) {
         IspEntry isp = isps.get(id);
         return isp == null
-                ? new Rejected(Reason.NO_SUCH_RECORD, "id", "there is no ISP '" + id + "'")
+                ? new Rejected(Reason.NO_SUCH_RECORD, "id", "ISP '" + id + "' does not exist.")
                 : new IspAccepted(false, isp);
     }
 
@@ -92,7 +92,7 @@ final class IspBook {
             return mismatch(spec.id(), revision, command.revision());
         }
         if (before == null && isps.size() >= ISPS_MAX) {
-            return Rejected.because(Reason.POOL_EXHAUSTED, "the catalogue is full: %d ISPs", isps.size());
+            return Rejected.because(Reason.POOL_EXHAUSTED, "The catalogue is full: it has %d ISPs.", isps.size());
         }
         Rejected problem = problem(spec);
         if (problem != null) {
@@ -129,7 +129,7 @@ final class IspBook {
         }
         for (String id : spec.pools()) {
             if (!exists(id)) {
-                return new Rejected(Reason.NO_SUCH_POOL, "pools", "there is no pool or group '" + id + "'");
+                return new Rejected(Reason.NO_SUCH_POOL, "pools", "Pool or group '" + id + "' does not exist.");
             }
             PoolEntry pool = pools.byId(id);
             Rejected ending = pool == null ? null : removals.refusal(pool);
@@ -141,7 +141,9 @@ final class IspBook {
         return other == null || other.equals(spec.id())
                 ? null
                 : new Rejected(
-                        Reason.REALM_TAKEN, "realm", "'" + spec.realm() + "' is the realm of ISP '" + other + "'");
+                        Reason.REALM_TAKEN,
+                        "realm",
+                        "Realm '" + spec.realm() + "' already belongs to ISP '" + other + "'.");
     }
 
     Outcome remove(RemoveIsp command, PendingRows pending) {
@@ -183,7 +185,7 @@ final class IspBook {
     private static Rejected mismatch(String id, int revision, int wanted) {
         return Rejected.because(
                 Reason.VERSION_MISMATCH,
-                revision == 0 ? "there is no ISP '%s'" : "ISP '%s' has revision %d, not %d",
+                revision == 0 ? "ISP '%s' does not exist." : "ISP '%s' has revision %d, not %d.",
                 id,
                 revision,
                 wanted);

@@ -42,7 +42,8 @@ record LonePlace(
                 .filter(node -> wanted.isEmpty() || wanted.contains(node))
                 .toList();
         if (serving.isEmpty()) {
-            return refused(plan, "takes no new pools: it is not in the cluster, joining, drained or leaving");
+            return refused(
+                    plan, "The node cannot take new pools: it is joining, draining, leaving or not in the cluster.");
         }
         Optional<String> chosen = serving.stream()
                 .filter(node -> mayGrow(plan) || lowest(plan, node) > 0)
@@ -51,8 +52,8 @@ record LonePlace(
         if (chosen.isEmpty()) {
             return refused(
                     plan,
-                    "would need a segment of its own, and the cluster has " + ClusterPlan.LONE_MAX
-                            + " of them, its limit: name a node that has a pool with one replica already");
+                    "The node would need its own single-replica segment, but the cluster is at its limit of "
+                            + ClusterPlan.LONE_MAX + ". Choose a node that already has a single-replica pool.");
         }
         String node = chosen.get();
         int known = lowest(plan, node);

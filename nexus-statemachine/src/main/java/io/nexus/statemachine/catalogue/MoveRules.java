@@ -42,28 +42,33 @@ record MoveRules(RosterState state, ClusterPlan plan, long clockMillis) {
     private String problem(BeginMove command, @Nullable SeatMove known) {
         int segment = command.segment();
         if (command.planVersion() != plan.version()) {
-            return "the plan is another one by now";
+            return "The topology has changed since the move was proposed.";
         }
         if (!plan.has(segment)) {
-            return "there is no segment " + segment;
+            return "Segment " + segment + " does not exist.";
         }
         if (known != null) {
-            return "a seat of segment " + segment + " is on its way already";
+            return "A replica of segment " + segment + " is already moving.";
         }
         if (changes().moves().size() >= ClusterChanges.MOVES_MAX) {
-            return ClusterChanges.MOVES_MAX + " seats are on their way already";
+            return "The cluster is already moving " + ClusterChanges.MOVES_MAX + " replicas, which is the limit.";
         }
         List<String> seats = plan.seats().get(segment);
         if (!command.from().isEmpty() && !seats.contains(command.from())) {
-            return "node " + command.from() + " has no seat in segment " + segment;
+            return "Node " + command.from() + " has no voting replica of segment " + segment + ".";
         }
         if (command.to().isEmpty()) {
-            return seats.size() > 1 && !command.from().isEmpty() ? "" : "segment " + segment + " keeps its last seat";
+            return seats.size() > 1 && !command.from().isEmpty()
+                    ? ""
+                    : "Segment " + segment + " must keep its last voting replica.";
         }
         boolean may = plan.names(command.to())
                 && changes().standing(command.to()) == NodeStanding.ACTIVE
                 && !seats.contains(command.to());
-        return may ? "" : "node " + command.to() + " cannot get a seat in segment " + segment;
+        return may
+                ? ""
+                : "Node " + command.to() + " cannot take a voting replica of segment " + segment
+                        + ": it is not an active member, or already has one.";
     }
 
     RosterDecision advance(AdvanceMove command) {
@@ -78,7 +83,11 @@ record MoveRules(RosterState state, ClusterPlan plan, long clockMillis) {
             }
             // The newcomer was lost before it was taken in: the plan has its members back as they still are.
             return move.shrinks()
-                    ? refused(state, "move", "segment %d has given the seat up already", move.segment())
+                    ? refused(
+                            state,
+                            "move",
+                            "The move cannot be aborted: segment %d has already dropped the replica.",
+                            move.segment())
                     : changed(reseated(without, move.segment(), move.to(), move.from()));
         }
         return switch (move.phase()) {
@@ -96,7 +105,7 @@ record MoveRules(RosterState state, ClusterPlan plan, long clockMillis) {
         if (command.planVersion() != plan.version()
                 || !plan.has(command.segment())
                 || !plan.seats().get(command.segment()).contains(command.nodeId())) {
-            return refused(state, "segment", "the plan is another one by now");
+            return refused(state, "segment", "The topology has changed since the preferred leader was proposed.");
         }
         if (plan.seats().get(command.segment()).get(0).equals(command.nodeId())) {
             return unchanged(state);

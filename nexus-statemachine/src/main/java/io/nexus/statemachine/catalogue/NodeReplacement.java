@@ -18,9 +18,9 @@ record NodeReplacement(ClusterPlan current, String oldNodeId, NodeEntry node) {
     @Nullable
     String problem() {
         if (!current.names(oldNodeId)) {
-            return "node " + oldNodeId + " is not in the cluster";
+            return "Node " + oldNodeId + " is not in the cluster.";
         }
-        return current.names(node.nodeId()) ? "node " + node.nodeId() + " is in the cluster already" : null;
+        return current.names(node.nodeId()) ? "Node " + node.nodeId() + " is already in the cluster." : null;
     }
 
     ClusterPlan plan() {

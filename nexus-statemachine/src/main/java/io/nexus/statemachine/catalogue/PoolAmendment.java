@@ -13,30 +13,32 @@ final class PoolAmendment {
     /** Null: it may. */
     static @Nullable Rejected problem(PoolSpec now, PoolSpec wanted) {
         if (!wanted.id().equals(now.id())) {
-            return invalid("id", "the id of a pool stays");
+            return invalid("id", "The id of a pool cannot be changed.");
         }
         if (!wanted.space().equals(now.space())) {
-            return invalid("space", "pool " + now.id() + " stays in space " + now.space());
+            return invalid("space", "Pool " + now.id() + " is in space " + now.space() + ", which cannot be changed.");
         }
         if (wanted.unitLength() != now.unitLength()) {
-            return invalid("prefix_length", "pool " + now.id() + " hands out /" + now.unitLength() + " for good");
+            return invalid(
+                    "prefix_length",
+                    "Pool " + now.id() + " has prefix length /" + now.unitLength() + ", which cannot be changed.");
         }
         if (wanted.replicas() != now.replicas()) {
-            return invalid("replicas", "pool " + now.id() + " keeps the replicas that it was created with");
+            return invalid("replicas", "The replica count of pool " + now.id() + " cannot be changed.");
         }
         AddressRange addresses = wanted.addresses();
         if (!addresses.contains(now.addresses())) {
             return invalid(
                     wanted.addressesField(),
                     wanted.addressesText() + " neither contains " + now.addressesText()
-                            + " nor lies inside of it: a pool grows around what it has,"
-                            + " or shrinks to a part of that");
+                            + " nor lies inside it. A pool can only grow around its addresses or shrink to a part of them.");
         }
         AddressRange part = wanted.stayingAddresses();
         return wanted.extent().shrinksTo() == null || (addresses.contains(part) && !part.equals(addresses))
                 ? null
                 : invalid(
-                        wanted.addressesField(), wanted.stayingText() + " is not a part of " + wanted.addressesText());
+                        wanted.addressesField(),
+                        wanted.stayingText() + " is not a smaller part of " + wanted.addressesText() + ".");
     }
 
     private static Rejected invalid(String field, String detail) {

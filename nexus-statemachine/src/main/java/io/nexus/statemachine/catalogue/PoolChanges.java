@@ -52,7 +52,7 @@ final class PoolChanges {
     Outcome shrink(ShrinkPool command, PendingRows pending) {
         PoolEntry entry = pools.byInstance(command.instance());
         if (entry == null) {
-            return Rejected.because(Reason.NO_SUCH_POOL, "there is no pool instance %d", command.instance());
+            return Rejected.because(Reason.NO_SUCH_POOL, "Pool instance %d does not exist.", command.instance());
         }
         if (entry.revision() != command.revision() || entry.spec().extent().shrinksTo() == null) {
             return changed(entry);
@@ -136,7 +136,7 @@ final class PoolChanges {
     private static Rejected changed(PoolEntry entry) {
         return Rejected.because(
                 Reason.POOL_CHANGED,
-                "pool %s was changed by somebody else meanwhile",
+                "Pool %s was changed by another request. Try again.",
                 entry.spec().id());
     }
 
@@ -151,6 +151,6 @@ final class PoolChanges {
                 Reason.POOL_OVERLAPS,
                 spec.addressesField(),
                 spec.addressesText() + " overlaps " + other.spec().addressesText() + " of pool '"
-                        + other.spec().id() + "' in space '" + spec.space() + "'");
+                        + other.spec().id() + "' in space '" + spec.space() + "'.");
     }
 }

@@ -68,12 +68,13 @@ final class PoolIndex {
         PoolSpec spec = entry.spec();
         Invariant.check(
                 overlapping(spec.space(), spec.addresses()) == null,
-                "pool %s overlaps another of space %s",
+                "pool %s overlaps another pool in space %s",
                 spec.id(),
                 spec.space());
         PoolEntry sameId = byId.put(spec.id(), entry);
         PoolEntry sameInstance = byInstance.put(entry.instance(), entry);
-        Invariant.check(sameId == null && sameInstance == null, "pool %s is there twice", spec.id());
+        Invariant.check(
+                sameId == null && sameInstance == null, "the id or instance of pool %s is already indexed", spec.id());
         bySpace.computeIfAbsent(spec.space(), space -> new TreeMap<>())
                 .put(spec.addresses().first(), entry);
         countBySegment.merge(entry.segment(), 1, Integer::sum);
@@ -86,7 +87,7 @@ final class PoolIndex {
         countBySegment.merge(entry.segment(), -1, Integer::sum);
         NavigableMap<Prefix, PoolEntry> pools = bySpace.get(spec.space());
         PoolEntry removed = pools == null ? null : pools.remove(spec.addresses().first());
-        Invariant.check(pools != null && entry.equals(removed), "pool %s is not where it was put", spec.id());
+        Invariant.check(pools != null && entry.equals(removed), "pool %s is missing from the address index", spec.id());
         if (pools != null && pools.isEmpty()) {
             bySpace.remove(spec.space());
         }

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /** How groups go on that lost their majority, as the catalogue decides and records it. Single-threaded. */
 final class Rebuilding {
-    static final Rejected UNSETTLED =
-            Rejected.because(Reason.SEGMENT_RECOVERING, "the catalogue was rebuilt and is not settled yet: try again");
+    static final Rejected UNSETTLED = Rejected.because(
+            Reason.SEGMENT_RECOVERING,
+            "The catalogue was rebuilt and has not yet been reconciled with the segments. Try again.");
 
     /** Far above what a catalogue reaches in one incarnation. */
     private static final int VERSION_BITS = 32;
@@ -98,7 +99,7 @@ final class Rebuilding {
         if (next.segment() < 1 || !plan.has(next.segment()) || next.number() <= last) {
             return Rejected.because(
                     Reason.INVALID_FIELD,
-                    "segment %d is in incarnation %d by now and cannot go on as %d",
+                    "Segment %d is already in incarnation %d and cannot be recovered as incarnation %d.",
                     next.segment(),
                     last,
                     next.number());
@@ -106,7 +107,8 @@ final class Rebuilding {
         Set<String> roster = plan.nodes().stream().map(NodeEntry::nodeId).collect(Collectors.toSet());
         return roster.containsAll(next.members())
                 ? null
-                : Rejected.because(Reason.INVALID_FIELD, "not all of %s are in the cluster", next.members());
+                : Rejected.because(
+                        Reason.INVALID_FIELD, "At least one of the nodes %s is not in the cluster.", next.members());
     }
 
     /** Makes a plan the current one. */

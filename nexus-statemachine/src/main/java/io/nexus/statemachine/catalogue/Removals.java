@@ -67,7 +67,8 @@ final class Removals {
                 ? new Rejected(
                         Reason.POOL_SEALED,
                         "pools",
-                        "pool '" + pool.spec().id() + "' is being deleted: to finish that, delete it again")
+                        "Pool '" + pool.spec().id()
+                                + "' is being deleted. If the deletion was interrupted, delete the pool again.")
                 : null;
     }
 

@@ -68,7 +68,7 @@ record RosterRules(RosterState state, ClusterPlan plan, long clockMillis) {
                 return refused(
                         state,
                         "node",
-                        "node %s has not confirmed that it supports feature level %d; run `nexus upgrade finalize` again",
+                        "Node %s has not confirmed that it supports feature level %d. Run `nexus upgrade finalize` again.",
                         node.name(),
                         command.level());
             }
@@ -82,10 +82,11 @@ record RosterRules(RosterState state, ClusterPlan plan, long clockMillis) {
             return unchanged(state);
         }
         if (!plan.names(node.nodeId())) {
-            return refused(state, "node", "node %s is not in the cluster", node.nodeId());
+            return refused(state, "node", "Node %s is not in the cluster.", node.nodeId());
         }
         if (command.planVersion() != plan.version()) {
-            return refused(state, "node", "the plan is at version %d, not %d", plan.version(), command.planVersion());
+            return refused(
+                    state, "node", "The topology is at version %d, not %d.", plan.version(), command.planVersion());
         }
         Optional<String> conflict = AddressChangeValidator.conflict(plan, node);
         if (conflict.isPresent()) {
@@ -103,12 +104,17 @@ record RosterRules(RosterState state, ClusterPlan plan, long clockMillis) {
             return unchanged(state);
         }
         if (command.expiresMillis() <= clockMillis) {
-            return refused(state, "ttl_seconds", "the token would be of no use: it ends before it begins");
+            return refused(
+                    state, "ttl_seconds", "The join token would already have expired. Choose a longer lifetime.");
         }
         List<JoinToken> kept = new ArrayList<>(state.tokens());
         kept.removeIf(token -> token.expiresMillis() <= clockMillis);
         if (kept.size() >= JoinToken.TOKENS_MAX) {
-            return refused(state, "ttl_seconds", "there are %d tokens already: let some expire", kept.size());
+            return refused(
+                    state,
+                    "ttl_seconds",
+                    "The cluster has %d join tokens, which is the limit. Wait for one to expire.",
+                    kept.size());
         }
         kept.add(new JoinToken(command.hash(), command.expiresMillis(), ""));
         return changed(state.with(kept));
@@ -124,16 +130,18 @@ record RosterRules(RosterState state, ClusterPlan plan, long clockMillis) {
             return refused(
                     state,
                     "token",
-                    "this token is not known: it is wrong, or was forgotten after its end. Make a new one");
+                    "The join token is unknown: it is wrong, or it expired and was deleted. Create a new one.");
         }
         if (!token.usedBy().isEmpty() && !token.usedBy().equals(node.nodeId())) {
-            return refused(state, "token", "this token was used by node %s already: make a new one", token.usedBy());
+            return refused(
+                    state, "token", "The join token was already used by node %s. Create a new one.", token.usedBy());
         }
         if (token.expiresMillis() <= clockMillis) {
-            return refused(state, "token", "this token has expired: make a new one");
+            return refused(state, "token", "The join token has expired. Create a new one.");
         }
         if (plan.nodes().size() >= ClusterPlan.NODES_MAX) {
-            return refused(state, "node_id", "a cluster has %d nodes at most", ClusterPlan.NODES_MAX);
+            return refused(
+                    state, "node_id", "The cluster already has %d nodes, which is the limit.", ClusterPlan.NODES_MAX);
         }
         String clash = clash(node);
         if (!clash.isEmpty()) {
@@ -152,14 +160,16 @@ record RosterRules(RosterState state, ClusterPlan plan, long clockMillis) {
     private String clash(NodeEntry node) {
         for (NodeEntry other : plan.nodes()) {
             if (other.nodeId().equals(node.nodeId())) {
-                return "node " + node.nodeId() + " is in the cluster with other addresses";
+                return "Node " + node.nodeId() + " is already in the cluster with other addresses.";
             }
             if (other.peerAddr().equals(node.peerAddr()) || other.raftAddr().equals(node.raftAddr())) {
-                return "node " + other.name() + " is in the cluster at " + node.peerAddr() + " (Raft " + node.raftAddr()
-                        + "): if its disk is lost, start it empty with the same cluster.peers as before, or remove it";
+                return "Node " + other.name() + " is already in the cluster at " + node.peerAddr() + " (Raft "
+                        + node.raftAddr()
+                        + "). If its disk is lost, start it with an empty data directory and the same cluster.peers"
+                        + " as before, or remove it.";
             }
             if (other.name().equals(node.name())) {
-                return "another node is called " + node.name() + ": give this one a cluster.peer_id of its own";
+                return "Another node is named " + node.name() + ". Give this node a unique cluster.peer_id.";
             }
         }
         return "";
@@ -177,26 +187,30 @@ record RosterRules(RosterState state, ClusterPlan plan, long clockMillis) {
         String nodeId = command.nodeId();
         NodeStanding wanted = command.wanted();
         if (!plan.names(nodeId)) {
-            return wanted == null ? unchanged(state) : refused(state, "node", "node %s is not in the cluster", nodeId);
+            return wanted == null ? unchanged(state) : refused(state, "node", "Node %s is not in the cluster.", nodeId);
         }
         NodeStanding standing = changes().standing(nodeId);
         if (standing == wanted) {
             return unchanged(state);
         }
         if (command.expected() != null && command.expected() != standing) {
-            return refused(state, "node", "node %s is %s and not %s", name(nodeId), standing, command.expected());
+            return refused(state, "node", "Node %s is %s, not %s.", name(nodeId), standing, command.expected());
         }
         if (wanted == null) {
             return drop(nodeId, standing);
         }
         if (standing == NodeStanding.REMOVED || wanted == NodeStanding.JOINING) {
-            return refused(state, "node", "node %s is %s: it cannot become %s", name(nodeId), standing, wanted);
+            return refused(state, "node", "Node %s is %s and cannot become %s.", name(nodeId), standing, wanted);
         }
         if (standing == NodeStanding.JOINING && wanted == NodeStanding.DRAINING) {
-            return refused(state, "node", "node %s has nothing to drain: it is just joining", name(nodeId));
+            return refused(state, "node", "Node %s is still joining and has nothing to drain.", name(nodeId));
         }
         if (wanted.departs() && !otherStays(nodeId)) {
-            return refused(state, "node", "node %s is the last one that stays", name(nodeId));
+            return refused(
+                    state,
+                    "node",
+                    "Node %s cannot leave: it is the last node that can keep voting replicas.",
+                    name(nodeId));
         }
         return changed(state.with(changes().with(nodeId, wanted)));
     }
@@ -212,7 +226,13 @@ record RosterRules(RosterState state, ClusterPlan plan, long clockMillis) {
         boolean seated = plan.seats().stream().anyMatch(members -> members.contains(nodeId));
         boolean moving = changes().moves().stream().anyMatch(move -> move.concerns(nodeId));
         if (!standing.departs() || seated || moving) {
-            return refused(state, "node", "node %s is %s and still has a part in segments", name(nodeId), standing);
+            return refused(
+                    state,
+                    "node",
+                    "Node %s (%s) cannot be dropped until it is leaving or removed and has no replica"
+                            + " assignments or moves.",
+                    name(nodeId),
+                    standing);
         }
         List<NodeEntry> nodes = plan.nodes().stream()
                 .filter(node -> !node.nodeId().equals(nodeId))

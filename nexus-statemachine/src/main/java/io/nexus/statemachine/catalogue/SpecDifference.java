@@ -18,8 +18,9 @@ final class SpecDifference {
         return new Rejected(
                 Reason.POOL_EXISTS,
                 "id",
-                "pool '" + wanted.id() + "' exists with another " + String.join(", ", between(existing, wanted))
-                        + ": choose another id, or delete it first");
+                "Pool '" + wanted.id() + "' already exists with a different "
+                        + String.join(", ", between(existing, wanted))
+                        + ". Choose another id, or delete the pool first.");
     }
 
     static List<String> between(PoolSpec a, PoolSpec b) {

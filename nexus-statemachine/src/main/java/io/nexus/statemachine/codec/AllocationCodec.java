@@ -95,7 +95,7 @@ public final class AllocationCodec {
         int code = reader.u8();
         Stage[] stages = Stage.values();
         if (code >= stages.length) {
-            throw reader.malformed("unknown stage " + code);
+            throw reader.malformed("Unknown allocation stage " + code);
         }
         return stages[code];
     }

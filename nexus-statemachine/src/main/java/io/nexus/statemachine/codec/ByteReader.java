@@ -35,7 +35,7 @@ public final class ByteReader {
     /** Fails if anything is left. */
     public void end() {
         if (buffer.hasRemaining()) {
-            throw malformed(buffer.remaining() + " bytes too many");
+            throw malformed("The input has " + buffer.remaining() + " trailing bytes");
         }
     }
 
@@ -64,7 +64,7 @@ public final class ByteReader {
     public boolean bool() {
         int value = u8();
         if (value > 1) {
-            throw malformed("neither true nor false: " + value);
+            throw malformed("A boolean must be 0 or 1, not " + value);
         }
         return value == 1;
     }
@@ -77,12 +77,12 @@ public final class ByteReader {
         for (int shift = 0; ; shift += 7) {
             int next = u8();
             if (shift == 63 && next > 1) {
-                throw malformed("number of more than 64 bits");
+                throw malformed("A varint has more than 64 bits");
             }
             value |= (next & 0x7fL) << shift;
             if (next < 0x80) {
                 if (next == 0 && shift > 0) {
-                    throw malformed("number not in its shortest form");
+                    throw malformed("A varint is not in its shortest form");
                 }
                 return value;
             }
@@ -106,7 +106,7 @@ public final class ByteReader {
 
     private int within(long value, int max) {
         if (value < 0 || value > max) {
-            throw malformed("number " + Long.toUnsignedString(value) + " where at most " + max + " is possible");
+            throw malformed("The number " + Long.toUnsignedString(value) + " exceeds the limit of " + max);
         }
         return (int) value;
     }
@@ -151,7 +151,7 @@ public final class ByteReader {
                     .decode(ByteBuffer.wrap(text))
                     .toString();
         } catch (CharacterCodingException e) {
-            throw new MalformedBytes("not UTF-8, before offset " + offset(), e);
+            throw new MalformedBytes("A string is not valid UTF-8, before offset " + offset(), e);
         }
     }
 
@@ -176,7 +176,7 @@ public final class ByteReader {
 
     private void need(int bytes) {
         if (buffer.remaining() < bytes) {
-            throw malformed("cut short: " + bytes + " bytes needed, " + buffer.remaining() + " left");
+            throw malformed("The input is truncated: " + bytes + " bytes needed, " + buffer.remaining() + " left");
         }
     }
 }

@@ -138,7 +138,7 @@ public final class ByteWriter {
             encoded.get(bytes);
             return bytes;
         } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("not a Unicode string: half a surrogate pair", e);
+            throw new IllegalArgumentException("The string is not valid Unicode: it has an unpaired surrogate", e);
         }
     }
 

@@ -23,7 +23,7 @@ public final class ChangesCodec {
 
     /** Throws {@link MalformedBytes}. */
     public static ClusterChanges decode(ByteBuffer buffer) {
-        return Framed.decode(buffer, VERSION, "a cluster's changes", ChangesCodec::read);
+        return Framed.decode(buffer, VERSION, "the cluster changes", ChangesCodec::read);
     }
 
     private static void write(ByteWriter writer, ClusterChanges changes) {

@@ -134,7 +134,7 @@ public final class CommandCodec {
     private static Claimant readClaimant(ByteReader reader) {
         int kind = reader.u8();
         if (kind >= Claimant.Kind.values().length) {
-            throw reader.malformed("unknown kind of claimant " + kind);
+            throw reader.malformed("Unknown claimant kind " + kind);
         }
         return new Claimant(Claimant.Kind.values()[kind], reader.string());
     }
@@ -241,7 +241,7 @@ public final class CommandCodec {
         PoolSpec spec = PoolEntryCodec.readSpec(reader);
         List<String> nodes = ListCodec.read(reader, 1, ByteReader::string);
         if (nodes.isEmpty()) {
-            throw reader.malformed("no nodes where some were announced");
+            throw reader.malformed("The command type requires at least one node");
         }
         return new CreatePool(spec, nodes);
     }
@@ -267,7 +267,7 @@ public final class CommandCodec {
     static int readGeneration(ByteReader reader) {
         int generation = reader.vint31();
         if (generation == 0) {
-            throw reader.malformed("generation 0 where one was announced");
+            throw reader.malformed("The command type requires a generation other than 0");
         }
         return generation;
     }

@@ -32,7 +32,7 @@ final class DedupCodec {
         long field = type == ONCE ? reader.u32() : reader.vint();
         int inner = reader.u8();
         if (inner == RETRY || inner == type) { // also bounds the recursion
-            throw reader.malformed("command type " + type + " cannot wrap type " + inner);
+            throw reader.malformed("Command type " + type + " cannot wrap type " + inner);
         }
         Command command = CommandCodec.read(inner, reader);
         return type == ONCE ? new Once(command, (int) field) : new Retry(command, field);

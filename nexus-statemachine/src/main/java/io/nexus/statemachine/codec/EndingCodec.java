@@ -63,7 +63,7 @@ final class EndingCodec {
     private static String readGateway(ByteReader reader) {
         String gateway = reader.string();
         if (gateway.isEmpty()) {
-            throw reader.malformed("no gateway where one was announced");
+            throw reader.malformed("The command type requires a BNG id");
         }
         return gateway;
     }

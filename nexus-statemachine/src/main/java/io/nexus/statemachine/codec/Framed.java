@@ -19,13 +19,15 @@ final class Framed {
         ByteReader reader = new ByteReader(buffer);
         int found = reader.u8();
         if (found != version) {
-            throw reader.malformed("format version " + found + " of " + what + " is not known here, only " + version);
+            throw reader.malformed(
+                    "Format version " + found + " of " + what + " is not supported; expected version " + version);
         }
         T value;
         try {
             value = body.apply(reader);
         } catch (IllegalArgumentException e) { // a record that does not accept its parts
-            throw new MalformedBytes("not " + what + ", before offset " + reader.offset() + ": " + e.getMessage(), e);
+            throw new MalformedBytes(
+                    "Cannot decode " + what + ", before offset " + reader.offset() + ": " + e.getMessage(), e);
         }
         reader.end();
         return value;

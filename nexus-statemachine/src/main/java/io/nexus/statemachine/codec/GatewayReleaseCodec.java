@@ -38,7 +38,7 @@ final class GatewayReleaseCodec {
             reader.vint();
         }
         if (idleSince == 0) {
-            throw reader.malformed("no time where one was announced");
+            throw reader.malformed("The command type requires an idle time other than 0");
         }
         long fromUnit = type == IDLE_PART ? reader.vint() : ReleaseGateway.UNDIVIDED;
         return new ReleaseGateway(instance, gateway, idleSince, fromUnit);

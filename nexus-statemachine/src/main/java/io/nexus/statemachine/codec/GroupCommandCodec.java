@@ -87,7 +87,7 @@ final class GroupCommandCodec {
         } else if (command instanceof RestoreCommand restore) {
             RestoreCodec.write(writer.u8(RestoreCodec.TYPE), restore);
         } else {
-            throw new IllegalArgumentException("no code for " + command.getClass());
+            throw new IllegalArgumentException("No type code is defined for " + command.getClass());
         }
     }
 
@@ -107,7 +107,7 @@ final class GroupCommandCodec {
             case GIVE_UP_REMOVAL -> new GiveUpRemoval(reader.vint31(), reader.u64(), reader.bool());
             case SEAT -> readSeat(reader);
             case RestoreCodec.TYPE -> RestoreCodec.read(reader);
-            default -> throw reader.malformed("unknown type of command " + type);
+            default -> throw reader.malformed("Unknown command type " + type);
         };
     }
 
@@ -119,7 +119,7 @@ final class GroupCommandCodec {
     private static int readRevision(ByteReader reader) {
         long revision = reader.svint();
         if (revision < -1 || revision > Integer.MAX_VALUE) {
-            throw reader.malformed("revision out of range: " + revision);
+            throw reader.malformed("The revision is out of range: " + revision);
         }
         return (int) revision;
     }
@@ -204,11 +204,11 @@ final class GroupCommandCodec {
                 Identity owner = IdentityCodec.read(reader);
                 Holding expected = readHolding(reader);
                 if (expected == null) {
-                    throw reader.malformed("a claim to forget without a holding");
+                    throw reader.malformed("A ForgetClaim command requires the expected allocation");
                 }
                 yield new ForgetClaim(group, owner, expected);
             }
-            default -> throw reader.malformed("unknown kind of seat command " + kind);
+            default -> throw reader.malformed("Unknown binding command subtype " + kind);
         };
     }
 

@@ -17,7 +17,7 @@ public final class GroupEntryCodec {
 
     /** Throws {@link MalformedBytes}. */
     public static GroupEntry decode(ByteBuffer buffer) {
-        return Framed.decode(buffer, VERSION, "a group entry", GroupEntryCodec::read);
+        return Framed.decode(buffer, VERSION, "a pool group entry", GroupEntryCodec::read);
     }
 
     static void write(ByteWriter writer, GroupEntry entry) {

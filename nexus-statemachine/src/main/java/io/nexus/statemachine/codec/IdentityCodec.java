@@ -15,7 +15,7 @@ public final class IdentityCodec {
         byte[] duid = reader.bytes();
         long iaid = reader.vint();
         if (iaid >>> 32 != 0) {
-            throw reader.malformed("IAID of more than 32 bits");
+            throw reader.malformed("The IAID has more than 32 bits");
         }
         return new Identity(subscriber, duid, (int) iaid);
     }

@@ -61,7 +61,7 @@ public final class IspEntryCodec {
         if (count == POLICY_MARKER) {
             policy = new LoginPolicy(reader.bool(), reader.bool());
             if (policy.equals(LoginPolicy.DEFAULT)) {
-                throw reader.malformed("a login policy is announced, but it is the default");
+                throw reader.malformed("The login policy marker is followed by the default policy");
             }
             count = reader.vint31();
         }
@@ -69,7 +69,7 @@ public final class IspEntryCodec {
         for (; count > 0; count--) {
             String attribute = reader.string();
             if (!attributes.isEmpty() && attribute.compareTo(attributes.lastKey()) <= 0) {
-                throw reader.malformed("attributes not in order of their names");
+                throw reader.malformed("The RADIUS attributes are not sorted by name");
             }
             attributes.put(attribute, reader.string());
         }

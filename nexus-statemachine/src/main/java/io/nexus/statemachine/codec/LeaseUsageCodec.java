@@ -83,11 +83,11 @@ public final class LeaseUsageCodec {
     private static AccountingSession readSession(ByteReader reader, @Nullable Bng previous) {
         int flags = reader.u8();
         if ((flags & STATE_MASK) >= STATES.length || (flags & UNUSED_FLAG) != 0) {
-            throw reader.malformed("session with unknown flags " + flags);
+            throw reader.malformed("Unknown accounting session flags " + flags);
         }
         Bng bng = (flags & SAME_BNG) != 0 ? previous : readBng(reader);
         if (bng == null) {
-            throw reader.malformed("the first session has no BNG");
+            throw reader.malformed("The first accounting session has no BNG");
         }
         String id = reader.string();
         String related = reader.string();
@@ -130,7 +130,7 @@ public final class LeaseUsageCodec {
     static AccessLine readLine(ByteReader reader) {
         int mask = reader.u8();
         if (mask >>> LINE_COMPONENTS != 0) {
-            throw reader.malformed("line with unknown components " + mask);
+            throw reader.malformed("Unknown access line components " + mask);
         }
         long[] components = new long[LINE_COMPONENTS];
         for (int i = 0; i < components.length; i++) {

@@ -84,14 +84,14 @@ public final class OutcomeCodec {
             case RESTORED -> RestoreCodec.readOutcome(reader);
             case FORESEEN -> new Outcome.Foreseen(readProspect(reader), PrefixCodec.read(reader));
             case RELEASED_PART -> new Outcome.ReleasedPart(reader.vint(), reader.vint());
-            default -> throw reader.malformed("unknown type of outcome " + type);
+            default -> throw reader.malformed("Unknown outcome type " + type);
         };
     }
 
     private static Prospect readProspect(ByteReader reader) {
         int code = reader.u8();
         if (code >= Prospect.values().length) {
-            throw reader.malformed("unknown prospect " + code);
+            throw reader.malformed("Unknown dry-run prospect " + code);
         }
         return Prospect.values()[code];
     }
@@ -115,7 +115,7 @@ public final class OutcomeCodec {
         PoolEntry pool = hasPool ? PoolEntryCodec.read(reader) : null;
         long count = isCounted ? reader.vint() : 0;
         if (isCounted && count == 0) {
-            throw reader.malformed("count 0 where one was announced");
+            throw reader.malformed("The outcome type requires a count other than 0");
         }
         return new Accepted(changed, allocations, pool, count);
     }

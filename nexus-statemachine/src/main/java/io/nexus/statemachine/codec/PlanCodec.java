@@ -17,7 +17,7 @@ public final class PlanCodec {
 
     /** Throws {@link MalformedBytes}. */
     public static ClusterPlan decode(ByteBuffer buffer) {
-        return Framed.decode(buffer, VERSION, "a cluster plan", PlanCodec::read);
+        return Framed.decode(buffer, VERSION, "a cluster topology", PlanCodec::read);
     }
 
     static void write(ByteWriter writer, ClusterPlan plan) {

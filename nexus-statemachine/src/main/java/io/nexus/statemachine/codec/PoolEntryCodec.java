@@ -95,7 +95,7 @@ public final class PoolEntryCodec {
     private static PoolExtent readExtent(ByteReader reader, Prefix cidr) {
         PoolExtent read = new PoolExtent(PrefixCodec.read(reader), CommandCodec.readOptional(reader));
         if (read.equals(PoolExtent.of(cidr))) {
-            throw reader.malformed("a pool that shrinks announced, and it does not");
+            throw reader.malformed("The SHRUNK flag is set, but the pool has the default extent");
         }
         return read;
     }
@@ -123,7 +123,7 @@ public final class PoolEntryCodec {
         long historySeconds = reader.vint();
         int flags = reader.u8();
         if ((flags & ~(DRAINING | THRESHOLDS)) != 0) {
-            throw reader.malformed("terms of a pool with unknown flags " + flags);
+            throw reader.malformed("Unknown lease policy flags " + flags);
         }
         return new PoolTerms(
                 policy,
@@ -141,7 +141,7 @@ public final class PoolEntryCodec {
     private static Thresholds readThresholds(ByteReader reader) {
         Thresholds read = new Thresholds(ListCodec.read(reader, 1, ByteReader::vint31), reader.vint31());
         if (read.equals(Thresholds.NONE)) {
-            throw reader.malformed("thresholds announced, and there are none");
+            throw reader.malformed("The THRESHOLDS flag is set, but the pool has no thresholds");
         }
         return read;
     }
@@ -149,7 +149,7 @@ public final class PoolEntryCodec {
     static PoolSpec readSpec(ByteReader reader) {
         Flagged read = readFlagged(reader);
         if ((read.flags & RETURNING) != 0) {
-            throw reader.malformed("a specification that returns");
+            throw reader.malformed("The RETURNING flag is not allowed on a pool specification");
         }
         return read.spec;
     }
@@ -163,7 +163,7 @@ public final class PoolEntryCodec {
         int unitLength = reader.vint31();
         int flags = reader.u8();
         if ((flags & ~(GATEWAY | LONE | RETURNING | SHRUNK | OPTIONS)) != 0) {
-            throw reader.malformed("a pool with unknown flags " + flags);
+            throw reader.malformed("Unknown pool flags " + flags);
         }
         Prefix gateway = (flags & GATEWAY) != 0 ? PrefixCodec.read(reader) : null;
         List<AddressRange> exclusions = ListCodec.read(reader, 2 * PrefixCodec.BYTES_MIN, PrefixCodec::readRange);
@@ -194,7 +194,7 @@ public final class PoolEntryCodec {
         for (int count = reader.count(2); count > 0; count--) {
             String key = reader.string();
             if (!metadata.isEmpty() && key.compareTo(metadata.lastKey()) <= 0) {
-                throw reader.malformed("metadata not in order of its keys");
+                throw reader.malformed("The metadata is not sorted by key");
             }
             metadata.put(key, reader.string());
         }

@@ -43,7 +43,7 @@ final class PoolOptionsCodec {
     static PoolOptions read(ByteReader reader) {
         int flags = reader.u8();
         if (flags == 0 || (flags & ~(RADIUS_ATTRIBUTE | ALL_ADDRESSES | RANGE)) != 0) {
-            throw reader.malformed("pool options with invalid flags " + flags);
+            throw reader.malformed("Invalid pool option flags " + flags);
         }
         return new PoolOptions(
                 (flags & RADIUS_ATTRIBUTE) != 0 ? ATTRIBUTES.get(reader.vint(ATTRIBUTES.size() - 1)) : null,

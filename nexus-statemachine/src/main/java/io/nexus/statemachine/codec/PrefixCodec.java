@@ -31,7 +31,7 @@ public final class PrefixCodec {
     public static Prefix read(ByteReader reader) {
         int code = reader.u8();
         if (code > IPV6_BASE + 128) {
-            throw reader.malformed("not a prefix: family and length " + code);
+            throw reader.malformed("Invalid prefix family and length code " + code);
         }
         if (code < IPV6_BASE) {
             return new Prefix(Family.IPV4, 0, readTop(reader, covered(code)) >>> 32, code);

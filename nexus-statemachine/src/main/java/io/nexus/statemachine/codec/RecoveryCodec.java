@@ -48,7 +48,7 @@ final class RecoveryCodec {
             writer.u8(POOLS_PAGE).u64(page.recovery()).vint31(page.page()).vint31(page.pages());
             writePools(writer, page.part());
         } else {
-            throw new IllegalArgumentException("no code for " + command.getClass());
+            throw new IllegalArgumentException("No type code is defined for " + command.getClass());
         }
     }
 
@@ -65,7 +65,7 @@ final class RecoveryCodec {
             case RECOVER_SEGMENT -> new RecoverSegment(IncarnationCodec.read(reader));
             case ADOPT_POOLS -> readPools(reader);
             case POOLS_PAGE -> readPage(reader);
-            default -> throw reader.malformed("unknown type of command " + type);
+            default -> throw reader.malformed("Unknown command type " + type);
         };
     }
 
@@ -84,7 +84,7 @@ final class RecoveryCodec {
         int page = reader.vint31();
         int pages = reader.vint31();
         if (page < 1 || page > pages) {
-            throw reader.malformed("page " + page + " of " + pages);
+            throw reader.malformed("Invalid page " + page + " of " + pages);
         }
         return new PoolsPage(recovery, page, pages, readPools(reader));
     }

@@ -74,7 +74,7 @@ final class RenewalCodec {
     private static Attachment readAttachment(ByteReader reader) {
         Attachment attachment = AllocationCodec.readAttachment(reader);
         if (attachment.isNone()) {
-            throw reader.malformed("no attachment where one was announced");
+            throw reader.malformed("The command type requires an attachment");
         }
         return attachment;
     }

@@ -44,7 +44,8 @@ final class RestoreCodec {
             ListCodec.write(
                     writer,
                     restore.rows(),
-                    (out, row) -> out.bytes(row.key()).bytes(Objects.requireNonNull(row.value(), "no deletions")));
+                    (out, row) -> out.bytes(row.key())
+                            .bytes(Objects.requireNonNull(row.value(), "A restored row must have a value")));
             writer.u8(restore.then().ordinal());
         } else if (command instanceof PlacePool place) {
             PoolEntryCodec.write(writer.u8(PLACE_POOL).u64(place.origin()), place.pool());
@@ -77,7 +78,7 @@ final class RestoreCodec {
             case GROUP -> new RestoreGroup(GroupEntryCodec.read(reader));
             case ISP -> new RestoreIsp(IspEntryCodec.read(reader));
             case RECORDS -> new NoteRecords(reader.u64(), reader.bool());
-            default -> throw reader.malformed("unknown kind of restore command " + kind);
+            default -> throw reader.malformed("Unknown restore command subtype " + kind);
         };
     }
 
@@ -100,7 +101,7 @@ final class RestoreCodec {
         int crossed = reader.vint31();
         long historyFromMillis = hasHistoryFrom ? reader.vint() : 0;
         if (hasHistoryFrom && historyFromMillis == 0) { // written as the other kind: a command has one encoding
-            throw reader.malformed("no time from which on history is whole where one was announced");
+            throw reader.malformed("The command subtype requires a history start time other than 0");
         }
         return new BeginRestore(pool, ended, backup, floor, cursor, crossed, historyFromMillis);
     }
@@ -116,7 +117,7 @@ final class RestoreCodec {
     private static Restoration.Stage stage(ByteReader reader) {
         int stage = reader.u8();
         if (stage >= Restoration.Stage.values().length) {
-            throw reader.malformed("unknown stage of a restoration " + stage);
+            throw reader.malformed("Unknown restore stage " + stage);
         }
         return Restoration.Stage.values()[stage];
     }
@@ -144,7 +145,7 @@ final class RestoreCodec {
         int row = reader.vint31();
         int why = reader.u8();
         if (why >= LeftOut.Why.values().length) {
-            throw reader.malformed("unknown reason why a row was left out " + why);
+            throw reader.malformed("Unknown reason for a skipped row: " + why);
         }
         return new LeftOut(row, LeftOut.Why.values()[why], reader.string());
     }

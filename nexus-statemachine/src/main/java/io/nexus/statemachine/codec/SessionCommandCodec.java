@@ -92,7 +92,7 @@ final class SessionCommandCodec {
                 reader.bool());
         int step = reader.u8();
         if (step == LOGIN || step == DedupCodec.ONCE || step == DedupCodec.RETRY) { // bounds the recursion
-            throw reader.malformed("a login cannot wrap command type " + step);
+            throw reader.malformed("A login cannot wrap command type " + step);
         }
         return new Login(CommandCodec.read(step, reader), attempt);
     }

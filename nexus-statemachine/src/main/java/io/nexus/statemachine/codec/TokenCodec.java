@@ -18,7 +18,7 @@ public final class TokenCodec {
     /** Throws {@link MalformedBytes}. */
     public static List<JoinToken> decode(ByteBuffer buffer) {
         return Framed.decode(
-                buffer, VERSION, "tokens for joins", in -> ListCodec.read(in, TOKEN_BYTES_MIN, TokenCodec::read));
+                buffer, VERSION, "the join tokens", in -> ListCodec.read(in, TOKEN_BYTES_MIN, TokenCodec::read));
     }
 
     private static void write(ByteWriter writer, JoinToken token) {

@@ -47,7 +47,7 @@ public record AccountingSession(
         TextLimit.require("session id", id, ID_BYTES_MAX);
         TextLimit.require("related id", related, state == State.FOREIGN ? Ids.SUBSCRIBER_MAX : ID_BYTES_MAX);
         if (links < 0 || seenAtMillis < 0 || expiresAtMillis < seenAtMillis) {
-            throw new IllegalArgumentException("link count or times of a session out of range");
+            throw new IllegalArgumentException("The link count or a time of an accounting session is out of range");
         }
     }
 

@@ -44,13 +44,15 @@ public final class AddressPlan {
         if (unitBits < 0
                 || unitBits > UNIT_BITS_MAX
                 || unitLength > cidr.family().bits()) {
-            throw new IllegalArgumentException("a " + widest + " cannot be cut into units of /" + unitLength);
+            throw new IllegalArgumentException(
+                    "CIDR " + widest + " cannot be divided into /" + unitLength + " prefixes.");
         }
         if (!widest.contains(origin) || origin.length() > unitLength || !widest.contains(cidr)) {
-            throw new IllegalArgumentException("a " + cidr + " did not come out of " + origin + " in " + widest);
+            throw new IllegalArgumentException("CIDR " + cidr + " is inconsistent with the pool's original CIDR "
+                    + origin + " and its widest CIDR " + widest + ".");
         }
         if (!cidr.contains(part) || part.length() > unitLength) {
-            throw new IllegalArgumentException("a " + cidr + " cannot become " + part);
+            throw new IllegalArgumentException("CIDR " + cidr + " cannot shrink to " + part + ".");
         }
         this.unitCount = 1L << unitBits;
         this.withheld = List.of();
@@ -189,7 +191,7 @@ public final class AddressPlan {
     /** The prefix of a unit, 0 to unitCount-1. */
     public Prefix prefix(long unit) {
         if (unit < 0 || unit >= unitCount) {
-            throw new IllegalArgumentException("unit " + unit + " is not in " + widest);
+            throw new IllegalArgumentException("Unit " + unit + " is outside " + widest + ".");
         }
         int shift = cidr.family().bits() - unitLength;
         long lo = shift < 64 ? unit << shift : 0;
@@ -222,7 +224,7 @@ public final class AddressPlan {
      */
     public List<UnitRange> units(AddressRange range) {
         if (!range.isInside(cidr)) {
-            throw new IllegalArgumentException(range + " is not inside " + cidr);
+            throw new IllegalArgumentException(range + " is not inside " + cidr + ".");
         }
         long turned = ordinal(widest.firstAddress()); // the bits in which the number of a unit differs from its place
         long place = ordinal(range.first()) ^ turned;

@@ -4,11 +4,11 @@ package io.nexus.statemachine.model;
 public record AddressRange(Prefix first, Prefix last) {
     public AddressRange {
         if (!first.isAddress() || !last.isAddress() || first.family() != last.family()) {
-            throw new IllegalArgumentException("a range needs two addresses of one family");
+            throw new IllegalArgumentException("A range needs two addresses of the same family");
         }
         if (first.compareTo(last) > 0) {
             throw new IllegalArgumentException(
-                    "range ends before it starts: " + first.address() + "-" + last.address());
+                    "The range ends before it starts: " + first.address() + "-" + last.address());
         }
     }
 

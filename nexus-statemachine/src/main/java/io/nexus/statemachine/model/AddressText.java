@@ -13,7 +13,7 @@ public final class AddressText {
     /** An address alone: {@code 100.64.0.1}, {@code 2001:db8::1}. */
     public static Parsed<Prefix> parseAddress(String text) {
         if (text.indexOf('/') >= 0) {
-            return Parsed.bad("%s has a prefix length: an address alone is expected", Quoted.of(text));
+            return Parsed.bad("%s has a prefix length; give the address without it", Quoted.of(text));
         }
         return address(text);
     }
@@ -27,12 +27,13 @@ public final class AddressText {
         }
         Prefix base = address.get();
         if (slash < 0) {
-            return Parsed.bad("%s has no prefix length: write for example %s", Quoted.of(text), example(base));
+            return Parsed.bad(
+                    "%s has no prefix length; write it as a CIDR, such as %s", Quoted.of(text), example(base));
         }
         int length = length(text, slash + 1, base.family().bits());
         if (length < 0) {
             return Parsed.bad(
-                    "prefix length %s of %s is not a number from 0 to %d",
+                    "prefix length %s in %s must be a number from 0 to %d",
                     Quoted.of(text.substring(slash + 1)),
                     Quoted.of(text),
                     base.family().bits());
@@ -40,7 +41,7 @@ public final class AddressText {
         Prefix masked = Prefix.masked(base.family(), base.hi(), base.lo(), length);
         return masked.hi() == base.hi() && masked.lo() == base.lo()
                 ? Parsed.ok(masked)
-                : Parsed.bad("%s has bits set beyond its length: did you mean %s?", Quoted.of(text), masked);
+                : Parsed.bad("%s has host bits set; did you mean %s?", Quoted.of(text), masked);
     }
 
     /** A prefix, or an address for the prefix of full length. */
@@ -57,12 +58,12 @@ public final class AddressText {
 
     private static Parsed<Prefix> address(String text) {
         if (text.isEmpty()) {
-            return Parsed.bad("an IP address is missing");
+            return Parsed.bad("an IP address is required");
         }
         int zone = text.indexOf('%');
         if (zone >= 0) {
             return Parsed.bad(
-                    "%s has the zone id %s, which means something on one host only: leave it out",
+                    "%s has the zone id %s, which is valid on one host only; remove it",
                     Quoted.of(text), Quoted.of(text.substring(zone)));
         }
         int colon = text.indexOf(':');
@@ -71,7 +72,7 @@ public final class AddressText {
             return Parsed.bad("%s is not an IP address", Quoted.of(text));
         }
         if (text.charAt(0) == '[' || (dot >= 0 && dot < colon)) {
-            return Parsed.bad("%s is not an IP address: leave out brackets and port", Quoted.of(text));
+            return Parsed.bad("%s is not an IP address; remove any brackets and port", Quoted.of(text));
         }
         return colon < 0 ? Ipv4Text.parse(text) : Ipv6Text.parse(text);
     }

@@ -30,6 +30,6 @@ public enum AllocPolicy {
                 return policy;
             }
         }
-        throw new IllegalArgumentException("unknown code of an allocation policy " + code);
+        throw new IllegalArgumentException("Unknown allocation policy code " + code);
     }
 }

@@ -25,6 +25,6 @@ public enum AllocType {
                 return type;
             }
         }
-        throw new IllegalArgumentException("unknown allocation type code " + code);
+        throw new IllegalArgumentException("Unknown allocation type code " + code);
     }
 }

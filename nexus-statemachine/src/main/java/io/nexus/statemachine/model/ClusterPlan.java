@@ -38,8 +38,8 @@ public record ClusterPlan(
         nodes = List.copyOf(nodes);
         seats = seats.stream().map(List::copyOf).toList();
         if (seats.size() <= segmentCount || seats.size() > streamsMax(segmentCount)) {
-            throw new IllegalArgumentException("seats for " + seats.size() + " groups, expected " + (segmentCount + 1)
-                    + " to " + streamsMax(segmentCount));
+            throw new IllegalArgumentException("The topology has replica assignments for " + seats.size()
+                    + " Raft groups, but needs " + (segmentCount + 1) + " to " + streamsMax(segmentCount));
         }
     }
 

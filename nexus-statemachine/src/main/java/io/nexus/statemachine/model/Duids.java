@@ -29,13 +29,13 @@ public final class Duids {
         boolean isBare = bare.matches();
         if (!isBare && !SEPARATED.matcher(text).matches()) {
             return Parsed.bad(
-                    "%s is not a DUID: write two hexadecimal digits an octet, such as 00:03:00:01:aa:bb:cc:dd:ee:ff",
+                    "%s is not a DUID; write two hexadecimal digits per octet, such as 00:03:00:01:aa:bb:cc:dd:ee:ff",
                     Quoted.of(text));
         }
         byte[] octets = isBare ? HexFormat.of().parseHex(bare.group(1)) : HexOctets.parseSeparated(text);
         return octets.length <= OCTETS_MAX
                 ? Parsed.ok(octets)
-                : Parsed.bad("%s has %d octets, at most %d are possible", Quoted.of(text), octets.length, OCTETS_MAX);
+                : Parsed.bad("%s has %d octets, but the limit is %d", Quoted.of(text), octets.length, OCTETS_MAX);
     }
 
     /** The lowest {@link FeatureLevel} at which a command may name a holder with this DUID. */

@@ -23,6 +23,6 @@ public enum HoldPolicy {
                 return policy;
             }
         }
-        throw new IllegalArgumentException("unknown code of a hold policy " + code);
+        throw new IllegalArgumentException("Unknown hold policy code " + code);
     }
 }

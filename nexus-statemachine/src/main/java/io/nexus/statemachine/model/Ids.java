@@ -111,12 +111,12 @@ public final class Ids {
         for (int i = 0; i < text.length(); position++) {
             int c = text.codePointAt(i);
             if (Character.isISOControl(c) || (c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE)) {
-                return "has control characters, or is not Unicode: " + name(c) + " at position " + position;
+                return "contains a control character or invalid Unicode: " + name(c) + " at position " + position;
             }
             bytes += c < 0x80 ? 1 : c < 0x800 ? 2 : c < 0x10000 ? 3 : 4;
             i += Character.charCount(c);
         }
-        return bytes <= bytesMax ? null : "has " + bytes + " bytes, at most " + bytesMax + " are possible";
+        return bytes <= bytesMax ? null : "has " + bytes + " bytes, but the limit is " + bytesMax;
     }
 
     private static @Nullable String problem(String id, int max) {
@@ -124,13 +124,13 @@ public final class Ids {
             return "must not be empty";
         }
         if (id.length() > max) {
-            return "has " + id.length() + " characters, at most " + max + " are possible";
+            return "has " + id.length() + " characters, but the limit is " + max;
         }
         for (int i = 0; i < id.length(); i++) {
             if (!isAllowed(id.charAt(i))) {
                 return String.format(
                         Locale.ROOT,
-                        "character %s at position %d of %s is not possible: letters a-z and A-Z, digits and %s are",
+                        "character %s at position %d of %s is not allowed; use a-z, A-Z, 0-9 and %s",
                         name(id.codePointAt(i)),
                         i + 1,
                         Quoted.of(id),

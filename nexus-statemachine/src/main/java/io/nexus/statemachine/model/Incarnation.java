@@ -19,8 +19,8 @@ public record Incarnation(int segment, int number, long nonce, Position parent, 
     public Incarnation {
         members = List.copyOf(members);
         if (parent.stream() != segment || number <= parent.incarnation() || members.isEmpty()) {
-            throw new IllegalArgumentException("incarnation " + number + " of segment " + segment + " from " + parent
-                    + " with " + members.size() + " members");
+            throw new IllegalArgumentException("Invalid incarnation " + number + " of segment " + segment
+                    + ": its parent is " + parent + " and it has " + members.size() + " voting replicas");
         }
     }
 

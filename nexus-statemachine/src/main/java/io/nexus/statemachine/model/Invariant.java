@@ -27,7 +27,7 @@ public final class Invariant {
     /** Thrown where an invariant does not hold. Never caught to go on: only to stop and to report. */
     public static final class InvariantBroken extends IllegalStateException {
         InvariantBroken(String message) {
-            super("invariant broken: " + message);
+            super("Invariant violated: " + message);
         }
     }
 }

@@ -13,7 +13,7 @@ final class Ipv4Text {
     static Parsed<Prefix> parse(String text) {
         String[] parts = text.split("\\.", -1);
         if (parts.length != 4) {
-            return bad(text, "%d numbers instead of 4", parts.length);
+            return bad(text, "it has %d numbers instead of 4", parts.length);
         }
         long bits = 0;
         for (String part : parts) {

@@ -53,7 +53,7 @@ final class Ipv6Text {
     static Parsed<Prefix> parse(String text) {
         int gap = text.indexOf("::");
         if (gap >= 0 && text.indexOf("::", gap + 1) >= 0) {
-            return bad(text, "'::' may stand in it once");
+            return bad(text, "'::' may appear only once");
         }
         List<Integer> groups = new ArrayList<>(GROUPS);
         String problem = addGroups(gap < 0 ? text : text.substring(0, gap), gap < 0, groups);
@@ -67,7 +67,8 @@ final class Ipv6Text {
         if (gap < 0 ? groups.size() != GROUPS : groups.size() >= GROUPS) {
             return bad(
                     text,
-                    groups.size() + " groups" + (gap < 0 ? " instead of 8" : " beside '::' leave no room for it"));
+                    "it has " + groups.size() + " groups"
+                            + (gap < 0 ? " instead of 8" : " besides '::', but the limit is 7"));
         }
         while (groups.size() < GROUPS) {
             groups.add(before, 0);
@@ -116,7 +117,7 @@ final class Ipv6Text {
     private static Parsed<Prefix> checked(String text, long hi, long lo) {
         if (hi == 0 && lo >>> 32 == 0xffff) {
             return Parsed.bad(
-                    "%s is an IPv4-mapped IPv6 address: write the IPv4 address %s",
+                    "%s is an IPv4-mapped IPv6 address; use the IPv4 address %s",
                     Quoted.of(text), Ipv4Text.format(lo & 0xffff_ffffL));
         }
         return Parsed.ok(new Prefix(Family.IPV6, hi, lo, 128));

@@ -38,34 +38,34 @@ public final class IspRules {
 
     private static @Nullable String realmProblem(String realm) {
         if (realm.length() > REALM_MAX) {
-            return "has " + realm.length() + " characters, at most " + REALM_MAX + " are possible";
+            return "has " + realm.length() + " characters, but the limit is " + REALM_MAX;
         }
         return realm.isEmpty() || REALM.matcher(realm).matches()
                 ? null
-                : Quoted.of(realm) + " is no realm: labels of a-z, 0-9 and - with dots between them";
+                : Quoted.of(realm) + " is not a valid realm; use dot-separated labels of a-z, 0-9 and -";
     }
 
     private static @Nullable String poolsProblem(List<String> pools) {
         if (pools.size() > POOLS_MAX) {
-            return "has " + pools.size() + " entries, at most " + POOLS_MAX + " are possible";
+            return "has " + pools.size() + " entries, but the limit is " + POOLS_MAX;
         }
-        return new HashSet<>(pools).size() == pools.size() ? null : "names a pool twice";
+        return new HashSet<>(pools).size() == pools.size() ? null : "lists a pool twice";
     }
 
     private static @Nullable String dnsProblem(List<Prefix> dns) {
         if (dns.size() > PoolRules.DNS_MAX) {
-            return "has " + dns.size() + " entries, at most " + PoolRules.DNS_MAX + " are possible";
+            return "has " + dns.size() + " entries, but the limit is " + PoolRules.DNS_MAX;
         }
-        return dns.stream().allMatch(Prefix::isAddress) ? null : "has something that is not an address";
+        return dns.stream().allMatch(Prefix::isAddress) ? null : "must contain addresses, not prefixes";
     }
 
     private static @Nullable String attributesProblem(Map<String, String> attributes) {
         if (attributes.size() > ATTRIBUTES_MAX) {
-            return "has " + attributes.size() + " entries, at most " + ATTRIBUTES_MAX + " are possible";
+            return "has " + attributes.size() + " entries, but the limit is " + ATTRIBUTES_MAX;
         }
         for (Map.Entry<String, String> attribute : attributes.entrySet()) {
             if (!ATTRIBUTE.matcher(attribute.getKey()).matches()) {
-                return Quoted.of(attribute.getKey()) + " is no name of a RADIUS attribute";
+                return Quoted.of(attribute.getKey()) + " is not a valid RADIUS attribute name";
             }
             String problem = Ids.attachmentProblem(attribute.getValue(), ATTRIBUTE_BYTES_MAX);
             if (problem != null) {

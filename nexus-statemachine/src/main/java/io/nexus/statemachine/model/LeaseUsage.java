@@ -26,7 +26,7 @@ public record LeaseUsage(@Nullable Binding binding, List<AccountingSession> sess
     public record Binding(AccessLine line, int leases, boolean hasIpv4, long leaseSecondsMin, int gatewayHash) {
         public Binding {
             if (leases < 0 || leaseSecondsMin < 0 || leaseSecondsMin > PoolRules.TTL_SECONDS_MAX) {
-                throw new IllegalArgumentException("lease count or lease time of a login out of range");
+                throw new IllegalArgumentException("The lease count or lease time of a login is out of range");
             }
         }
 
@@ -43,7 +43,7 @@ public record LeaseUsage(@Nullable Binding binding, List<AccountingSession> sess
     public LeaseUsage {
         sessions = List.copyOf(sessions);
         if (sessions.size() > SESSIONS_MAX) {
-            throw new IllegalArgumentException("a lease has more than " + SESSIONS_MAX + " sessions");
+            throw new IllegalArgumentException("A lease cannot have more than " + SESSIONS_MAX + " sessions");
         }
     }
 

@@ -20,7 +20,7 @@ public record LoginAttempt(
     public LoginAttempt {
         TextLimit.require("session id", sessionId, AccountingSession.ID_BYTES_MAX);
         if (leaseSeconds < 1 || leaseSeconds > PoolRules.TTL_SECONDS_MAX) {
-            throw new IllegalArgumentException("lease time of a login out of range: " + leaseSeconds);
+            throw new IllegalArgumentException("The lease time of a login is out of range: " + leaseSeconds);
         }
     }
 

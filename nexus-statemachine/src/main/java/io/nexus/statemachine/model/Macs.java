@@ -27,7 +27,7 @@ public final class Macs {
     public static Parsed<byte[]> parse(String text) {
         byte[] octets = octets(text);
         return octets == null
-                ? Parsed.bad("%s is not a MAC address: write aa:bb:cc:dd:ee:ff", Quoted.of(text))
+                ? Parsed.bad("%s is not a MAC address; write it as aa:bb:cc:dd:ee:ff", Quoted.of(text))
                 : Parsed.ok(octets);
     }
 

@@ -39,6 +39,6 @@ public enum NodeStanding {
                 return standing;
             }
         }
-        throw new IllegalArgumentException("unknown standing " + code);
+        throw new IllegalArgumentException("Unknown membership state code " + code);
     }
 }

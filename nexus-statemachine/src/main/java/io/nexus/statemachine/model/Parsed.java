@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public record Parsed<T>(@Nullable T value, @Nullable String problem) {
     public Parsed {
         if ((value == null) == (problem == null)) {
-            throw new IllegalArgumentException("either a value or a problem");
+            throw new IllegalArgumentException("Exactly one of value and problem must be set");
         }
     }
 

@@ -23,7 +23,8 @@ public record PoolRange(
         if (!addresses.isInside(subnet)
                 || !widest.contains(addresses)
                 || (shrinksTo != null && !addresses.contains(shrinksTo))) {
-            throw new IllegalArgumentException("the parts of range " + addresses.firstToLast() + " are not nested");
+            throw new IllegalArgumentException("The subnet, widest range and shrink target of range "
+                    + addresses.firstToLast() + " are not nested");
         }
     }
 
@@ -52,7 +53,7 @@ public record PoolRange(
         Prefix last = parsed.get().last();
         int length = unitLength(first.family(), prefixLength);
         if (length < 0 || length > first.family().bits()) {
-            return Parsed.bad("cannot be cut into prefixes of /%d", length);
+            return Parsed.bad("cannot be divided into /%d prefixes", length);
         }
         Prefix firstUnit = Prefix.masked(first.family(), first.hi(), first.lo(), length);
         Prefix lastUnit = Prefix.masked(last.family(), last.hi(), last.lo(), length);

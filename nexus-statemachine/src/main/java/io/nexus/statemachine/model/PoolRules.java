@@ -51,15 +51,16 @@ public final class PoolRules {
         found("radius_attribute", radiusAttributeProblem());
         boolean planIsPossible = problems.stream().noneMatch(problem -> isOfPlan(problem.field()));
         if (planIsPossible && AddressPlan.of(spec).allocatable() == 0) {
-            found(spec.addressesField(), spec.addressesText() + " has nothing to hand out: " + withheldText());
+            found(spec.addressesField(), spec.addressesText() + " has no allocatable addresses: " + withheldText());
         }
     }
 
     private String withheldText() {
         return spec.isSubnet()
-                ? "network, broadcast, gateway (without one, the first host) and exclusions take all of it. For PPP, set "
+                ? "all are taken by the network, broadcast and gateway addresses (by default the first host)"
+                        + " and the exclusions. For PPP, set "
                         + ALL_ADDRESSES
-                : "gateway and exclusions take all of it";
+                : "all are taken by the gateway and the exclusions";
     }
 
     private @Nullable String radiusAttributeProblem() {
@@ -79,16 +80,16 @@ public final class PoolRules {
         int unit = spec.unitLength();
         int whole = spec.cidr().length();
         if (unit == 0) {
-            return "is missing: an IPv6 pool needs the length that is handed out, such as 56 or 128";
+            return "is required for an IPv6 pool; give the length of each allocation, such as 56 or 128";
         }
         if (unit < whole || unit > 128) {
-            return unit + " is not between " + whole + ", the length of " + spec.cidr() + ", and 128";
+            return "must be between " + whole + " (the length of " + spec.cidr() + ") and 128, not " + unit;
         }
         if (unit - whole > 32 && spec.range() != null) {
             return String.format(
                     Locale.ROOT,
-                    "%s covers the range and has 2^%d prefixes of /%d, at most 2^32 are possible: choose a length up to"
-                            + " %d, or split the range so that each part lies inside one /%d",
+                    "%s covers the range and has 2^%d prefixes of /%d, but the limit is 2^32; choose a length"
+                            + " up to %d, or split the range so that each part lies inside one /%d",
                     spec.cidr(),
                     unit - whole,
                     unit,
@@ -98,7 +99,7 @@ public final class PoolRules {
         if (unit - whole > 32) {
             return String.format(
                     Locale.ROOT,
-                    "%s has 2^%d prefixes of /%d, at most 2^32 are possible: choose a length up to %d or a CIDR of /%d",
+                    "%s has 2^%d prefixes of /%d, but the limit is 2^32; choose a length up to %d or a CIDR of /%d",
                     spec.cidr(),
                     unit - whole,
                     unit,
@@ -121,9 +122,9 @@ public final class PoolRules {
         }
         String outside = gateway.address() + " is not inside " + spec.addressesText();
         if (gateway.family() != spec.cidr().family()) {
-            return spec.isSubnet() ? outside : gateway.address() + " is not of the pool's address family";
+            return spec.isSubnet() ? outside : gateway.address() + " is not in the pool's address family";
         }
-        return spec.isSubnet() ? outside + ": only a range or a pool with " + ALL_ADDRESSES + " has it outside" : null;
+        return spec.isSubnet() ? outside + "; an outside gateway needs a range pool or " + ALL_ADDRESSES : null;
     }
 
     private void checkExclusions() {
@@ -150,7 +151,7 @@ public final class PoolRules {
         long ttl = spec.defaultTtlSeconds();
         return ttl >= 0 && ttl <= TTL_SECONDS_MAX
                 ? null
-                : ttl + " is not between 0, which is permanent, and " + TTL_SECONDS_MAX + ", ten years";
+                : "must be between 0 (permanent) and " + TTL_SECONDS_MAX + " (ten years), not " + ttl;
     }
 
     private void checkTerms(PoolTerms terms) {
@@ -168,12 +169,16 @@ public final class PoolRules {
         }
         int lowest = thresholds.percents().stream().findFirst().orElse(Integer.MAX_VALUE);
         if (thresholds.hysteresis() >= lowest) {
-            found("threshold_hysteresis", thresholds.hysteresis() + " is not below the lowest threshold, " + lowest);
+            found(
+                    "threshold_hysteresis",
+                    "must be below the lowest threshold (" + lowest + "), not " + thresholds.hysteresis());
         }
     }
 
     private static @Nullable String timeProblem(long seconds) {
-        return seconds <= TTL_SECONDS_MAX ? null : seconds + " is more than " + TTL_SECONDS_MAX + ", ten years";
+        return seconds <= TTL_SECONDS_MAX
+                ? null
+                : "must be at most " + TTL_SECONDS_MAX + " (ten years), not " + seconds;
     }
 
     private void checkMetadata() {
@@ -190,20 +195,20 @@ public final class PoolRules {
 
     private static @Nullable String textProblem(String what, String text, int bytesMax) {
         if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
-            return what + " is not Unicode: it has half a surrogate pair";
+            return what + " is not valid Unicode: it has an unpaired surrogate";
         }
         if (text.chars().anyMatch(Character::isISOControl)) {
             return what + " has control characters";
         }
         int bytes = text.getBytes(StandardCharsets.UTF_8).length;
-        return bytes <= bytesMax ? null : what + " has " + bytes + " bytes, at most " + bytesMax + " are possible";
+        return bytes <= bytesMax ? null : what + " has " + bytes + " bytes, but the limit is " + bytesMax;
     }
 
     private boolean tooMany(String field, int count, int max) {
         if (count <= max) {
             return false;
         }
-        found(field, "has " + count + " entries, at most " + max + " are possible");
+        found(field, "has " + count + " entries, but the limit is " + max);
         return true;
     }
 

@@ -336,7 +336,7 @@ public record PoolSpec(
 
     public PoolSpec {
         if (replicas != 0 && replicas != 1) {
-            throw new IllegalArgumentException(replicas + " replicas");
+            throw new IllegalArgumentException("The replica count of a pool must be 0 or 1, not " + replicas);
         }
         exclusions = List.copyOf(exclusions);
         dns = List.copyOf(dns);

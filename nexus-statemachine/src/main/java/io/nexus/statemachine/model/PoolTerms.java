@@ -78,10 +78,10 @@ public record PoolTerms(
 
     public PoolTerms {
         if (holdSeconds < 0 || quarantineSeconds < 0 || declineSeconds < 0 || offerSeconds < 1) {
-            throw new IllegalArgumentException("times of a pool out of range");
+            throw new IllegalArgumentException("The hold, quarantine, decline or offer time of a pool is out of range");
         }
         if (subscriberLimit < 0 || historySeconds < 0) {
-            throw new IllegalArgumentException("terms of a pool out of range");
+            throw new IllegalArgumentException("The subscriber limit or history retention of a pool is negative");
         }
     }
 }

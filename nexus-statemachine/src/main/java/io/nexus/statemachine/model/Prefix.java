@@ -10,13 +10,13 @@ package io.nexus.statemachine.model;
 public record Prefix(Family family, long hi, long lo, int length) implements Comparable<Prefix> {
     public Prefix {
         if (length < 0 || length > family.bits()) {
-            throw new IllegalArgumentException("prefix length " + length + " is not between 0 and " + family.bits());
+            throw new IllegalArgumentException("Prefix length " + length + " is not between 0 and " + family.bits());
         }
         if (family == Family.IPV4 && (hi != 0 || (lo >>> 32) != 0)) {
-            throw new IllegalArgumentException("not an IPv4 address");
+            throw new IllegalArgumentException("An IPv4 address cannot have more than 32 bits");
         }
         if ((hi & ~maskHi(family, length)) != 0 || (lo & ~maskLo(family, length)) != 0) {
-            throw new IllegalArgumentException("host bits set beyond /" + length);
+            throw new IllegalArgumentException("The prefix has host bits set beyond /" + length);
         }
     }
 

@@ -60,13 +60,13 @@ public enum RadiusAttribute {
     @Nullable
     String mismatch(Family family, int length) {
         if ((this == FRAMED_IP_ADDRESS) != (family == Family.IPV4)) {
-            return text + " does not fit an " + (family == Family.IPV4 ? "IPv4" : "IPv6") + " pool";
+            return text + " cannot be used with an " + (family == Family.IPV4 ? "IPv4" : "IPv6") + " pool";
         }
         if (this == FRAMED_IPV6_ADDRESS && length != family.bits()) {
-            return text + " carries a single address, but the pool hands out /" + length + " prefixes";
+            return text + " carries a single address, but the pool allocates /" + length + " prefixes";
         }
         if (this == DELEGATED_IPV6_PREFIX && length == family.bits()) {
-            return text + " carries a prefix, but the pool hands out single addresses";
+            return text + " carries a prefix, but the pool allocates single addresses";
         }
         return null;
     }

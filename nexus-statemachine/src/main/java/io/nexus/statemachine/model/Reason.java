@@ -71,6 +71,6 @@ public enum Reason {
                 return reason;
             }
         }
-        throw new IllegalArgumentException("unknown reason code " + code);
+        throw new IllegalArgumentException("Unknown reason code " + code);
     }
 }

@@ -24,7 +24,8 @@ public record Restoration(long backup, Stage stage, boolean exact, long entered,
 
     public Restoration {
         if (entered < 0 || leftOut < 0 || leftOut > entered) {
-            throw new IllegalArgumentException(leftOut + " of " + entered + " rows left out");
+            throw new IllegalArgumentException(
+                    "Invalid restore progress: " + leftOut + " of " + entered + " rows skipped");
         }
     }
 

@@ -36,13 +36,13 @@ public record SeatMove(long id, int segment, String from, String to, Phase phase
                     return phase;
                 }
             }
-            throw new IllegalArgumentException("unknown phase " + code);
+            throw new IllegalArgumentException("Unknown replica move phase code " + code);
         }
     }
 
     public SeatMove {
         if (from.equals(to)) {
-            throw new IllegalArgumentException("a move from '" + from + "' to itself");
+            throw new IllegalArgumentException("A replica cannot move from node '" + from + "' to itself");
         }
     }
 

@@ -46,7 +46,8 @@ public record SessionReport(
         TextLimit.require("session id", sessionId, AccountingSession.ID_BYTES_MAX);
         TextLimit.require("parent session id", parentId, AccountingSession.ID_BYTES_MAX);
         if (links < 0 || beganAtMillis < 0 || !attachment.isPossible()) {
-            throw new IllegalArgumentException("link count, start or attachment of a report out of range");
+            throw new IllegalArgumentException(
+                    "The link count, start time or attachment of an accounting report is out of range");
         }
     }
 

@@ -20,12 +20,12 @@ public record Thresholds(List<Integer> percents, int hysteresis) {
         int last = 0;
         for (int percent : percents) {
             if (percent <= last || percent > ALL) {
-                throw new IllegalArgumentException("thresholds are not ascending from 1 to 100");
+                throw new IllegalArgumentException("Thresholds must be ascending percentages from 1 to 100");
             }
             last = percent;
         }
         if (hysteresis < 0 || hysteresis >= ALL) {
-            throw new IllegalArgumentException("hysteresis out of range: " + hysteresis);
+            throw new IllegalArgumentException("The hysteresis must be between 0 and 99, not " + hysteresis);
         }
     }
 

@@ -4,7 +4,7 @@ package io.nexus.statemachine.model;
 public record UnitRange(long first, long last) {
     public UnitRange {
         if (first < 0 || last < first || last >= AddressPlan.UNITS_MAX) {
-            throw new IllegalArgumentException("not a range of units: " + first + "-" + last);
+            throw new IllegalArgumentException("Invalid unit range " + first + "-" + last);
         }
     }
 

@@ -45,7 +45,7 @@ class CatalogueEngineTest {
                 new RemovePool(1),
                 new ReplaceNode("n1", node("n4")),
                 new Command.Tick())) {
-            assertRejected(blank.apply(command), Reason.NODE_STARTING, "not founded");
+            assertRejected(blank.apply(command), Reason.NODE_STARTING, "not finished bootstrapping");
         }
         assertThat(blank.rows.size()).isZero();
     }
@@ -69,7 +69,7 @@ class CatalogueEngineTest {
         assertRejected(
                 catalogue.apply(new FoundCluster(plan("c2", 2))),
                 Reason.INVARIANT_BROKEN,
-                "this is cluster c1 and cannot become c2");
+                "Cluster c1 is already bootstrapped and cannot become cluster c2");
         assertThat(storedPlan(catalogue)).isEqualTo(PLAN);
     }
 
@@ -79,7 +79,7 @@ class CatalogueEngineTest {
         assertRejected(
                 new CatalogueFixture().apply(new FoundCluster(plan("c1", segments))),
                 Reason.INVARIANT_BROKEN,
-                "segments are not between 1 and 64");
+                "must be between 1 and 64");
     }
 
     /* --------------- pools --------------- */
@@ -118,7 +118,7 @@ class CatalogueEngineTest {
         List<Outcome> outcomes = catalogue.applyAll(
                 new CreatePool(spec), new CreatePool(other), new CreatePool(spec("p", "default", "10.0.1.0/24")));
 
-        assertRejected(outcomes.get(1), Reason.POOL_EXISTS, "another gateway, default_ttl_seconds: choose");
+        assertRejected(outcomes.get(1), Reason.POOL_EXISTS, "a different gateway, default_ttl_seconds. Choose");
         assertRejected(outcomes.get(2), Reason.POOL_EXISTS, "another cidr: choose");
     }
 
@@ -176,7 +176,7 @@ class CatalogueEngineTest {
         PoolSpec spec = new PoolSpec(
                 "p", "default", spec("x", "x", "::/0").cidr(), 64, null, List.of(), List.of(), 0, Map.of());
 
-        assertRejected(catalogue.apply(new CreatePool(spec)), Reason.INVALID_FIELD, "cannot be cut");
+        assertRejected(catalogue.apply(new CreatePool(spec)), Reason.INVALID_FIELD, "cannot be divided");
     }
 
     @Test
@@ -186,7 +186,7 @@ class CatalogueEngineTest {
 
         assertThat(catalogue.apply(new RemovePool(1))).isEqualTo(Accepted.of(true, first));
         assertThat(catalogue.apply(new RemovePool(1))).isEqualTo(Accepted.UNCHANGED);
-        assertRejected(catalogue.apply(new FindPool("p")), Reason.NO_SUCH_POOL, "pool 'p' does not exist");
+        assertRejected(catalogue.apply(new FindPool("p")), Reason.NO_SUCH_POOL, "Pool 'p' does not exist");
         assertThat(created(catalogue.apply(new CreatePool(spec))).instance()).isEqualTo(2);
         assertThat(catalogue.apply(new RemovePool(1))).isEqualTo(Accepted.UNCHANGED);
         assertThat(catalogue.apply(new FindPool("p"))).isInstanceOf(Accepted.class);
@@ -202,7 +202,7 @@ class CatalogueEngineTest {
         catalogue.applyAt(1, many);
         CreatePool oneMore = new CreatePool(spec("more", "vrf", "10.0.0.0/8"));
 
-        assertRejected(catalogue.apply(oneMore), Reason.POOL_EXHAUSTED, "the catalogue is full: 100000 pools");
+        assertRejected(catalogue.apply(oneMore), Reason.POOL_EXHAUSTED, "The catalogue is full: it has 100000 pools");
         catalogue.apply(new RemovePool(17));
         assertThat(created(catalogue.apply(oneMore)).instance()).isEqualTo(100_001);
     }
@@ -230,7 +230,7 @@ class CatalogueEngineTest {
         assertRejected(
                 catalogue.apply(new ReplaceNode("n9", node("n4"))), Reason.INVALID_FIELD, "n9 is not in the cluster");
         assertRejected(
-                catalogue.apply(new ReplaceNode("n1", node("n2"))), Reason.INVALID_FIELD, "n2 is in the cluster");
+                catalogue.apply(new ReplaceNode("n1", node("n2"))), Reason.INVALID_FIELD, "n2 is already in the cluster");
         assertRejected(
                 catalogue.apply(new ReplaceNode("n1", node("n1"))), Reason.INVALID_FIELD, "n1 is in the cluster");
         assertThat(storedPlan(catalogue)).isEqualTo(PLAN);
@@ -252,7 +252,7 @@ class CatalogueEngineTest {
     @ParameterizedTest
     @MethodSource("segmentCommands")
     void command_ofASegment_isRejected(Command command) {
-        assertRejected(catalogue.apply(command), Reason.INVARIANT_BROKEN, "is no command of the meta group");
+        assertRejected(catalogue.apply(command), Reason.INVARIANT_BROKEN, "The meta group cannot apply the command");
     }
 
     static List<Command> segmentCommands() {

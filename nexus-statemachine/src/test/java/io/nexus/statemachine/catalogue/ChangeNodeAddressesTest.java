@@ -35,7 +35,7 @@ final class ChangeNodeAddressesTest {
         catalogue.apply(away);
         assertThat(catalogue.apply(new ChangeNodeAddresses(plan().version(), node("n2"))))
                 .isEqualTo(Accepted.CHANGED);
-        assertRejected(away, "the plan is at version");
+        assertRejected(away, "The topology is at version");
         assertThat(plan().nodes()).isEqualTo(PLAN.nodes());
     }
 

@@ -125,7 +125,7 @@ class LonePoolProperties {
             catalogue.apply(new Command.AdvanceMove(move, io.nexus.statemachine.model.SeatMove.Phase.RETIRE, false));
         }
 
-        assertThat(((Rejected) catalogue.apply(create(200, "n1"))).detail()).contains("16 of them, its limit");
+        assertThat(((Rejected) catalogue.apply(create(200, "n1"))).detail()).contains("its limit of 16");
         assertThat(entry(catalogue.apply(create(200))).segment()).isBetween(3, 18);
         assertThat(plan(catalogue).nodes()).extracting(NodeEntry::nodeId).contains("n1", "n2", "n3");
     }

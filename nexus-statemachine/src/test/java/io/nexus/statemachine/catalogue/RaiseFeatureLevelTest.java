@@ -50,7 +50,7 @@ final class RaiseFeatureLevelTest {
         assertThat(catalogue.apply(new RaiseFeatureLevel(1, List.of("n1", "n3"))))
                 .isInstanceOfSatisfying(
                         Rejected.class,
-                        rejected -> assertThat(rejected.detail()).contains("node n2"));
+                        rejected -> assertThat(rejected.detail()).contains("Node n2"));
         assertThat(plan()).isEqualTo(before);
     }
 

@@ -40,16 +40,16 @@ final class RosterRulesTest {
         assertThat(plan().seats()).isEqualTo(PLAN.seats());
         assertThat(changes().standing("n4")).isEqualTo(NodeStanding.JOINING);
         assertThat(catalogue.apply(admit)).as("the answer was lost").isEqualTo(Accepted.UNCHANGED);
-        refuse(new AdmitNode(node("n5"), "t"), "was used by node n4");
+        refuse(new AdmitNode(node("n5"), "t"), "was already used by node n4");
     }
 
     @Test
     void admit_wrongOrExpiredToken_isRefused() {
         accept(new IssueToken("t", 5_000));
-        refuse(new AdmitNode(node("n4"), "other"), "not known");
+        refuse(new AdmitNode(node("n4"), "other"), "is unknown");
         catalogue.applyAt(5_000, List.of(new Command.Tick()));
         refuse(new AdmitNode(node("n4"), "t"), "has expired");
-        refuse(new IssueToken("late", 5_000), "of no use");
+        refuse(new IssueToken("late", 5_000), "would already have expired");
     }
 
     @Test
@@ -58,8 +58,8 @@ final class RosterRulesTest {
         NodeEntry same = node("n1");
         refuse(
                 new AdmitNode(new NodeEntry("n4", "n4", same.peerAddr(), "x:1", "x:2", "x:3"), "t"),
-                "is in the cluster at n1:9002");
-        refuse(new AdmitNode(new NodeEntry("n4", "n1", "x:0", "x:1", "x:2", "x:3"), "t"), "another node is called n1");
+                "is already in the cluster at n1:9002");
+        refuse(new AdmitNode(new NodeEntry("n4", "n1", "x:0", "x:1", "x:2", "x:3"), "t"), "Another node is named n1");
     }
 
     @Test
@@ -67,7 +67,7 @@ final class RosterRulesTest {
         for (int i = 0; i < 64; i++) {
             accept(new IssueToken("t" + i, 2_000));
         }
-        refuse(new IssueToken("more", 9_000), "64 tokens already");
+        refuse(new IssueToken("more", 9_000), "64 join tokens");
         catalogue.applyAt(2_000, List.of(new Command.Tick()));
         assertThat(catalogue.applyAt(2_000, List.of(new IssueToken("more", 9_000))))
                 .containsExactly(Accepted.CHANGED);
@@ -89,7 +89,7 @@ final class RosterRulesTest {
     void mark_lastThatStays_cannotLeave() {
         accept(new MarkNode("n1", null, NodeStanding.LEAVING));
         accept(new MarkNode("n2", null, NodeStanding.REMOVED));
-        refuse(new MarkNode("n3", null, NodeStanding.LEAVING), "the last one");
+        refuse(new MarkNode("n3", null, NodeStanding.LEAVING), "the last node");
         refuse(new MarkNode("n2", null, NodeStanding.ACTIVE), "cannot become");
         refuse(new MarkNode("n1", NodeStanding.ACTIVE, NodeStanding.DRAINING), "is LEAVING and not ACTIVE");
     }
@@ -97,13 +97,13 @@ final class RosterRulesTest {
     @Test
     void mark_gone_onlyWithoutSeats() {
         accept(new MarkNode("n2", null, NodeStanding.LEAVING));
-        refuse(new MarkNode("n2", NodeStanding.LEAVING, null), "still has a part");
+        refuse(new MarkNode("n2", NodeStanding.LEAVING, null), "cannot be dropped");
         accept(new BeginMove(1, 0, "n2", ""));
         accept(new AdvanceMove(1, Phase.SWITCH, false));
         accept(new AdvanceMove(1, Phase.RETIRE, false));
         accept(new BeginMove(2, 1, "n2", ""));
         accept(new AdvanceMove(2, Phase.SWITCH, false));
-        refuse(new MarkNode("n2", NodeStanding.LEAVING, null), "still has a part");
+        refuse(new MarkNode("n2", NodeStanding.LEAVING, null), "cannot be dropped");
         accept(new AdvanceMove(2, Phase.RETIRE, false));
         accept(new MarkNode("n2", NodeStanding.LEAVING, null));
         assertThat(plan().names("n2")).isFalse();
@@ -157,23 +157,23 @@ final class RosterRulesTest {
         accept(new AdvanceMove(3, Phase.RETIRE, true));
         assertThat(plan().seats()).isEqualTo(PLAN.seats());
         accept(new BeginMove(5, 2, "n1", ""));
-        refuse(new AdvanceMove(4, Phase.SWITCH, true), "given the seat up");
+        refuse(new AdvanceMove(4, Phase.SWITCH, true), "already dropped the replica");
     }
 
     @Test
     void move_onePerSegmentAndTwoInAll() {
         accept(new IssueToken("t", 5_000));
         accept(new AdmitNode(node("n4"), "t"));
-        refuse(new BeginMove(2, 1, "n1", "n4"), "cannot get a seat");
+        refuse(new BeginMove(2, 1, "n1", "n4"), "cannot take a voting replica");
         accept(new MarkNode("n4", NodeStanding.JOINING, NodeStanding.ACTIVE));
-        refuse(new BeginMove(1, 1, "n1", "n4"), "the plan is another one");
+        refuse(new BeginMove(1, 1, "n1", "n4"), "The topology has changed");
         accept(new BeginMove(2, 1, "n1", "n4"));
         assertThat(catalogue.apply(new BeginMove(2, 1, "n1", "n4"))).isEqualTo(Accepted.UNCHANGED);
-        refuse(new BeginMove(2, 1, "n2", "n4"), "on its way already");
-        refuse(new BeginMove(2, 2, "n2", "n4"), "has no seat");
-        refuse(new BeginMove(2, 2, "n1", "n3"), "cannot get a seat");
+        refuse(new BeginMove(2, 1, "n2", "n4"), "is already moving");
+        refuse(new BeginMove(2, 2, "n2", "n4"), "has no voting replica");
+        refuse(new BeginMove(2, 2, "n1", "n3"), "cannot take a voting replica");
         accept(new BeginMove(2, 2, "n1", "n4"));
-        refuse(new BeginMove(2, 0, "n1", "n4"), "2 seats are on their way");
+        refuse(new BeginMove(2, 0, "n1", "n4"), "already moving 2 replicas");
     }
 
     @Test
@@ -201,7 +201,7 @@ final class RosterRulesTest {
         accept(new PreferOwner(1, 0, "n3"));
         assertThat(plan().seats().get(0)).containsExactly("n3", "n1", "n2");
         assertThat(catalogue.apply(new PreferOwner(2, 0, "n3"))).isEqualTo(Accepted.UNCHANGED);
-        refuse(new PreferOwner(2, 2, "n2"), "another one");
+        refuse(new PreferOwner(2, 2, "n2"), "The topology has changed");
     }
 
     private void accept(Command command) {

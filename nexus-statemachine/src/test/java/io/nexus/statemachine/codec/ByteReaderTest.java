@@ -89,7 +89,7 @@ class ByteReaderTest {
         byte[] huge = new ByteWriter().vint(Integer.MAX_VALUE).toByteArray();
 
         assertThatThrownBy(() -> new ByteReader(huge).bytes(Integer.MAX_VALUE)).isInstanceOf(MalformedBytes.class);
-        assertThatThrownBy(() -> new ByteReader(huge).string(100)).hasMessageContaining("at most 100");
+        assertThatThrownBy(() -> new ByteReader(huge).string(100)).hasMessageContaining("exceeds the limit of 100");
         assertThatThrownBy(() -> new ByteReader(huge).count(1)).hasMessageContaining("at most 0");
     }
 
@@ -102,7 +102,7 @@ class ByteReaderTest {
 
     @Test
     void end_withBytesLeft_isRefused() {
-        assertThatThrownBy(() -> new ByteReader(new byte[] {1}).end()).hasMessage("1 bytes too many, at offset 0");
+        assertThatThrownBy(() -> new ByteReader(new byte[] {1}).end()).hasMessage("The input has 1 trailing bytes, at offset 0");
         assertThatThrownBy(() -> new ByteReader(new byte[] {2}).bool()).isInstanceOf(MalformedBytes.class);
     }
 }

@@ -212,7 +212,7 @@ class GoldenCodecTest {
 
         assertThatThrownBy(() -> BatchCodec.decode(ByteBuffer.wrap(bytes)))
                 .isInstanceOf(MalformedBytes.class)
-                .hasMessage("format version 1 of a batch is not known here, only 2, at offset 1");
+                .hasMessage("Format version 1 of a batch is not supported; expected version 2, at offset 1");
     }
 
     @ParameterizedTest

@@ -85,7 +85,7 @@ class AddressPlanTest {
     @Test
     void plan_ofWhatRulesRefuse_isRefused() {
         assertThatThrownBy(() -> AddressPlan.of(spec("2001:db8::/32", 65, null)))
-                .hasMessage("a 2001:db8::/32 cannot be cut into units of /65");
+                .hasMessage("CIDR 2001:db8::/32 cannot be divided into /65 prefixes.");
         assertThatThrownBy(() -> AddressPlan.of(spec("2001:db8::/32", 31, null)))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> AddressPlan.of(spec("10.0.0.0/24", 33, null)))

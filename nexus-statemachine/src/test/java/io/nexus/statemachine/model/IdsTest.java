@@ -31,7 +31,7 @@ class IdsTest {
     @Test
     void id_atItsBound_isFineAndBeyondIsNot() {
         assertThat(Ids.subscriberProblem("s".repeat(256))).isNull();
-        assertThat(Ids.subscriberProblem("s".repeat(257))).isEqualTo("has 257 bytes, at most 256 are possible");
+        assertThat(Ids.subscriberProblem("s".repeat(257))).isEqualTo("has 257 bytes, but the limit is 256");
         assertThat(Ids.poolProblem("p".repeat(256))).isNull();
         assertThat(Ids.poolProblem("p".repeat(257))).isNotNull();
         assertThat(Ids.spaceProblem("p".repeat(65))).isNotNull();
@@ -80,7 +80,7 @@ class IdsTest {
                 "aa:bb:cc:dd:ee:ff\n"
             })
     void mac_malformed_isRefused(String text) {
-        assertThat(Macs.parse(text).problem()).endsWith("is not a MAC address: write aa:bb:cc:dd:ee:ff");
+        assertThat(Macs.parse(text).problem()).endsWith("is not a MAC address; write it as aa:bb:cc:dd:ee:ff");
     }
 
     @Test
@@ -98,7 +98,7 @@ class IdsTest {
 
     @Test
     void duid_tooLong_isRefused() {
-        assertThat(Duids.parse("ab".repeat(131)).problem()).contains("has 131 octets, at most 130");
+        assertThat(Duids.parse("ab".repeat(131)).problem()).contains("has 131 octets, but the limit is 130");
         assertThat(Duids.parse("ab".repeat(1_000_000)).problem()).hasSizeLessThan(200);
     }
 }

@@ -37,14 +37,14 @@ class PoolRulesTest {
             nullValues = "-",
             value = {
                 "10.0.0.0/24 | 24 | - | prefix_length | must be 32 for an IPv4 pool, not 24",
-                "2001:db8::/32 | 0 | - | prefix_length | is missing: an IPv6 pool needs the length that is handed out",
-                "2001:db8::/32 | 31 | - | prefix_length | 31 is not between 32, the length of 2001:db8::/32, and 128",
-                "2001:db8::/32 | 129 | - | prefix_length | 129 is not between 32",
-                "2001:db8::/32 | -1 | - | prefix_length | -1 is not between 32",
-                "2001:db8::/32 | 65 | - | prefix_length | at most 2^32 are possible: choose a length up to 64",
+                "2001:db8::/32 | 0 | - | prefix_length | is required for an IPv6 pool; give the length of each allocation",
+                "2001:db8::/32 | 31 | - | prefix_length | must be between 32 (the length of 2001:db8::/32) and 128, not 31",
+                "2001:db8::/32 | 129 | - | prefix_length | must be between 32 (the length of 2001:db8::/32) and 128, not 129",
+                "2001:db8::/32 | -1 | - | prefix_length | must be between 32 (the length of 2001:db8::/32) and 128, not -1",
+                "2001:db8::/32 | 65 | - | prefix_length | the limit is 2^32; choose a length up to 64",
                 "10.0.0.0/24 | 32 | 10.0.1.1 | gateway | 10.0.1.1 is not inside 10.0.0.0/24",
                 "10.0.0.0/24 | 32 | 2001:db8::1 | gateway | 2001:db8::1 is not inside 10.0.0.0/24",
-                "10.0.0.0/32 | 32 | - | cidr | 10.0.0.0/32 has nothing to hand out",
+                "10.0.0.0/32 | 32 | - | cidr | 10.0.0.0/32 has no allocatable addresses",
                 "10.0.0.0/30 | 32 | 10.0.0.2 | - | -",
             })
     void pool_withOneMistake_hasThatProblem(
@@ -102,7 +102,7 @@ class PoolRulesTest {
         assertThat(PoolRules.problems(spec(List.of(), List.of(), ttl, Map.of())))
                 .containsExactly(new FieldProblem(
                         "default_ttl_seconds",
-                        ttl + " is not between 0, which is permanent, and 315360000, ten years"));
+                        "must be between 0 (permanent) and 315360000 (ten years), not " + ttl));
     }
 
     @Test
@@ -116,8 +116,8 @@ class PoolRulesTest {
         assertThat(PoolRules.problems(
                         spec(Collections.nCopies(1025, one), Collections.nCopies(17, server), 0, Map.of())))
                 .containsExactly(
-                        new FieldProblem("exclusions", "has 1025 entries, at most 1024 are possible"),
-                        new FieldProblem("dns", "has 17 entries, at most 16 are possible"));
+                        new FieldProblem("exclusions", "has 1025 entries, but the limit is 1024"),
+                        new FieldProblem("dns", "has 17 entries, but the limit is 16"));
     }
 
     @Test
@@ -127,12 +127,12 @@ class PoolRulesTest {
             many.put("key" + i, "value");
         }
 
-        assertThat(metadataProblems(many)).containsExactly("has 33 entries, at most 32 are possible");
-        assertThat(metadataProblems(Map.of("k".repeat(65), "v")).get(0)).contains("has 65 bytes, at most 64");
+        assertThat(metadataProblems(many)).containsExactly("has 33 entries, but the limit is 32");
+        assertThat(metadataProblems(Map.of("k".repeat(65), "v")).get(0)).contains("has 65 bytes, but the limit is 64");
         assertThat(metadataProblems(Map.of("k", "ü".repeat(129))))
-                .containsExactly("value of 'k' has 258 bytes, at most 256 are possible");
+                .containsExactly("value of 'k' has 258 bytes, but the limit is 256");
         assertThat(metadataProblems(Map.of("k", "a\ud800")))
-                .containsExactly("value of 'k' is not Unicode: it has half a surrogate pair");
+                .containsExactly("value of 'k' is not valid Unicode: it has an unpaired surrogate");
         assertThat(metadataProblems(Map.of("k", "ü".repeat(128), "ort", "München 😀", "leer", "")))
                 .isEmpty();
     }

@@ -74,7 +74,7 @@ class SpellingsTest {
     @Test
     void aSubscriberIdIsLimitedInBytesAndHasNoControlCharacters() {
         assertThat(Ids.subscriberProblem("😀".repeat(64))).isNull();
-        assertThat(Ids.subscriberProblem("ü€".repeat(52))).isEqualTo("has 260 bytes, at most 256 are possible");
+        assertThat(Ids.subscriberProblem("ü€".repeat(52))).isEqualTo("has 260 bytes, but the limit is 256");
         assertThat(Ids.subscriberProblem("😀\n")).endsWith("U+000A at position 2");
         assertThat(Ids.subscriberProblem("a\u0085")).endsWith("U+0085 at position 2");
         assertThat(Ids.subscriberProblem("a\ud83d")).endsWith("U+D83D at position 2");

@@ -107,7 +107,7 @@ final class ElasticClusterIntegrationTest {
             Awaitility.await("a wrong token is told")
                     .atMost(LONG)
                     .until(() ->
-                            nodes.fatalities().stream().anyMatch(said -> said.contains("this token is not known")));
+                            nodes.fatalities().stream().anyMatch(said -> said.contains("The join token is unknown")));
             nodes.stop(3);
 
             nodes.join(3, token(client), 2);

@@ -58,7 +58,7 @@ final class PoolRangeHttpTest extends CatalogueHttpTestBase {
         assertThat(create("x", "'range':'2001:db9:0:180::-2001:db9:0:300::','prefix':56")
                         .body())
                 .contains("is not the first address of a /56");
-        assertThat(create("x", "'range':'2001:db9::-2001:db9:0:300::'").body()).contains("at most 2^32");
+        assertThat(create("x", "'range':'2001:db9::-2001:db9:0:300::'").body()).contains("the limit is 2^32");
     }
 
     @Test
