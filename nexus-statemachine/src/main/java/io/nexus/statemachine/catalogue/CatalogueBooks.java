@@ -21,7 +21,10 @@ import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.storage.Rows;
 import org.jspecify.annotations.Nullable;
 
-/** What of the catalogue names pools, and so keeps them from being removed. Single-threaded, like the engine. */
+/**
+ * Manages the catalogue entries that refer to pools (pool groups and ISPs), and prevents the deletion of a pool or
+ * group that is still referenced. Single-threaded, like the engine.
+ */
 final class CatalogueBooks {
     private final PoolIndex pools;
     private final Removals removals = new Removals();
@@ -50,7 +53,7 @@ final class CatalogueBooks {
         return groups.attributeConflict(changed);
     }
 
-    /** Takes a pool out of the catalogue that its segment has ended. */
+    /** Removes a pool from the catalogue after its segment has sealed it. */
     Outcome remove(int instance, PendingRows pending) {
         PoolEntry pool = pools.byInstance(instance);
         if (pool == null) {
@@ -89,19 +92,22 @@ final class CatalogueBooks {
         return inGroup == null ? isps.inUse(poolId) : inGroup;
     }
 
-    /** The pools are settled in a catalogue that was rebuilt from a copy which may be old: what names them names what there is. */
+    /**
+     * Drops references to pools and groups that no longer exist. Called once a rebuilt catalogue, which may come from a
+     * stale replica, has reconciled its pools with the segments.
+     */
     void catchUp(PendingRows pending) {
         groups.catchUp(pending);
         isps.catchUp(pending);
     }
 
-    /** A group of a backup, with its number, revision and home if there is such a segment. */
+    /** Restores a pool group from a backup. It keeps its instance, revision and home segment if that segment exists. */
     Outcome restore(GroupEntry group, int segments, PendingRows pending) {
         boolean hasHome = group.home() >= 1 && group.home() <= segments;
         return groups.create(group.id(), group.pools(), hasHome ? group : null, pending);
     }
 
-    /** An ISP configuration of a backup. */
+    /** Restores an ISP configuration from a backup. */
     Outcome restore(IspEntry isp, PendingRows pending) {
         return isps.put(new PutIsp(isp.spec(), 0), isp.revision(), pending);
     }

@@ -42,12 +42,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the meta group's commands. Each is idempotent by its content: a pool by its id and body, a removal by its
- * instance, which is never issued again, a replacement by the two node ids. Until the cluster is founded every other
- * command is rejected with NODE_STARTING.
+ * The state machine of the meta group. It applies the commands that change the topology and the catalogue.
+ *
+ * <p>Each command is idempotent by its content: a pool creation by the pool's id and specification, a removal by the
+ * pool instance, which is never reused, and a node replacement by the two node ids. Until the cluster is bootstrapped,
+ * every other command is rejected with {@link Reason#NODE_STARTING}.
  */
 public final class CatalogueEngine implements Engine {
-    /** The catalogue is in the memory of every node. */
+    /** The maximum number of pools. Every node keeps the whole catalogue in memory. */
     public static final int POOLS_MAX = 100_000;
 
     public static final int SEGMENTS_MAX = 64;
@@ -181,7 +183,7 @@ public final class CatalogueEngine implements Engine {
                         command.getClass().getSimpleName());
     }
 
-    /* --------------- plan --------------- */
+    /* Topology */
 
     private Outcome found(ClusterPlan wanted, PendingRows pending) {
         ClusterPlan current = roster.plan();
@@ -220,7 +222,7 @@ public final class CatalogueEngine implements Engine {
         return Accepted.CHANGED;
     }
 
-    /** A seat of a group that is rebuilt is not on its way any more. */
+    /** Stores the topology after a Raft group was rebuilt, and cancels that group's replica move. */
     private void storeRebuilt(int segment, ClusterPlan next, PendingRows pending) {
         SeatMove move = roster.changes().moveOf(segment);
         ClusterChanges changes =
@@ -233,7 +235,7 @@ public final class CatalogueEngine implements Engine {
         roster = next;
     }
 
-    /* --------------- pools --------------- */
+    /* Pools */
 
     private Outcome create(long commandId, CreatePool command, ClusterPlan current, PendingRows pending) {
         int before = creations.instance(commandId);
@@ -278,7 +280,7 @@ public final class CatalogueEngine implements Engine {
         return Accepted.of(true, entry);
     }
 
-    /** For a pool with one replica; its segment is made if need be. */
+    /** Chooses the segment for a single-replica pool, and creates the segment if the chosen node has none. */
     private LonePlace lonePlace(List<String> nodes, ClusterPlan current, PendingRows pending) {
         LonePlace place = LonePlace.choose(nodes, roster, current, pools);
         if (place.isNew()) {
@@ -300,14 +302,17 @@ public final class CatalogueEngine implements Engine {
         return all == null ? Accepted.CHANGED : adopt(all, pending);
     }
 
-    /** What segments know of pools and a catalogue that was rebuilt does not; what overlaps one that it knows stays out. */
+    /**
+     * Reconciles a rebuilt catalogue with the pools that the segments report. A reported pool that still conflicts with
+     * a known one is skipped.
+     */
     private Outcome adopt(AdoptPools command, PendingRows pending) {
         if (!rebuilding.isUnsettled()) {
             return Accepted.UNCHANGED;
         }
         store(LonePlace.seated(roster, command.pools()), pending);
         changes.forgetReplaced(command.pools(), pending);
-        changes.catchUp(command.pools(), pending); // before any is added: others may be in the room that a pool gave up
+        changes.catchUp(command.pools(), pending); // first, as added pools may use addresses that a shrink freed
         for (PoolEntry entry : command.pools()) {
             boolean free = roster.has(entry.segment())
                     && pools.byInstance(entry.instance()) == null
@@ -326,7 +331,7 @@ public final class CatalogueEngine implements Engine {
         return Accepted.CHANGED;
     }
 
-    /** Why a pool of a new id cannot be entered; null if it can. */
+    /** Returns the reason why a pool with a new id cannot be added, or null if it can. */
     private @Nullable Outcome refusal(PoolSpec spec) {
         if (pools.size() >= POOLS_MAX || numbers.areUsedUp()) {
             return Rejected.because(Reason.POOL_EXHAUSTED, "The catalogue is full: it has %d pools.", pools.size());
@@ -335,7 +340,10 @@ public final class CatalogueEngine implements Engine {
         return overlap == null ? unworkable(spec) : overlap;
     }
 
-    /** Services check much more (PoolRules); here only what the segment could not compute with, for ever the same. */
+    /**
+     * Rejects a pool whose address plan cannot be computed; returns null otherwise. The services run the full
+     * {@code PoolRules}. This check decides the outcome of log entries, so it must never change.
+     */
     static @Nullable Outcome unworkable(PoolSpec spec) {
         try {
             AddressPlan.of(spec);

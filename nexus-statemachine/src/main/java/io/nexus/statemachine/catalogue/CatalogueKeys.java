@@ -5,29 +5,36 @@ import io.nexus.statemachine.codec.ByteWriter;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The keys of stream 0.
+ * Builds the row keys of the meta group (segment 0). Times are in the replicated state's clock.
  *
  * <pre>
- * 0x21                  PLAN           the cluster plan, as PlanCodec has it
- * 0x22 [instance u32]   ENTRY          one pool, as PoolEntryCodec has it
- * 0x23                  NEXT_INSTANCE  the number that the next pool gets, u32; absent: 1
- * 0x24                  CHANGES        nodes and seats that are on their way, as ChangesCodec has it; absent: none
- * 0x25                  TOKENS         tokens for joins, as TokenCodec has it; absent: none
- * 0x26 [segment u16]    INCARNATION    how a stream goes on that was rebuilt last, as IncarnationCodec has it
- * 0x27                  UNSETTLED      there as long as a rebuilt catalogue waits for what segments know: the incarnation, u32
- * 0x28 [instance u32]   GROUP          one pool group, as GroupEntryCodec has it
- * 0x29 [id, UTF-8]      ISP            one ISP configuration, as IspEntryCodec has it
- * 0x2A 0x01             NUMBERS        the number that the next group gets, u32; absent: 1
- * 0x2A 0x02             NUMBERS        the last revision of an ISP configuration, u32; absent: 0
- * 0x2B [origin u64, instance u32]  PAST       a pool that was gone when the backup was made: its number here
- * 0x2C [backup u64]     RECORDS        the records of this backup are back
- * 0x2E [origin u64, segment u16]   LONE_HOME  the segment, u16, in which pools with one replica of a backup's segment live here
- * 0x2D [segment u16]    FOUNDER        the node that makes the group of a lone segment, its id in UTF-8
- * 0x2F [command u64]    CREATION       the pool that a request made or found lately: instance u32, state's clock vint
- * 0x30 [page u16]       TOLD           a PoolsPage of a recovery that has not told of all pools yet, as CommandCodec has it
- * 0x31 [instance u32, request u64]  REMOVAL  a request that may be ending the pool: the state's clock when it began, vint; or
- *                                    when it was given up, vint, and 0x01
- * 0x32 [command u64]    RECEIPT        the result of a DedupCommand.Once: state's clock vint, then a Receipt (feature level 1)
+ * Key                              Row            Value
+ * 0x21                             PLAN           the topology (PlanCodec)
+ * 0x22 [instance u32]              ENTRY          one pool (PoolEntryCodec)
+ * 0x23                             NEXT_INSTANCE  the next pool instance, u32; 1 if absent
+ * 0x24                             CHANGES        membership states and moves (ChangesCodec); none if absent
+ * 0x25                             TOKENS         the join tokens (TokenCodec); none if absent
+ * 0x26 [segment u16]               INCARNATION    the segment's latest recovery (IncarnationCodec)
+ * 0x27                             UNSETTLED      the incarnation, u32; present while a rebuilt catalogue
+ *                                                 waits for the segments to report their pools
+ * 0x28 [instance u32]              GROUP          one pool group (GroupEntryCodec)
+ * 0x29 [id, UTF-8]                 ISP            one ISP configuration (IspEntryCodec)
+ * 0x2A 0x01                        COUNTERS       the next pool group instance, u32; 1 if absent
+ * 0x2A 0x02                        COUNTERS       the last ISP revision, u32; 0 if absent
+ * 0x2B [origin u64, instance u32]  DELETED_POOL   the local entry (PoolEntryCodec) of a restored pool that was
+ *                                                 deleted before the backup
+ * 0x2C [backup u64]                RECORDS        0x01; the records of this backup have been restored
+ * 0x2D [segment u16]               FOUNDER        the id, in UTF-8, of the node that creates the Raft group of
+ *                                                 a single-replica segment
+ * 0x2E [origin u64, segment u16]   SEGMENT_MAP    the local segment, u16, for the single-replica pools of a
+ *                                                 backup's segment
+ * 0x2F [command u64]               CREATION       the pool that a recent request created or found:
+ *                                                 instance u32, time vint
+ * 0x30 [page u16]                  POOLS_PAGE     one PoolsPage of an unfinished recovery (CommandCodec)
+ * 0x31 [instance u32, request u64] REMOVAL        a request that may be deleting the pool: its start time, vint;
+ *                                                 or the time it was aborted, vint, followed by 0x01
+ * 0x32 [command u64]               RECEIPT        the result of a DedupCommand.Once: time vint, then a Receipt
+ *                                                 (feature level 1)
  * </pre>
  */
 public final class CatalogueKeys {
@@ -101,15 +108,19 @@ public final class CatalogueKeys {
     }
 
     /**
-     * A pool that was gone when the backup was made: only its history is here.
+     * Returns the key of a pool that was deleted before the backup, of which only the history is restored.
      *
-     * @param instance that the pool had in the cluster that the backup is of
+     * @param instance the pool's instance in the cluster that the backup came from
      */
     static byte[] past(long origin, int instance) {
         return new ByteWriter(13).u8(PAST).u64(origin).u32(instance).toByteArray();
     }
 
-    /** @param segment in which they were in the cluster that the backup is of */
+    /**
+     * Returns the key that maps a backup's single-replica segment to a local one.
+     *
+     * @param segment the segment in the cluster that the backup came from
+     */
     static byte[] loneHome(long origin, int segment) {
         return new ByteWriter(11).u8(LONE_HOME).u64(origin).u16(segment).toByteArray();
     }
@@ -134,24 +145,24 @@ public final class CatalogueKeys {
         return new ByteWriter(13).u8(REMOVAL).u32(instance).u64(request).toByteArray();
     }
 
-    /** The request of a CREATION or RECEIPT row. */
+    /** Returns the command id in the key of a CREATION or RECEIPT row. */
     static long commandId(byte[] key) {
         ByteReader reader = new ByteReader(key);
         reader.u8();
         return reader.u64();
     }
 
-    /** All rows of a kind start with it. */
+    /** Returns the prefix that all keys of a row kind share. */
     public static byte[] prefix(int kind) {
         return new byte[] {(byte) kind};
     }
 
-    /** The kind of a row. */
+    /** Returns the row kind of a key. */
     public static int kind(byte[] key) {
         return key[0] & 0xff;
     }
 
-    /** The pool instance of an ENTRY row. */
+    /** Returns the pool instance in the key of an ENTRY row. */
     public static int instance(byte[] key) {
         ByteReader reader = new ByteReader(key);
         if (reader.u8() != ENTRY) {

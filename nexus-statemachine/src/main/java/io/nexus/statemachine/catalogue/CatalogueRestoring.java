@@ -20,8 +20,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What of a backup comes back into the catalogue. A pool is entered as one that returns: whatever its segment hears of it
- * first, nobody is given anything there before it is known who has what. Single-threaded, like the engine.
+ * Restores the pools, pool groups and ISPs of a backup into the catalogue. A restored pool is marked
+ * {@link PoolEntry#returning}, so its segment allocates nothing in it until the backup's allocations are loaded,
+ * whichever command reaches the segment first. Single-threaded, like the engine.
  */
 final class CatalogueRestoring {
     private static final byte[] DONE = {1};
@@ -33,17 +34,19 @@ final class CatalogueRestoring {
     private final PoolNumbers numbers;
     private final LonePlacing lonePlacing;
 
-    /** Why a pool of a new id cannot be entered now; null if it can. */
+    /** Returns the reason why a pool with a new id cannot be added now, or null if it can. */
     @FunctionalInterface
     interface PoolCheck {
         @Nullable
         Outcome refusal(PoolSpec spec);
     }
 
-    /** Finds the node of a pool with one replica. */
+    /** Chooses the node and segment for a single-replica pool. */
     @FunctionalInterface
     interface LonePlacing {
-        /** @param nodes ids of those that may be chosen; empty: all */
+        /**
+         * @param nodes the ids of the candidate nodes; empty for all nodes
+         */
         LonePlace choose(List<String> nodes, ClusterPlan plan, PendingRows pending);
     }
 
@@ -77,8 +80,9 @@ final class CatalogueRestoring {
     }
 
     /**
-     * In the segment of its number in the backup, if there is one: so groups keep their homes, and claims their sense. A
-     * pool with one replica goes to the node that has the fewest, of those that answer.
+     * Adds a pool from a backup. The pool keeps its segment number if the ring has that segment, so that pool groups
+     * keep their home segments and bindings stay valid. A single-replica pool goes to the reachable node that has the
+     * fewest such pools.
      */
     private Outcome place(PlacePool place, ClusterPlan plan, PendingRows pending) {
         PoolSpec spec = place.pool().spec();
@@ -112,7 +116,10 @@ final class CatalogueRestoring {
         return Accepted.of(true, entry);
     }
 
-    /** Pools that shared a segment share one again: a group with both finds in it what it has in either. */
+    /**
+     * Places single-replica pools that shared a segment in the backup in one segment again, so that a pool group with
+     * several of them finds a subscriber's allocation in any of them.
+     */
     private LonePlace lonePlace(PlacePool place, ClusterPlan plan, PendingRows pending) {
         byte[] key = CatalogueKeys.loneHome(place.origin(), place.pool().segment());
         byte[] known = pending.get(key);

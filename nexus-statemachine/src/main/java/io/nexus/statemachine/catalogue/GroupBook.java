@@ -25,16 +25,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pool groups of the catalogue. A pool that is in one cannot be removed, so a name always means something. Pools and
- * groups share one name space. Single-threaded, like the engine.
+ * Stores and validates the pool groups of the catalogue. A pool cannot be deleted while a group lists it, so a group
+ * never has a dangling reference. Pools and groups share one namespace. Single-threaded, like the engine.
  */
 final class GroupBook {
-    /** They are in the memory of every node. */
+    /** The maximum number of pool groups. Every node keeps them all in memory. */
     static final int GROUPS_MAX = 10_000;
 
     static final int ANY = -1;
 
-    /** Groups, and revisions of one, that a rebuilt catalogue may not know of. */
+    /** The number of group instances, and of revisions per group, that a rebuilt catalogue assumes it may have lost. */
     private static final int LOST_MAX = 1_024;
 
     private final PoolIndex pools;
@@ -68,7 +68,7 @@ final class GroupBook {
         return groups.get(id);
     }
 
-    /** Why the pool cannot be removed; null: no group has it. */
+    /** Returns a rejection if a group lists the pool, or null. */
     @Nullable
     Rejected inUse(String poolId) {
         for (GroupEntry group : groups.values()) {
@@ -89,9 +89,9 @@ final class GroupBook {
     }
 
     /**
-     * Accepted again with an equal list of pools.
+     * Creates a pool group. A repeat with the same list of pools is accepted without a change.
      *
-     * @param backed as a backup has it, with a home that there is; null: it is new
+     * @param backed the group's entry in a backup, whose home segment must exist; null for a new group
      */
     Outcome create(String id, List<String> members, @Nullable GroupEntry backed, PendingRows pending) {
         GroupEntry existing = groups.get(id);
@@ -129,9 +129,12 @@ final class GroupBook {
     }
 
     /**
-     * The catalogue was rebuilt from a copy that may be old, and knows by now which pools there are. One that is gone had
-     * been taken out of its groups before; a group that had nothing else, or whose id a pool has, was deleted or is not
-     * known any more. Homes remember claims by the group's number, and refuse revisions before the last that they heard of.
+     * Reconciles the groups of a rebuilt catalogue, which may come from a stale replica, with its now complete set of
+     * pools.
+     *
+     * <p>A pool that no longer exists must have been removed from its groups first. A group that has no pools left, or
+     * whose id now belongs to a pool, was deleted or is lost. Instance numbers and revisions skip ahead, because home
+     * segments store bindings by group instance and reject revisions older than the last one they saw.
      */
     void catchUp(PendingRows pending) {
         number((int) Math.min((long) nextGroup + LOST_MAX, Integer.MAX_VALUE), pending);
@@ -282,7 +285,7 @@ final class GroupBook {
         return byInstance.get(instance);
     }
 
-    /** Of a group that nothing names. */
+    /** Removes a group. The caller has checked that no ISP refers to it. */
     Outcome remove(int instance, PendingRows pending) {
         GroupEntry group = byInstance.get(instance);
         if (group == null) {

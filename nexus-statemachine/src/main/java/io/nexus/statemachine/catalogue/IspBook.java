@@ -26,11 +26,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ISP configurations of the catalogue. Pools and groups that one names exist, and are not removed while it does.
- * Single-threaded, like the engine.
+ * Stores and validates the ISP configurations of the catalogue. The pools and groups that an ISP lists must exist, and
+ * cannot be deleted while it lists them. Single-threaded, like the engine.
  */
 final class IspBook {
-    /** They are in the memory of every node. */
+    /** The maximum number of ISPs. Every node keeps them all in memory. */
     static final int ISPS_MAX = 10_000;
 
     private static final int ANY = -1;
@@ -58,7 +58,7 @@ final class IspBook {
                 (key, value) -> add(IspEntryCodec.decode(ByteBuffer.wrap(value))));
     }
 
-    /** Why the pool or group cannot be removed; null: no ISP names it. */
+    /** Returns a rejection if an ISP lists the pool or group, or null. */
     @Nullable
     Rejected inUse(String poolOrGroup) {
         for (IspEntry isp : isps.values()) {
@@ -80,7 +80,11 @@ final class IspBook {
                 : new IspAccepted(false, isp);
     }
 
-    /** @param revisionMin that it gets if it is written */
+    /**
+     * Creates or replaces an ISP configuration.
+     *
+     * @param revisionMin the lowest revision that the entry may get if it is written
+     */
     Outcome put(PutIsp command, int revisionMin, PendingRows pending) {
         IspSpec spec = command.spec();
         IspEntry before = isps.get(spec.id());
@@ -160,7 +164,7 @@ final class IspBook {
         return new IspAccepted(true, entry);
     }
 
-    /** The catalogue was rebuilt from a copy that may be old: what is gone had been taken out of here before. */
+    /** Drops references to deleted pools and groups, which a catalogue rebuilt from a stale replica may still have. */
     void catchUp(PendingRows pending) {
         for (IspEntry isp : List.copyOf(isps.values())) {
             IspSpec spec = isp.spec();

@@ -15,12 +15,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a pool with one replica goes: to the node that has the fewest of them, in a lone segment that sits there; if
- * there is none it is made. Pure.
+ * The placement of a single-replica pool. The pool goes to the node with the fewest such pools, into that node's
+ * single-replica segment, which is created if the node has none. Pure.
  *
- * @param plan with that segment
- * @param isNew the node has to found the segment's group
- * @param refusal why there is no such place; null if there is
+ * @param plan a topology that contains the segment
+ * @param isNew whether the node must create the segment's Raft group
+ * @param refusal the reason why the pool cannot be placed; null on success
  */
 record LonePlace(
         ClusterPlan plan,
@@ -29,12 +29,16 @@ record LonePlace(
         boolean isNew,
         @Nullable Rejected refusal) {
 
-    /** A lone segment that there is. */
+    /** Returns the placement in an existing single-replica segment. */
     static LonePlace known(ClusterPlan plan, int segment) {
         return new LonePlace(plan, segment, plan.seats().get(segment).get(0), false, null);
     }
 
-    /** @param wanted ids of the nodes that may be chosen; empty: all */
+    /**
+     * Chooses the node and segment for a new pool.
+     *
+     * @param wanted the ids of the candidate nodes; empty for all nodes
+     */
     static LonePlace choose(List<String> wanted, RosterState roster, ClusterPlan plan, PoolIndex pools) {
         List<String> serving = plan.nodes().stream()
                 .map(NodeEntry::nodeId)
@@ -63,9 +67,9 @@ record LonePlace(
     }
 
     /**
-     * A rebuilt catalogue may have lost lone segments that its pools are in. Each gets a seat again, on
-     * a node that survived: whoever leads the segment's group hands it over to that one, and if nobody does, it is rebuilt
-     * like any.
+     * Adds the single-replica segments that pools refer to but that a rebuilt catalogue has lost. Each is assigned to a
+     * surviving node. If the segment's Raft group still has a leader, the leader hands the group over to that node;
+     * otherwise the segment is rebuilt like any other.
      */
     static RosterState seated(RosterState roster, List<PoolEntry> pools) {
         ClusterPlan plan = roster.plan();
@@ -91,7 +95,7 @@ record LonePlace(
         return plan.next(plan.nodes(), seats);
     }
 
-    /** The first lone segment on the node; 0 if it has none. */
+    /** Returns the node's lowest single-replica segment, or 0 if it has none. */
     private static int lowest(ClusterPlan plan, String node) {
         return plan.segments()
                 .filter(segment -> isOn(plan, segment, node))

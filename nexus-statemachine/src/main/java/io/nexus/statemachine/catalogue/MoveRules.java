@@ -17,9 +17,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides about moves of seats. Who proposes them may be mistaken or late: every command says what it takes for given,
- * and has no effect where that is not so. Nothing here is needed for the groups to be safe, only for them to be where
- * they should: a group changes its members by its own log alone. Pure.
+ * Decides the commands that move voting replicas between nodes. A proposer may be mistaken or late, so every command
+ * states its preconditions and has no effect if they do not hold. These rules affect only placement, not safety: a Raft
+ * group changes its configuration through its own log alone. Pure.
  */
 record MoveRules(RosterState state, ClusterPlan plan, long clockMillis) {
 
@@ -81,7 +81,7 @@ record MoveRules(RosterState state, ClusterPlan plan, long clockMillis) {
             if (move.phase() == Phase.PREPARE) {
                 return changed(without);
             }
-            // The newcomer was lost before it was taken in: the plan has its members back as they still are.
+            // The target failed before it joined the Raft group, so revert the topology to the actual replicas.
             return move.shrinks()
                     ? refused(
                             state,
@@ -118,7 +118,7 @@ record MoveRules(RosterState state, ClusterPlan plan, long clockMillis) {
         })));
     }
 
-    /** In place: who comes is preferred as who goes was. */
+    /** Updates the segment's replica assignments. The target takes the source's position in the leader preference. */
     private RosterState reseated(RosterState before, int segment, String from, String to) {
         return before.with(plan.reseated(segment, seats -> {
             List<String> next = new ArrayList<>(seats);

@@ -6,15 +6,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A plan in which one node takes another's place: its entry in the roster and every seat, in the same order. */
+/**
+ * Computes the topology in which a new node replaces an old one, at the same position in the member list and in every
+ * replica assignment.
+ */
 record NodeReplacement(ClusterPlan current, String oldNodeId, NodeEntry node) {
 
-    /** True if the new node is there and the old one is not. */
+    /** Returns whether the new node is a member and the old one is not. */
     boolean isDone() {
         return current.names(node.nodeId()) && !current.names(oldNodeId);
     }
 
-    /** Why it is not possible, if it is not done; null if it is. */
+    /** Returns the reason why the replacement is impossible, or null. Call it only if {@link #isDone} is false. */
     @Nullable
     String problem() {
         if (!current.names(oldNodeId)) {

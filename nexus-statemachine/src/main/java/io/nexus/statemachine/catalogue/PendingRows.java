@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What one batch does to the rows: the last value of each key, in the order in which the keys were first touched. */
+/** Buffers the row changes of one batch. It keeps the last value of each key, in the order of first modification. */
 final class PendingRows {
     private final Rows rows;
     private final Map<ByteBuffer, RowUpdate> updates = new LinkedHashMap<>();
@@ -19,7 +19,7 @@ final class PendingRows {
         this.rows = rows;
     }
 
-    /** A value as this batch leaves it so far; null if the row is not there. */
+    /** Returns the row's value including this batch's changes so far, or null if the row does not exist. */
     byte @Nullable [] get(byte[] key) {
         RowUpdate earlier = updates.get(ByteBuffer.wrap(key));
         return earlier == null ? rows.get(key) : earlier.after();
@@ -40,7 +40,7 @@ final class PendingRows {
         updates.put(name, new RowUpdate(key, before, after));
     }
 
-    /** Without keys that are again what they were. */
+    /** Returns the batch's net changes, omitting rows that ended with their original value. */
     List<RowUpdate> updates() {
         List<RowUpdate> changed = new ArrayList<>();
         for (RowUpdate update : updates.values()) {

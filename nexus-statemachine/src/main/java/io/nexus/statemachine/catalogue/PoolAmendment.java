@@ -6,11 +6,11 @@ import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Reason;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a pool may become another one while it is in use. Pure. */
+/** Checks whether an existing pool may be changed to a new specification. Pure. */
 final class PoolAmendment {
     private PoolAmendment() {}
 
-    /** Null: it may. */
+    /** Returns a rejection, or null if the change is allowed. */
     static @Nullable Rejected problem(PoolSpec now, PoolSpec wanted) {
         if (!wanted.id().equals(now.id())) {
             return invalid("id", "The id of a pool cannot be changed.");

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives pools their later revisions. A pool that shrinks has all of its CIDR until its segment has nothing more in what it
- * gives up. Single-threaded, like the engine.
+ * Applies updates to the pools of the catalogue. A shrinking pool keeps its whole CIDR until its segment reports that
+ * the part being given up is unused. Single-threaded, like the engine.
  */
 final class PoolChanges {
     private final PoolIndex pools;
@@ -48,7 +48,7 @@ final class PoolChanges {
         return problem == null ? revise(entry, entry.changed(wanted), pending) : problem;
     }
 
-    /** Its segment has said that nobody has anything in what it gives up. */
+    /** Completes a shrink after the segment has reported that the part being given up is unused. */
     Outcome shrink(ShrinkPool command, PendingRows pending) {
         PoolEntry entry = pools.byInstance(command.instance());
         if (entry == null) {
@@ -61,10 +61,14 @@ final class PoolChanges {
     }
 
     /**
-     * Segments know these pools, and the catalogue was rebuilt from a copy that may lack the end of others. A pool got its
-     * number, and each later CIDR, when nobody else had its name or room. So who has them here and is not known to any
-     * segment any more was deleted before, if the copy is from before the pool got them; and before that, taken out of
-     * whatever the copy still names it in.
+     * Removes the pools whose deletion a rebuilt catalogue has missed.
+     *
+     * <p>A pool gets its instance number, and each later CIDR, only while no other pool has its id or addresses.
+     * Suppose that a catalogue entry conflicts with a reported pool, that no segment reports the entry, and that the
+     * catalogue's state predates the reported pool's claim. Then the entry must have been deleted, and before that
+     * removed from any group or ISP that still lists it here.
+     *
+     * @param known the pools that the segments report
      */
     void forgetReplaced(List<PoolEntry> known, PendingRows pending) {
         Set<Integer> alive = known.stream().map(PoolEntry::instance).collect(Collectors.toSet());
@@ -79,7 +83,7 @@ final class PoolChanges {
         }
     }
 
-    /** Whoever has the name or some of the room of the pool here, itself too. */
+    /** Returns the catalogue's pools that share the entry's id or any of its addresses, including the pool itself. */
     private Stream<PoolEntry> inPlaceOf(PoolEntry entry) {
         PoolSpec spec = entry.spec();
         return Stream.concat(
@@ -87,15 +91,17 @@ final class PoolChanges {
                 .distinct();
     }
 
-    /** The other pool was there, as it is here, before this one became what its segment knows. */
+    /**
+     * Returns whether the catalogue's entry {@code other} predates the state in which a segment reports {@code entry}.
+     */
     private boolean isBefore(PoolEntry other, PoolEntry entry) {
         PoolEntry here = pools.byInstance(entry.instance());
         return here == null ? other.instance() < entry.instance() : here.revision() < entry.revision();
     }
 
     /**
-     * Segments know these pools, and the catalogue was rebuilt from a copy that may lack later revisions of them. One may
-     * need the room that another has given up, so they are gone through until nothing changes.
+     * Applies the pool revisions that the segments report and that a rebuilt catalogue has missed. One pool may need
+     * addresses that another has given up, so the loop repeats until nothing changes.
      */
     void catchUp(List<PoolEntry> known, PendingRows pending) {
         List<PoolEntry> later = new ArrayList<>(known);
@@ -105,7 +111,7 @@ final class PoolChanges {
         }
     }
 
-    /** False if nothing changes. */
+    /** Applies one reported revision, and returns whether the catalogue changed. */
     private boolean catchUp(PoolEntry there, PendingRows pending) {
         PoolEntry here = pools.byInstance(there.instance());
         if (here == null
@@ -113,7 +119,7 @@ final class PoolChanges {
                 || !here.spec().id().equals(there.spec().id())) {
             return false;
         }
-        // A segment has shrunk a pool one revision before the catalogue, and waits to hear of that one.
+        // A segment completes a shrink without raising the revision, and then expects the catalogue's next one.
         boolean hasShrunk = there.spec().extent().shrinksTo() == null
                 && !there.spec().everOwned().equals(there.spec().addresses());
         PoolEntry next = hasShrunk ? there.changed(there.spec()) : there;
@@ -140,7 +146,7 @@ final class PoolChanges {
                 entry.spec().id());
     }
 
-    /** Why the space has no room for the pool; null if it has. */
+    /** Returns a rejection if the pool overlaps another pool in its space, or null. */
     @Nullable
     Outcome overlap(PoolSpec spec) {
         PoolEntry other = pools.overlapping(spec.space(), spec.addresses());

@@ -12,7 +12,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The pools of the catalogue by id, by instance and, within each space, by address. Never iterated. */
+/**
+ * Indexes the catalogue's pools by id, by instance and, within each space, by address. The hash maps are never
+ * iterated, because their order is not deterministic.
+ */
 final class PoolIndex {
     private final Map<String, PoolEntry> byId = new HashMap<>();
     private final Map<Integer, PoolEntry> byInstance = new HashMap<>();
@@ -44,7 +47,7 @@ final class PoolIndex {
         return byInstance.get(instance);
     }
 
-    /** The pool of the space that has addresses in common with the range; of several the lowest. */
+    /** Returns the lowest pool in the space that overlaps the range, or null. */
     @Nullable
     PoolEntry overlapping(String space, AddressRange range) {
         return allOverlapping(space, range).findFirst().orElse(null);

@@ -4,7 +4,7 @@ import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.storage.Rows;
 
-/** Numbers the lives of pools from 1 on; none is given twice. Single-threaded, like the engine. */
+/** Issues pool instance numbers, starting at 1 and never repeating one. Single-threaded, like the engine. */
 final class PoolNumbers {
     private static final int SKIPPED_MAX = 1 << 20;
 
@@ -27,7 +27,12 @@ final class PoolNumbers {
         return take(0, pending);
     }
 
-    /** @param wanted is taken if no pool had it or a later one, and it is near */
+    /**
+     * Issues an instance number.
+     *
+     * @param wanted the preferred number, which is used if it is at or after the next one and skips fewer than
+     *     {@link #SKIPPED_MAX}
+     */
     int take(int wanted, PendingRows pending) {
         boolean isNear = wanted > next && wanted - next < SKIPPED_MAX;
         int taken = isNear ? wanted : next;
@@ -35,7 +40,7 @@ final class PoolNumbers {
         return taken;
     }
 
-    /** Those before it were given, by whoever did it. */
+    /** Marks all numbers below {@code first} as issued. */
     void skipTo(int first, PendingRows pending) {
         next = Math.max(next, first);
         pending.put(CatalogueKeys.nextInstance(), new ByteWriter().u32(next).toByteArray());

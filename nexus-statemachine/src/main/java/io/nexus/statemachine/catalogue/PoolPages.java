@@ -11,8 +11,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a rebuilt catalogue has been told of pools so far: which of them were deleted, and who has whose room, can only be said
- * of all together. Single-threaded, like the engine.
+ * Collects the pages of pools that a recovery reports to a rebuilt catalogue. Reconciliation waits for all pages,
+ * because only the full list shows which pools were deleted and which pool owns an address. Single-threaded, like the
+ * engine.
  */
 final class PoolPages {
     private final List<PoolsPage> heard = new ArrayList<>();
@@ -24,7 +25,10 @@ final class PoolPages {
                 (key, value) -> heard.add((PoolsPage) CommandCodec.decode(ByteBuffer.wrap(value.clone()))));
     }
 
-    /** False if it does not follow what is here. A first page begins anew: what was told before may not be so any more. */
+    /**
+     * Stores a page, or returns false if it is out of sequence. The first page of another recovery discards the stored
+     * pages, which may be out of date.
+     */
     boolean add(PoolsPage page, PendingRows pending) {
         boolean isKnown = !heard.isEmpty() && heard.get(0).recovery() == page.recovery();
         if (!isKnown && page.page() == 1) {
@@ -39,7 +43,7 @@ final class PoolPages {
         return true;
     }
 
-    /** Null: more is to come. */
+    /** Returns the pools of all pages, or null while pages are missing. */
     @Nullable
     AdoptPools all() {
         if (heard.isEmpty() || heard.size() < heard.get(0).pages()) {

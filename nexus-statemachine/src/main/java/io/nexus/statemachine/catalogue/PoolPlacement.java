@@ -3,8 +3,8 @@ package io.nexus.statemachine.catalogue;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Which segment decides about a new pool. The catalogue records the answer, so that only new pools would notice a
- * change; but members must agree, so that the test vectors of {@code PoolPlacementTest} must never change.
+ * Chooses the segment of a new pool by hashing its id. The catalogue records the result, so a change would affect only
+ * new pools. But all replicas must agree, so the test vectors in {@code PoolPlacementTest} must never change.
  */
 public final class PoolPlacement {
     private static final long FNV_OFFSET_BASIS = 0xcbf29ce484222325L;
@@ -12,17 +12,20 @@ public final class PoolPlacement {
 
     private PoolPlacement() {}
 
-    /** 1 to segmentCount: the equal arc of the ring that the pool's hash, as an unsigned position, lies in. */
+    /**
+     * Divides the hash ring into equal arcs and returns the one, from 1 to segmentCount, that holds the id's unsigned
+     * hash.
+     */
     public static int segment(long hashSeed, String poolId, int segmentCount) {
         long position = hash(hashSeed, poolId);
-        // Upper half of the unsigned product; JDK 17 has only the signed one.
+        // The upper half of the unsigned product. JDK 17 has only the signed multiplyHigh.
         long arc = Math.multiplyHigh(position, segmentCount) + (position < 0 ? segmentCount : 0);
         return 1 + (int) arc;
     }
 
     /**
-     * FNV-1a with 64 bits over the seed (eight bytes, big-endian), then the id in UTF-8; finished with the 64-bit mixer
-     * of MurmurHash3 so that ids that differ at their end differ in all bits.
+     * Computes 64-bit FNV-1a over the seed (eight bytes, big-endian) and the text in UTF-8. MurmurHash3's 64-bit
+     * finalizer follows, so that a difference in the last character affects all bits.
      */
     static long hash(long seed, String text) {
         long h = FNV_OFFSET_BASIS;

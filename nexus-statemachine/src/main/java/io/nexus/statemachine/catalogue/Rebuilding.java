@@ -17,13 +17,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** How groups go on that lost their majority, as the catalogue decides and records it. Single-threaded. */
+/** Decides and records the new incarnations of Raft groups that have lost their quorum. Single-threaded. */
 final class Rebuilding {
     static final Rejected UNSETTLED = Rejected.because(
             Reason.SEGMENT_RECOVERING,
             "The catalogue was rebuilt and has not yet been reconciled with the segments. Try again.");
 
-    /** Far above what a catalogue reaches in one incarnation. */
+    /** A rebuilt catalogue's topology version starts at its incarnation shifted by this, above all earlier versions. */
     private static final int VERSION_BITS = 32;
 
     private boolean unsettled;
@@ -32,12 +32,15 @@ final class Rebuilding {
         unsettled = rows.get(CatalogueKeys.unsettled()) != null;
     }
 
-    /** True while the catalogue, rebuilt itself, has not heard which numbers were given: no pool or group is made then. */
+    /**
+     * Returns whether the catalogue was rebuilt and does not know yet which instance numbers the segments use. No pool
+     * or pool group can be created in that state.
+     */
     boolean isUnsettled() {
         return unsettled;
     }
 
-    /** Accepted again if it is decided already. */
+    /** Records a segment's new incarnation. A repeat of the same decision is accepted without a change. */
     Outcome recover(Incarnation next, ClusterPlan plan, PendingRows pending, PlanStore store) {
         byte[] stored = pending.get(CatalogueKeys.incarnation(next.segment()));
         Incarnation known = stored == null ? null : IncarnationCodec.decode(ByteBuffer.wrap(stored));
@@ -53,13 +56,13 @@ final class Rebuilding {
     }
 
     /**
-     * The meta group itself goes on: its members are those that its survivors agreed on. Nodes only ever take a higher
-     * version, and some may have one from the branch that is lost.
+     * Starts a new incarnation of the meta group itself, with the replicas that the survivors agreed on. The topology
+     * version jumps, because nodes accept only higher versions and some may have one from the lost branch.
      */
     Outcome begin(Incarnation next, ClusterPlan plan, PendingRows pending, PlanStore store) {
         byte[] stored = pending.get(CatalogueKeys.incarnation(next.segment()));
         if (stored != null && IncarnationCodec.decode(ByteBuffer.wrap(stored)).number() >= next.number()) {
-            return Accepted.UNCHANGED; // proposed again before its first proposal was applied
+            return Accepted.UNCHANGED; // a duplicate, proposed before the first was applied
         }
         enter(next, plan, Math.max(plan.version() + 1, (long) next.number() << VERSION_BITS), pending, store);
         if (next.holding()) {
@@ -111,7 +114,7 @@ final class Rebuilding {
                         Reason.INVALID_FIELD, "At least one of the nodes %s is not in the cluster.", next.members());
     }
 
-    /** Makes a plan the current one. */
+    /** Stores a topology as the current one. */
     @FunctionalInterface
     interface PlanStore {
         void store(int segment, ClusterPlan plan, PendingRows pending);

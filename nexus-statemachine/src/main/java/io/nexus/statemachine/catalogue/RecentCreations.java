@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * Which requests made or found a pool in the last ten minutes. Decided again after the pool was deleted, such a request must
- * not bring it back. Single-threaded, like the engine.
+ * Remembers the requests that created or found a pool in the last ten minutes, so that a retry cannot recreate a pool
+ * that has been deleted since. Single-threaded, like the engine.
  */
 final class RecentCreations {
-    /** As long as segments remember commands. */
+    /** Matches the time for which segments remember commands. */
     static final long KEEP_MILLIS = 600_000;
 
     private static final int FORGOTTEN_PER_CREATION = 4;
@@ -38,13 +38,13 @@ final class RecentCreations {
         oldestFirst.add(creation);
     }
 
-    /** The instance that the request was answered with; 0: none that is remembered. */
+    /** Returns the pool instance in the request's response, or 0 if the request is not remembered. */
     int instance(long commandId) {
         Creation known = byId.get(commandId);
         return known == null ? 0 : known.instance;
     }
 
-    /** Forgets some that are too old. */
+    /** Records a request, and evicts a few expired ones. */
     void remember(long commandId, int instance, long clockMillis, PendingRows pending) {
         if (byId.containsKey(commandId)) {
             return;

@@ -13,21 +13,22 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pools that somebody is deleting. Their segments end them before the catalogue does, and for good: what is named in between
- * could neither serve nor go. Single-threaded, like the engine.
+ * Tracks the pool deletions that are in progress. A segment seals a pool irreversibly before the catalogue removes it.
+ * If a group or ISP could start to refer to the pool in between, the pool could neither serve nor be removed.
+ * Single-threaded, like the engine.
  */
 final class Removals {
-    /** Who began so long ago is not at it any more: its node stopped. */
+    /** A deletion that began this long ago counts as abandoned by a node that stopped. */
     static final long ABANDONED_MILLIS = 600_000;
 
-    /** For each pool the requests, by their numbers. */
+    /** The deletion requests by pool instance and request id. */
     private final Map<Integer, Map<Long, Stage>> requests = new HashMap<>(); // never iterated
 
     /**
-     * Where a request is.
+     * The state of one deletion request.
      *
-     * @param sinceMillis of the state's clock
-     * @param isGivenUp its beginning may still come, late or once more, and binds nobody then
+     * @param sinceMillis the time when it began or was aborted, in the replicated state's clock
+     * @param isGivenUp whether it was aborted; a late or duplicate {@code BeginRemoval} is then ignored
      */
     private record Stage(long sinceMillis, boolean isGivenUp) {
         boolean isOld(long clockMillis) {
@@ -58,7 +59,7 @@ final class Removals {
         return requests.computeIfAbsent(instance, first -> new TreeMap<>());
     }
 
-    /** Why nothing may name the pool; null if it stays. */
+    /** Returns a rejection if the pool is being deleted and so must not be referenced, or null. */
     @Nullable
     Rejected refusal(PoolEntry pool) {
         boolean isBeingDeleted = requests.getOrDefault(pool.instance(), Map.of()).values().stream()
@@ -84,7 +85,10 @@ final class Removals {
         pending.put(CatalogueKeys.removal(instance, request), stage.encode());
     }
 
-    /** Others may still be at it, or may have stopped when the pool had ended: only where it has not are they forgotten. */
+    /**
+     * Aborts one request and drops old ones. Other requests may still be running, or may have stopped after the segment
+     * sealed the pool, so an old request that was not aborted is dropped only if the pool is known to be unsealed.
+     */
     void giveUp(GiveUpRemoval command, long clockMillis, PendingRows pending) {
         int instance = command.instance();
         of(instance).entrySet().removeIf(each -> {
@@ -98,7 +102,7 @@ final class Removals {
         put(instance, command.request(), new Stage(clockMillis, true), pending);
     }
 
-    /** The pool is gone. */
+    /** Drops all requests of a pool that has been removed. */
     void end(int instance, PendingRows pending) {
         Map<Long, Stage> ended = requests.remove(instance);
         if (ended != null) {

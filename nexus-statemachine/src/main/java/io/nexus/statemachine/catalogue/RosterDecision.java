@@ -6,7 +6,7 @@ import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.model.Reason;
 import java.util.Locale;
 
-/** The answer to one command, and the state after it. */
+/** The outcome of a membership command, and the resulting state. */
 record RosterDecision(Outcome outcome, RosterState state) {
     static RosterDecision changed(RosterState state) {
         return new RosterDecision(Accepted.CHANGED, state);

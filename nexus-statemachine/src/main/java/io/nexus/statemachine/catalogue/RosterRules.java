@@ -24,10 +24,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides who comes into the cluster and who leaves it. Moves of seats are {@link MoveRules}'. Pure.
+ * Decides the commands that admit, change and remove cluster members. Replica moves are delegated to {@link MoveRules}.
+ * Pure.
  *
- * @param plan of the state
- * @param clockMillis the state's clock
+ * @param plan the topology in {@code state}
+ * @param clockMillis the replicated state's clock
  */
 record RosterRules(RosterState state, ClusterPlan plan, long clockMillis) {
 
@@ -97,7 +98,7 @@ record RosterRules(RosterState state, ClusterPlan plan, long clockMillis) {
         return changed(state.with(plan.next(nodes, plan.seats())));
     }
 
-    /* --------------- coming in --------------- */
+    /* Joining */
 
     private RosterDecision issue(IssueToken command) {
         if (token(command.hash()).isPresent()) {
@@ -156,7 +157,9 @@ record RosterRules(RosterState state, ClusterPlan plan, long clockMillis) {
                 plan.next(nodes, plan.seats()), state.changes().with(node.nodeId(), NodeStanding.JOINING), tokens));
     }
 
-    /** Why the node cannot be told from one that is there. */
+    /**
+     * Describes a conflict with an existing member's id, addresses or name. Returns the empty string if there is none.
+     */
     private String clash(NodeEntry node) {
         for (NodeEntry other : plan.nodes()) {
             if (other.nodeId().equals(node.nodeId())) {
@@ -181,7 +184,7 @@ record RosterRules(RosterState state, ClusterPlan plan, long clockMillis) {
                 .findFirst();
     }
 
-    /* --------------- standing --------------- */
+    /* Membership states */
 
     private RosterDecision mark(MarkNode command) {
         String nodeId = command.nodeId();

@@ -12,9 +12,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who belongs to the cluster, who sits where, and what is under way; immutable.
+ * An immutable snapshot of the meta group's cluster state: the topology, the changes in progress and the join tokens.
  *
- * @param plan null until the cluster is founded
+ * @param plan null until the cluster is bootstrapped
  */
 record RosterState(@Nullable ClusterPlan plan, ClusterChanges changes, List<JoinToken> tokens) {
     static final RosterState UNFOUNDED = new RosterState(null, ClusterChanges.NONE, List.of());
@@ -33,7 +33,7 @@ record RosterState(@Nullable ClusterPlan plan, ClusterChanges changes, List<Join
                 tokens == null ? List.of() : TokenCodec.decode(ByteBuffer.wrap(tokens)));
     }
 
-    /** Writes what differs from the state before. */
+    /** Writes the rows that differ from the previous state. */
     void write(RosterState before, PendingRows pending) {
         ClusterPlan now = plan;
         if (now != null && !now.equals(before.plan)) {

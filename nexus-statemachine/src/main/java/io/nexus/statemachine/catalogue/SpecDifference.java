@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Which fields of two pools differ, as the API spells them. */
+/** Lists the fields in which two pool specifications differ, by their API names. */
 final class SpecDifference {
     private SpecDifference() {}
 
-    /** Of a pool that exists already. */
+    /** Rejects the creation of a pool whose id exists with a different specification. */
     static Rejected refusal(PoolSpec existing, PoolSpec wanted) {
         return new Rejected(
                 Reason.POOL_EXISTS,

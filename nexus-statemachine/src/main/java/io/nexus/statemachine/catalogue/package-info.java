@@ -1,6 +1,7 @@
 /**
- * The meta group's engine: the cluster's plan and the catalogue of pools. Pure and deterministic; called by one thread
- * at a time. Its rows are PLAN, ENTRY and NEXT_INSTANCE, see {@link io.nexus.statemachine.catalogue.CatalogueKeys}.
+ * The state machine of the meta group, which stores the cluster topology and the catalogue of pools, pool groups and
+ * ISPs. It is deterministic, does no I/O of its own, and must be called by one thread at a time.
+ * {@link io.nexus.statemachine.catalogue.CatalogueKeys} lists its rows.
  */
 @NullMarked
 package io.nexus.statemachine.catalogue;

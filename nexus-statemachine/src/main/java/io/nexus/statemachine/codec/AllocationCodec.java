@@ -9,11 +9,11 @@ import io.nexus.statemachine.model.Stage;
 import java.nio.ByteBuffer;
 
 /**
- * A whole allocation for the wire, with the names that its row leaves to the pool. A change of its form is a change of
- * {@link OutcomeCodec}'s too.
+ * Encodes a complete {@link Allocation} for the wire, including the pool id and space that its stored row omits.
+ * {@link OutcomeCodec} embeds this format, so a change here changes that format too.
  */
 public final class AllocationCodec {
-    /** An allocation takes at least this much, without version. */
+    /** A lower bound on the encoded size of an allocation, without the version byte. */
     static final int BYTES_MIN = 24;
 
     private static final int VERSION = 2;
@@ -24,7 +24,7 @@ public final class AllocationCodec {
         return Framed.encode(VERSION, allocation, AllocationCodec::write);
     }
 
-    /** Throws {@link MalformedBytes}. */
+    /** Decodes an allocation, or throws {@link MalformedBytes}. */
     public static Allocation decode(ByteBuffer buffer) {
         return Framed.decode(buffer, VERSION, "an allocation", AllocationCodec::read);
     }

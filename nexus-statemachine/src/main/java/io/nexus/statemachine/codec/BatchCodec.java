@@ -4,20 +4,20 @@ import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.command.Envelope;
 import java.nio.ByteBuffer;
 
-/** One entry of a group's log: the stamp, then each command with its id. */
+/** Encodes a {@link Batch} as one Raft log entry: the timestamp, then each command with its id. */
 public final class BatchCodec {
     private static final int VERSION = 2;
-    /** Command id and type. */
+    /** The size of a command id and a type byte. */
     private static final int ENVELOPE_BYTES_MIN = 9;
 
     private BatchCodec() {}
 
-    /** Throws IllegalArgumentException for a batch that could not be read back; nothing else may enter the log. */
+    /** Encodes a batch. Throws IllegalArgumentException if it could not be decoded again, to keep it out of the log. */
     public static byte[] encode(Batch batch) {
         return Framed.encode(VERSION, batch, BatchCodec::write);
     }
 
-    /** Throws {@link MalformedBytes}. */
+    /** Decodes a batch, or throws {@link MalformedBytes}. */
     public static Batch decode(ByteBuffer buffer) {
         return Framed.decode(buffer, VERSION, "a batch", BatchCodec::read);
     }

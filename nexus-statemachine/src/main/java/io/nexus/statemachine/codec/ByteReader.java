@@ -6,9 +6,9 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Reads what {@link ByteWriter} wrote. Trusts nothing: every length is checked against what is left before anything is
- * allocated, and whatever does not fit throws {@link MalformedBytes}. Single-threaded. The buffer given is not moved;
- * byte arrays handed out are copies.
+ * Reads the primitives that {@link ByteWriter} writes. The input is untrusted: every length is checked against the
+ * remaining bytes before memory is allocated, and invalid input throws {@link MalformedBytes}. The reader does not move
+ * the caller's buffer, and the arrays that it returns are copies. Not thread-safe.
  */
 public final class ByteReader {
     private final ByteBuffer buffer;
@@ -22,24 +22,24 @@ public final class ByteReader {
         this(ByteBuffer.wrap(array));
     }
 
-    /** Bytes left. */
+    /** Returns the number of unread bytes. */
     public int remaining() {
         return buffer.remaining();
     }
 
-    /** Bytes read so far. */
+    /** Returns the number of bytes read so far. */
     public int offset() {
         return buffer.position();
     }
 
-    /** Fails if anything is left. */
+    /** Throws {@link MalformedBytes} if any bytes are unread. */
     public void end() {
         if (buffer.hasRemaining()) {
             throw malformed("The input has " + buffer.remaining() + " trailing bytes");
         }
     }
 
-    /* --------------- fixed width, big-endian --------------- */
+    /* Fixed width, big-endian */
 
     public int u8() {
         need(1);
@@ -69,9 +69,9 @@ public final class ByteReader {
         return value == 1;
     }
 
-    /* --------------- variable width --------------- */
+    /* Variable width */
 
-    /** All 64 bits; only the shortest form is taken, so that a value has one encoding. */
+    /** Reads an unsigned 64-bit varint. Only the shortest form is accepted, so each value has one encoding. */
     public long vint() {
         long value = 0;
         for (int shift = 0; ; shift += 7) {
@@ -94,12 +94,12 @@ public final class ByteReader {
         return (value >>> 1) ^ -(value & 1);
     }
 
-    /** An int that is not negative. */
+    /** Reads a varint as a non-negative int. */
     public int vint31() {
         return vint(Integer.MAX_VALUE);
     }
 
-    /** A vint from 0 to {@code max}, as an int. */
+    /** Reads a varint from 0 to {@code max}. */
     public int vint(int max) {
         return within(vint(), max);
     }
@@ -112,22 +112,22 @@ public final class ByteReader {
     }
 
     /**
-     * Number of elements that follow. Checked against the bytes left, so that a list of that capacity may be
-     * allocated.
+     * Reads the element count of a list. The count is checked against the remaining bytes, so the caller can safely
+     * allocate a list of that capacity.
      *
-     * @param bytesEach least number of bytes that an element takes, at least 1
+     * @param bytesEach the minimum encoded size of an element, at least 1
      */
     public int count(int bytesEach) {
         long value = vint();
         return within(value, buffer.remaining() / bytesEach);
     }
 
-    /** The inverse of {@link ByteWriter#bytes}. */
+    /** Reads an array of at most {@code maxLength} bytes that {@link ByteWriter#bytes} wrote. */
     public byte[] bytes(int maxLength) {
         return raw(vint(maxLength));
     }
 
-    /** Of any length that is left: whatever could be written can be read. */
+    /** Reads an array whose length is limited only by the input, so anything that was written can be read. */
     public byte[] bytes() {
         return bytes(Integer.MAX_VALUE);
     }
@@ -139,7 +139,7 @@ public final class ByteReader {
         return value;
     }
 
-    /** The inverse of {@link ByteWriter#string}. */
+    /** Reads a string of at most {@code maxBytes} bytes that {@link ByteWriter#string} wrote. */
     public String string(int maxBytes) {
         byte[] text = bytes(maxBytes);
         if (isAscii(text)) {
@@ -155,7 +155,7 @@ public final class ByteReader {
         }
     }
 
-    /** Of any length that is left: whatever could be written can be read. */
+    /** Reads a string whose length is limited only by the input, so anything that was written can be read. */
     public String string() {
         return string(Integer.MAX_VALUE);
     }
@@ -169,7 +169,7 @@ public final class ByteReader {
         return true;
     }
 
-    /** To be thrown by a codec: the message with where it happened. */
+    /** Returns an exception for a codec to throw, with the current offset appended to the message. */
     public MalformedBytes malformed(String message) {
         return new MalformedBytes(message + ", at offset " + offset());
     }

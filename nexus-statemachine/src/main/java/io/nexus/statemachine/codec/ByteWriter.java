@@ -7,9 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Appends primitives to a growing array; {@link ByteReader} reads them back. Fixed widths are big-endian, so that keys
- * sort as unsigned numbers. Single-threaded; may be reused after {@link #reset}. Values out of range throw
- * IllegalArgumentException.
+ * Appends primitives to a growing array for {@link ByteReader} to read. Fixed-width numbers are big-endian, so that
+ * keys sort as unsigned numbers. A value out of range throws IllegalArgumentException. Not thread-safe; reusable after
+ * {@link #reset}.
  */
 public final class ByteWriter {
     private static final int CAPACITY_MIN = 16;
@@ -25,23 +25,23 @@ public final class ByteWriter {
         this(64);
     }
 
-    /** Forgets what was written and keeps the room. */
+    /** Discards the content and keeps the capacity. */
     public ByteWriter reset() {
         size = 0;
         return this;
     }
 
-    /** Bytes written so far. */
+    /** Returns the number of bytes written so far. */
     public int size() {
         return size;
     }
 
-    /** A copy of what was written. */
+    /** Returns a copy of the content. */
     public byte[] toByteArray() {
         return Arrays.copyOf(array, size);
     }
 
-    /* --------------- fixed width, big-endian --------------- */
+    /* Fixed width, big-endian */
 
     public ByteWriter u8(int value) {
         inRange(value, 0xff);
@@ -58,13 +58,13 @@ public final class ByteWriter {
         return this;
     }
 
-    /** A number from 0 to 2^32-1. */
+    /** Writes a number from 0 to 2^32-1 as four bytes. */
     public ByteWriter u32(long value) {
         inRange(value, 0xffff_ffffL);
         return fixed(value, 4);
     }
 
-    /** All 64 bits as they are. */
+    /** Writes all 64 bits as eight bytes. */
     public ByteWriter u64(long value) {
         return fixed(value, 8);
     }
@@ -73,9 +73,9 @@ public final class ByteWriter {
         return u8(value ? 1 : 0);
     }
 
-    /* --------------- variable width --------------- */
+    /* Variable width */
 
-    /** Seven bits a byte, the low ones first (LEB128). All 64 bits count as unsigned: a negative value takes ten bytes. */
+    /** Writes an unsigned LEB128 varint: seven bits per byte, low bits first. A negative value takes ten bytes. */
     public ByteWriter vint(long value) {
         room(10);
         long rest = value;
@@ -87,23 +87,23 @@ public final class ByteWriter {
         return this;
     }
 
-    /** An int that is not negative, as vint; {@link ByteReader#vint31} reads nothing else. */
+    /** Writes a non-negative int as a varint, for {@link ByteReader#vint31}. */
     public ByteWriter vint31(int value) {
         inRange(value, Integer.MAX_VALUE);
         return vint(value);
     }
 
-    /** Signed: zigzag, then {@link #vint}; short for values near zero on either side. */
+    /** Writes a signed value as a zigzag-encoded {@link #vint}, which is short for values near zero. */
     public ByteWriter svint(long value) {
         return vint((value << 1) ^ (value >> 63));
     }
 
-    /** Length as vint, then the bytes. */
+    /** Writes the length as a varint, then the bytes. */
     public ByteWriter bytes(byte[] value) {
         return vint(value.length).raw(value);
     }
 
-    /** The bytes alone: the reader must know how many. */
+    /** Writes the bytes without a length, which the reader must know. */
     public ByteWriter raw(byte[] value) {
         room(value.length);
         System.arraycopy(value, 0, array, size, value.length);
@@ -112,8 +112,9 @@ public final class ByteWriter {
     }
 
     /**
-     * Length in bytes as vint, then UTF-8. A string with half a surrogate pair is refused and not replaced: what a
-     * leader applies from memory and what a follower decodes must be equal.
+     * Writes the length in bytes as a varint, then the string in UTF-8. A string with an unpaired surrogate is rejected
+     * instead of repaired, because the command that a leader applies from memory must equal the one that a follower
+     * decodes.
      */
     public ByteWriter string(String value) {
         int start = size;

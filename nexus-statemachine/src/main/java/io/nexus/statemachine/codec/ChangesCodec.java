@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What is under way in a cluster: one row of the meta group. */
+/** Encodes {@link ClusterChanges}, the membership states and replica moves, as one row of the meta group. */
 public final class ChangesCodec {
     private static final int VERSION = 1;
     private static final int STANDING_BYTES_MIN = 2;
@@ -21,7 +21,7 @@ public final class ChangesCodec {
         return Framed.encode(VERSION, changes, ChangesCodec::write);
     }
 
-    /** Throws {@link MalformedBytes}. */
+    /** Decodes the row, or throws {@link MalformedBytes}. */
     public static ClusterChanges decode(ByteBuffer buffer) {
         return Framed.decode(buffer, VERSION, "the cluster changes", ChangesCodec::read);
     }

@@ -34,7 +34,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A command on its way to the owner, and as part of a batch. A change of its form is a change of {@link BatchCodec}'s. */
+/**
+ * Encodes a {@link Command}, for forwarding to the leader and as part of a batch: a type byte, then the fields.
+ * {@link BatchCodec} embeds this format, so a change here changes the log format too.
+ */
 public final class CommandCodec {
     private static final int VERSION = 2;
 
@@ -59,12 +62,12 @@ public final class CommandCodec {
 
     private CommandCodec() {}
 
-    /** Throws IllegalArgumentException for a command that could not be read back. */
+    /** Encodes a command. Throws IllegalArgumentException if it could not be decoded again. */
     public static byte[] encode(Command command) {
         return Framed.encode(VERSION, command, CommandCodec::write);
     }
 
-    /** Throws {@link MalformedBytes}. */
+    /** Decodes a command, or throws {@link MalformedBytes}. */
     public static Command decode(ByteBuffer buffer) {
         return Framed.decode(buffer, VERSION, "a command", CommandCodec::read);
     }
@@ -263,7 +266,7 @@ public final class CommandCodec {
                 instance, owner, mac, requested, type, reader.vint(), AllocationCodec.readAttachment(reader));
     }
 
-    /** One without is written as another type: a command has one encoding. */
+    /** Reads a generation other than 0. A command without one has another type, so that each has a single encoding. */
     static int readGeneration(ByteReader reader) {
         int generation = reader.vint31();
         if (generation == 0) {

@@ -7,13 +7,13 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Prefix;
 import org.jspecify.annotations.Nullable;
 
-/** Release and decline, as {@link CommandCodec} writes them. */
+/** Encodes the release and decline commands for {@link CommandCodec}. */
 final class EndingCodec {
     static final int RELEASE = 5;
     static final int DECLINE = 10;
-    /** With a generation at the end. Types of their own, so that the others keep the bytes that are in logs already. */
+    /** Appends a generation. Each variant has its own type, so that existing log entries keep their encoding. */
     static final int RELEASE_GENERATION = 25;
-    /** With a generation, or 0, and the gateway at the end. */
+    /** Appends a generation, which may be 0, and the BNG id. */
     static final int RELEASE_AT = 20;
 
     static final int DECLINE_AT = 21;
@@ -59,7 +59,7 @@ final class EndingCodec {
         };
     }
 
-    /** One without is written as another type: a command has one encoding. */
+    /** Reads a non-empty BNG id. A command without one has another type, so that each has a single encoding. */
     private static String readGateway(ByteReader reader) {
         String gateway = reader.string();
         if (gateway.isEmpty()) {

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/** A record on its own: a byte that names the version of its format, then the body, then nothing. */
+/** Frames a standalone record as a format version byte followed by the body. Trailing bytes are rejected. */
 final class Framed {
     private Framed() {}
 
@@ -14,7 +14,11 @@ final class Framed {
         return writer.toByteArray();
     }
 
-    /** @param what the record's name in messages, with its article */
+    /**
+     * Decodes a record, or throws {@link MalformedBytes}.
+     *
+     * @param what the record's name for error messages, with its article
+     */
     static <T> T decode(ByteBuffer buffer, int version, String what, Function<ByteReader, T> body) {
         ByteReader reader = new ByteReader(buffer);
         int found = reader.u8();
@@ -25,7 +29,7 @@ final class Framed {
         T value;
         try {
             value = body.apply(reader);
-        } catch (IllegalArgumentException e) { // a record that does not accept its parts
+        } catch (IllegalArgumentException e) { // a constructor rejected the decoded values
             throw new MalformedBytes(
                     "Cannot decode " + what + ", before offset " + reader.offset() + ": " + e.getMessage(), e);
         }

@@ -2,14 +2,14 @@ package io.nexus.statemachine.codec;
 
 import io.nexus.statemachine.command.Command.ReleaseGateway;
 
-/** The release of a gateway, for {@link CommandCodec}. */
+/** Encodes {@link ReleaseGateway}, which releases the allocations of a BNG, for {@link CommandCodec}. */
 final class GatewayReleaseCodec {
     static final int EVERYTHING = 15;
-    /** With the time at the end. A type of its own, so that the other keeps the bytes that are in logs already. */
+    /** Appends the idle-since time. It has its own type, so that existing log entries keep their encoding. */
     static final int IDLE = 22;
-    /** With the first unit behind the time. */
+    /** Appends the idle-since time and the first unit. */
     static final int IDLE_PART = 23;
-    /** The same in older logs, with another time behind it that does not count any more. */
+    /** Occurs only in older logs: like {@link #IDLE}, followed by a second time that is ignored. */
     static final int IDLE_ENDING = 28;
 
     private GatewayReleaseCodec() {}

@@ -27,9 +27,12 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Prefix;
 import org.jspecify.annotations.Nullable;
 
-/** The part of {@link CommandCodec} that is about commands with files of their own: pool groups, ISP configurations and others. */
+/**
+ * Encodes the commands for pool groups and their bindings, ISPs, pool shrinking and pool removal, for
+ * {@link CommandCodec}. Restore commands are passed on to {@link RestoreCodec}.
+ */
 final class GroupCommandCodec {
-    /** Of all commands about seats; a second byte says which. */
+    /** The type of all pool group binding commands ({@link SeatCommand}). A second byte holds the subtype. */
     private static final int SEAT = 17;
 
     private static final int CREATE_GROUP = 46;
@@ -124,7 +127,7 @@ final class GroupCommandCodec {
         return (int) revision;
     }
 
-    /* --------------- seats --------------- */
+    /* Pool group bindings */
 
     private static void writeSeat(ByteWriter writer, SeatCommand command) {
         if (command instanceof TakeSeat take) {

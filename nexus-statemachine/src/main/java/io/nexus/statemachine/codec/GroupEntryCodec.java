@@ -5,7 +5,10 @@ import io.nexus.statemachine.model.GroupEntry;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** A pool group of the catalogue. A change of its form is a change of {@link OutcomeCodec}'s too. */
+/**
+ * Encodes a pool group of the catalogue. {@link OutcomeCodec} embeds this format, so a change here changes that format
+ * too.
+ */
 public final class GroupEntryCodec {
     private static final int VERSION = 1;
 
@@ -15,7 +18,7 @@ public final class GroupEntryCodec {
         return Framed.encode(VERSION, entry, GroupEntryCodec::write);
     }
 
-    /** Throws {@link MalformedBytes}. */
+    /** Decodes a pool group, or throws {@link MalformedBytes}. */
     public static GroupEntry decode(ByteBuffer buffer) {
         return Framed.decode(buffer, VERSION, "a pool group entry", GroupEntryCodec::read);
     }

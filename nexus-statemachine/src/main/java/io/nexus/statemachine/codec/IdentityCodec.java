@@ -2,7 +2,10 @@ package io.nexus.statemachine.codec;
 
 import io.nexus.statemachine.model.Identity;
 
-/** An owner as part of a record: subscriber, DUID, IAID; two bytes more than the subscriber where the others are none. */
+/**
+ * Encodes an {@link Identity} inside a record: the subscriber, the DUID and the IAID. An absent DUID and IAID take one
+ * byte each.
+ */
 public final class IdentityCodec {
     private IdentityCodec() {}
 

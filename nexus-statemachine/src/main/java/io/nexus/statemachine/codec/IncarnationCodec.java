@@ -6,7 +6,10 @@ import io.nexus.statemachine.model.Incarnation;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** A decided incarnation: row of the meta group, part of commands, and a file of a node that lost its meta group. */
+/**
+ * Encodes an {@link Incarnation}. The format is used in a row of the meta group, in commands, and in the recovery file
+ * of a node that has lost its meta group.
+ */
 public final class IncarnationCodec {
     private static final int VERSION = 1;
 
@@ -16,7 +19,7 @@ public final class IncarnationCodec {
         return Framed.encode(VERSION, incarnation, IncarnationCodec::write);
     }
 
-    /** Throws {@link MalformedBytes}. */
+    /** Decodes an incarnation, or throws {@link MalformedBytes}. */
     public static Incarnation decode(ByteBuffer buffer) {
         return Framed.decode(buffer, VERSION, "an incarnation", IncarnationCodec::read);
     }

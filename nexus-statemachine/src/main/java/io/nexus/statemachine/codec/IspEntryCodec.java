@@ -8,7 +8,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.TreeMap;
 
-/** An ISP configuration of the catalogue. A change of its form is a change of {@link OutcomeCodec}'s too. */
+/**
+ * Encodes an ISP configuration of the catalogue. {@link OutcomeCodec} embeds this format, so a change here changes that
+ * format too.
+ */
 public final class IspEntryCodec {
     private static final int VERSION = 1;
 
@@ -24,7 +27,7 @@ public final class IspEntryCodec {
         return Framed.encode(VERSION, entry, IspEntryCodec::write);
     }
 
-    /** Throws {@link MalformedBytes}. */
+    /** Decodes an ISP configuration, or throws {@link MalformedBytes}. */
     public static IspEntry decode(ByteBuffer buffer) {
         return Framed.decode(buffer, VERSION, "an ISP entry", IspEntryCodec::read);
     }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/** A list: the number of elements, then each. */
+/** Encodes a list as a varint count followed by the elements. */
 final class ListCodec {
     private ListCodec() {}
 
@@ -16,7 +16,11 @@ final class ListCodec {
         }
     }
 
-    /** @param bytesEach least number of bytes of an element, at least 1 */
+    /**
+     * Reads a list.
+     *
+     * @param bytesEach the minimum encoded size of an element, at least 1
+     */
     static <T> List<T> read(ByteReader reader, int bytesEach, Function<ByteReader, T> element) {
         int count = reader.count(bytesEach);
         List<T> list = new ArrayList<>(count);

@@ -1,8 +1,8 @@
 package io.nexus.statemachine.codec;
 
 /**
- * Bytes that are not what they should be: cut short, of an unknown version or type, out of bounds. Whoever reads the
- * log or the store cannot go on; whoever reads from a peer drops the connection.
+ * Signals input that cannot be decoded: it is truncated, has an unknown version or type, or has a value out of range. A
+ * reader of the log or the store must stop; a reader of a peer's message drops the connection.
  */
 public final class MalformedBytes extends RuntimeException {
     public MalformedBytes(String message) {

@@ -10,13 +10,15 @@ import io.nexus.statemachine.model.Reason;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** An answer on its way back to the node that asked, or kept for a repeat of the question. */
+/**
+ * Encodes an {@link Outcome}, for the response to the node that forwarded the command or for storage to answer retries.
+ */
 public final class OutcomeCodec {
     private static final int VERSION = 2;
 
     private static final int ACCEPTED = 1;
     private static final int REJECTED = 2;
-    /** With a count at the end. A type of its own, so that the others keep their bytes. */
+    /** Appends a count. It has its own type, so that outcomes without a count keep their encoding. */
     private static final int ACCEPTED_COUNT = 3;
 
     private static final int GROUP_ACCEPTED = 17;
@@ -35,7 +37,7 @@ public final class OutcomeCodec {
         return Framed.encode(VERSION, outcome, OutcomeCodec::write);
     }
 
-    /** Throws {@link MalformedBytes}. */
+    /** Decodes an outcome, or throws {@link MalformedBytes}. */
     public static Outcome decode(ByteBuffer buffer) {
         return Framed.decode(buffer, VERSION, "an outcome", OutcomeCodec::read);
     }

@@ -5,7 +5,7 @@ import io.nexus.statemachine.model.NodeEntry;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** The layout of a cluster. A change of its form is a change of {@link BatchCodec}'s too. */
+/** Encodes the cluster topology. {@link BatchCodec} embeds this format, so a change here changes the log format too. */
 public final class PlanCodec {
     private static final int VERSION = 1;
 
@@ -15,7 +15,7 @@ public final class PlanCodec {
         return Framed.encode(VERSION, plan, PlanCodec::write);
     }
 
-    /** Throws {@link MalformedBytes}. */
+    /** Decodes a topology, or throws {@link MalformedBytes}. */
     public static ClusterPlan decode(ByteBuffer buffer) {
         return Framed.decode(buffer, VERSION, "a cluster topology", PlanCodec::read);
     }

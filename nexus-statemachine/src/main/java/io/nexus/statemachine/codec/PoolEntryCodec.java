@@ -15,23 +15,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A pool of the catalogue. A change of its form is a change of {@link BatchCodec}'s and {@link OutcomeCodec}'s too. */
+/**
+ * Encodes a pool of the catalogue. {@link BatchCodec} and {@link OutcomeCodec} embed this format, so a change here
+ * changes theirs too.
+ */
 public final class PoolEntryCodec {
     private static final int VERSION = 2;
-    /** Flags of the terms; pools without thresholds keep the bytes that they had before there were any. */
+    /** The lease policy's flags are this one and THRESHOLDS. The thresholds follow only if their flag is set. */
     private static final int DRAINING = 0x01;
 
     private static final int THRESHOLDS = 0x02;
 
-    /** Flags of the pool; those without a gateway or with the cluster's replicas keep the bytes that they always had. */
+    /**
+     * The pool's flags start here. An optional part is written only if its flag is set, so older entries stay valid.
+     */
     private static final int GATEWAY = 0x01;
 
     private static final int LONE = 0x02;
 
-    /** Of an entry, never of a specification alone. */
+    /** Marks a restored pool. Valid only in a {@link PoolEntry}, never in a bare {@link PoolSpec}. */
     private static final int RETURNING = 0x04;
 
-    /** Has shrunk, or is shrinking: its widest CIDR follows, and what it shrinks to. */
+    /** The pool has shrunk or is shrinking. Its widest CIDR and its optional shrink target follow the origin. */
     private static final int SHRUNK = 0x08;
 
     /** Options other than the defaults follow at the end: see {@link PoolOptionsCodec}. */
@@ -43,7 +48,7 @@ public final class PoolEntryCodec {
         return Framed.encode(VERSION, entry, PoolEntryCodec::write);
     }
 
-    /** Throws {@link MalformedBytes}. */
+    /** Decodes a pool, or throws {@link MalformedBytes}. */
     public static PoolEntry decode(ByteBuffer buffer) {
         return Framed.decode(buffer, VERSION, "a pool entry", PoolEntryCodec::read);
     }

@@ -5,11 +5,12 @@ import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Prefix;
 
 /**
- * A prefix as part of a record: one byte for family and length (0 to 32: IPv4; 33 to 161: IPv6, plus 33), then the bytes
- * of the address that the length covers. Five bytes for an IPv4 address, eight for an IPv6 /56.
+ * Encodes a {@link Prefix} inside a record. The first byte holds the family and length: 0 to 32 is an IPv4 length, and
+ * 33 to 161 is an IPv6 length plus 33. The address bytes that the length covers follow. An IPv4 address takes five
+ * bytes and an IPv6 /56 takes eight.
  */
 public final class PrefixCodec {
-    /** A prefix takes at least this much. */
+    /** The minimum encoded size of a prefix. */
     public static final int BYTES_MIN = 1;
 
     private static final int IPV6_BASE = 33;

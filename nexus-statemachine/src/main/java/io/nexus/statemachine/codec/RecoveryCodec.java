@@ -9,7 +9,7 @@ import io.nexus.statemachine.command.Command.RecoverSegment;
 import io.nexus.statemachine.command.PoolsPage;
 import io.nexus.statemachine.model.Orphan;
 
-/** The commands by which a stream goes on after a disaster, as part of {@link CommandCodec}. */
+/** Encodes the disaster recovery commands for {@link CommandCodec}. */
 final class RecoveryCodec {
     static final int BEGIN_INCARNATION = 14;
     static final int ADOPT_ORPHANS = 16;

@@ -5,15 +5,15 @@ import io.nexus.statemachine.command.Command.Confirm;
 import io.nexus.statemachine.command.Command.Renew;
 import io.nexus.statemachine.model.Attachment;
 
-/** Renew and confirm, as {@link CommandCodec} writes them. */
+/** Encodes the renew and confirm commands for {@link CommandCodec}. */
 final class RenewalCodec {
     static final int RENEW = 4;
     static final int CONFIRM = 9;
-    /** With a generation at the end. Types of their own, so that the others keep the bytes that are in logs already. */
+    /** Appends a generation. Each variant has its own type, so that existing log entries keep their encoding. */
     static final int RENEW_GENERATION = 24;
-    /** With a generation, or 0, and the attachment at the end. */
+    /** Appends a generation, which may be 0, and the attachment. */
     static final int RENEW_ATTACHED = 26;
-    /** With the attachment at the end. */
+    /** Appends the attachment. */
     static final int CONFIRM_ATTACHED = 27;
 
     private RenewalCodec() {}
@@ -70,7 +70,7 @@ final class RenewalCodec {
         };
     }
 
-    /** One without is written as another type: a command has one encoding. */
+    /** Reads a non-empty attachment. A command without one has another type, so that each has a single encoding. */
     private static Attachment readAttachment(ByteReader reader) {
         Attachment attachment = AllocationCodec.readAttachment(reader);
         if (attachment.isNone()) {

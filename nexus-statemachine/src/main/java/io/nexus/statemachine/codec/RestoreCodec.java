@@ -15,19 +15,19 @@ import io.nexus.statemachine.model.Restoration;
 import java.util.List;
 import java.util.Objects;
 
-/** The commands by which a backup comes back, as part of {@link CommandCodec}, and what answers them. */
+/** Encodes the commands that restore a backup for {@link CommandCodec}, and their outcome for {@link OutcomeCodec}. */
 final class RestoreCodec {
-    /** Of all of them; a second byte says which. */
+    /** The type of all restore commands. A second byte holds the subtype. */
     static final int TYPE = 30;
 
     private static final int BEGIN = 1;
     private static final int ROWS = 2;
     private static final int PLACE_POOL = 3;
-    // 4 was given, and must not mean anything else
+    // Subtype 4 is retired and must not be reused.
     private static final int GROUP = 5;
     private static final int ISP = 6;
     private static final int RECORDS = 7;
-    /** As BEGIN, which stays as it is in logs, and from when on history is whole. */
+    /** Like {@link #BEGIN}, whose encoding existing logs fix, followed by the time from which history is complete. */
     private static final int BEGIN_HISTORY = 8;
 
     private static final int ROW_BYTES_MIN = 2;
@@ -100,7 +100,7 @@ final class RestoreCodec {
         long cursor = reader.vint();
         int crossed = reader.vint31();
         long historyFromMillis = hasHistoryFrom ? reader.vint() : 0;
-        if (hasHistoryFrom && historyFromMillis == 0) { // written as the other kind: a command has one encoding
+        if (hasHistoryFrom && historyFromMillis == 0) { // that is BEGIN; each command has one encoding
             throw reader.malformed("The command subtype requires a history start time other than 0");
         }
         return new BeginRestore(pool, ended, backup, floor, cursor, crossed, historyFromMillis);
@@ -122,7 +122,7 @@ final class RestoreCodec {
         return Restoration.Stage.values()[stage];
     }
 
-    /* --------------- outcome --------------- */
+    /* Outcome */
 
     static void writeOutcome(ByteWriter writer, Restored restored) {
         Restoration restoration = restored.restoration();

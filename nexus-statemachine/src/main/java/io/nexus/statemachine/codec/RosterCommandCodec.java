@@ -14,7 +14,7 @@ import io.nexus.statemachine.model.NodeStanding;
 import io.nexus.statemachine.model.SeatMove;
 import org.jspecify.annotations.Nullable;
 
-/** The part of {@link CommandCodec} about nodes and seats. */
+/** Encodes the commands for membership, replica moves and the feature level, for {@link CommandCodec}. */
 final class RosterCommandCodec {
     private static final int ISSUE_TOKEN = 38;
     private static final int ADMIT_NODE = 39;

@@ -4,7 +4,7 @@ import io.nexus.statemachine.model.JoinToken;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** The tokens for joins: one row of the meta group. */
+/** Encodes the list of join tokens as one row of the meta group. */
 public final class TokenCodec {
     private static final int VERSION = 1;
     private static final int TOKEN_BYTES_MIN = 3;
@@ -15,7 +15,7 @@ public final class TokenCodec {
         return Framed.encode(VERSION, tokens, (writer, list) -> ListCodec.write(writer, list, TokenCodec::write));
     }
 
-    /** Throws {@link MalformedBytes}. */
+    /** Decodes the row, or throws {@link MalformedBytes}. */
     public static List<JoinToken> decode(ByteBuffer buffer) {
         return Framed.decode(
                 buffer, VERSION, "the join tokens", in -> ListCodec.read(in, TOKEN_BYTES_MIN, TokenCodec::read));

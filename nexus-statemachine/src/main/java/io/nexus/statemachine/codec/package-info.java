@@ -1,6 +1,7 @@
 /**
- * The durable and wire form of commands, outcomes and records, coded by hand: compact, versioned, and bounded against
- * hostile input. Stateless functions: any thread may use them; a reader or writer object belongs to one thread.
+ * The stored and wire formats of commands, outcomes and catalogue entries. The formats are compact and versioned, and
+ * the decoders check all bounds against hostile input. The codecs are stateless and thread-safe; a reader or writer
+ * belongs to one thread.
  */
 @NullMarked
 package io.nexus.statemachine.codec;

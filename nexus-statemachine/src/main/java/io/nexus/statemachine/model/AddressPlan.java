@@ -6,18 +6,28 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * A pool's arithmetic: which unit is which prefix, and which units are never handed out. Those are, in an IPv4 pool of
- * /30 or wider, the network and the broadcast address; in an IPv6 pool of single addresses that of all routers; what
- * gateways take for theirs ({@link PoolSpec#assumedGateway}); and the exclusions. A function of the specification alone,
- * hence part of what every member must compute equally. A pool that is no {@linkplain PoolSpec#isSubnet subnet} withholds
- * only a named gateway and the exclusions. A range pool also withholds the rest of its covering prefix.
+ * Maps between the units of a pool and their prefixes, and computes which units are withheld from allocation. A unit is
+ * the index of one allocatable address or prefix. The plan depends only on the {@link PoolSpec}, and every replica must
+ * compute the same one.
  *
- * <p>The number of a unit is its distance, bit by bit (exclusive or), from the CIDR that the pool was created with. So a pool that
- * grows keeps the numbers that are in its rows, whichever half of the wider CIDR it was. A pool that shrinks, or has shrunk, keeps
- * the numbers of its widest CIDR; what is outside of what stays is withheld.
+ * <p>A pool withholds:
+ *
+ * <ul>
+ *   <li>the network and broadcast addresses, if it is IPv4 and /30 or wider;
+ *   <li>the Subnet-Router anycast address, if it allocates single IPv6 addresses;
+ *   <li>its default gateway ({@link PoolSpec#assumedGateway});
+ *   <li>its exclusions.
+ * </ul>
+ *
+ * <p>A pool that is not a {@linkplain PoolSpec#isSubnet subnet} withholds only an explicit gateway and the exclusions.
+ * A range pool also withholds the rest of its covering prefix.
+ *
+ * <p>The number of a unit is the XOR of its prefix with the CIDR that the pool was created with. A pool that grows
+ * therefore keeps the unit numbers in its rows, whichever half of the wider CIDR it occupied. A pool that is shrinking
+ * or has shrunk keeps the numbering of its widest CIDR and withholds everything outside the retained part.
  */
 public final class AddressPlan {
-    /** No pool has more units: 2^32. */
+    /** The maximum number of units in a pool, 2^32. */
     public static final long UNITS_MAX = 1L << 32;
 
     private static final int UNIT_BITS_MAX = 32;
@@ -76,8 +86,10 @@ public final class AddressPlan {
     }
 
     /**
-     * Throws IllegalArgumentException where {@link PoolRules} would have found a problem with CIDR, unit length, gateway
-     * or exclusions.
+     * Computes the plan of a pool.
+     *
+     * @throws IllegalArgumentException if the CIDR, unit length, gateway or exclusions are invalid; {@link PoolRules}
+     *     reports the same problems without throwing
      */
     public static AddressPlan of(PoolSpec spec) {
         AddressPlan whole = new AddressPlan(spec);
@@ -86,7 +98,9 @@ public final class AddressPlan {
         return new AddressPlan(whole, own, staying, merged(whole.neverHandedOut(staying)));
     }
 
-    /** All units that the pool ever had, handed out or not: 1 to 2^32, a power of two. */
+    /**
+     * Returns the number of units in the pool's widest CIDR, including withheld ones: a power of two from 1 to 2^32.
+     */
     public long unitCount() {
         return unitCount;
     }
@@ -140,12 +154,12 @@ public final class AddressPlan {
         return staying.get(index).at(offset);
     }
 
-    /** Units that can be handed out: all less the withheld ones. */
+    /** Returns the number of units that can be allocated, which is all units minus the withheld ones. */
     public long allocatable() {
         return allocatable;
     }
 
-    /** Units never handed out: ascending, disjoint, not adjacent. */
+    /** Returns the units that are never allocated, as ascending ranges that neither overlap nor touch. */
     public List<UnitRange> withheld() {
         return withheld;
     }
@@ -176,19 +190,19 @@ public final class AddressPlan {
         return false;
     }
 
-    /* --------------- unit and prefix --------------- */
+    /* Conversion between units and prefixes */
 
-    /** The prefix of one unit, without working out which ones are withheld: for readers of single rows. */
+    /** Returns the prefix of one unit without computing the withheld units, which is cheaper for a single row. */
     public static Prefix prefix(PoolSpec spec, long unit) {
         return new AddressPlan(spec).prefix(unit);
     }
 
-    /** As {@link #unitContaining(Prefix)}, without working out which units are withheld. */
+    /** Like {@link #unitContaining(Prefix)}, but does not compute the withheld units. */
     public static OptionalLong unitContaining(PoolSpec spec, Prefix prefix) {
         return new AddressPlan(spec).unitContaining(prefix);
     }
 
-    /** The prefix of a unit, 0 to unitCount-1. */
+    /** Returns the prefix of a unit from 0 to {@code unitCount() - 1}. */
     public Prefix prefix(long unit) {
         if (unit < 0 || unit >= unitCount) {
             throw new IllegalArgumentException("Unit " + unit + " is outside " + widest + ".");
@@ -199,19 +213,21 @@ public final class AddressPlan {
         return new Prefix(cidr.family(), origin.hi() ^ hi, origin.lo() ^ lo, unitLength);
     }
 
-    /** The unit that is exactly this prefix; empty if it is outside the pool or of another length. */
+    /** Returns the unit that equals the prefix, or empty if the prefix is outside the pool or has another length. */
     public OptionalLong unit(Prefix prefix) {
         return prefix.length() == unitLength ? unitContaining(prefix) : OptionalLong.empty();
     }
 
-    /** The unit that the address or longer prefix lies in; empty if it lies in none, or in several. */
+    /**
+     * Returns the unit that contains the address or prefix, or empty if it is outside the pool or spans several units.
+     */
     public OptionalLong unitContaining(Prefix prefix) {
         return prefix.length() >= unitLength && spec.contains(prefix)
                 ? OptionalLong.of(ordinal(prefix))
                 : OptionalLong.empty();
     }
 
-    /** The same, of all that the pool ever had. */
+    /** Like {@link #unitContaining(Prefix)}, but also covers addresses that the pool has given up by shrinking. */
     public OptionalLong unitOnceContaining(Prefix prefix) {
         return prefix.length() >= unitLength && spec.everOwned().contains(AddressRange.of(prefix))
                 ? OptionalLong.of(ordinal(prefix))
@@ -219,14 +235,14 @@ public final class AddressPlan {
     }
 
     /**
-     * All units that the range touches, if only with one address. The range is inside the pool. One range of units as
-     * long as the pool has not grown; else at most two for each bit of a unit's number.
+     * Returns all units that share at least one address with the range, which must lie inside the pool. The result is a
+     * single range unless the pool has grown; then it has at most two ranges per bit of the unit number.
      */
     public List<UnitRange> units(AddressRange range) {
         if (!range.isInside(cidr)) {
             throw new IllegalArgumentException(range + " is not inside " + cidr + ".");
         }
-        long turned = ordinal(widest.firstAddress()); // the bits in which the number of a unit differs from its place
+        long turned = ordinal(widest.firstAddress()); // XOR of a unit's number and its position in address order
         long place = ordinal(range.first()) ^ turned;
         long last = ordinal(range.last()) ^ turned;
         if (turned == 0) {
@@ -234,7 +250,7 @@ public final class AddressPlan {
         }
         List<UnitRange> ranges = new ArrayList<>();
         while (place <= last) {
-            // The largest block that begins here and is aligned to its size stays one block.
+            // The XOR maps a block that is aligned to its size onto one block, so take the largest that starts here.
             long aligned = place == 0 ? unitCount : Long.lowestOneBit(place);
             long size = Math.min(aligned, Long.highestOneBit(last - place + 1));
             long first = (place ^ turned) & -size;
@@ -254,7 +270,7 @@ public final class AddressPlan {
         return shift == 0 ? lo : lo >>> shift | hi << (64 - shift);
     }
 
-    /* --------------- withheld --------------- */
+    /* Withheld units */
 
     private List<UnitRange> complement(List<UnitRange> ascending) {
         List<UnitRange> gaps = new ArrayList<>();

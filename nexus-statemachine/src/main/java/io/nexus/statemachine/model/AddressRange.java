@@ -1,6 +1,6 @@
 package io.nexus.statemachine.model;
 
-/** An inclusive range of addresses of one family; both ends are full-length prefixes. */
+/** An inclusive range of addresses of one family. Both ends are full-length prefixes. */
 public record AddressRange(Prefix first, Prefix last) {
     public AddressRange {
         if (!first.isAddress() || !last.isAddress() || first.family() != last.family()) {
@@ -12,12 +12,12 @@ public record AddressRange(Prefix first, Prefix last) {
         }
     }
 
-    /** All addresses of the prefix. */
+    /** Returns the range of all addresses in the prefix. */
     public static AddressRange of(Prefix prefix) {
         return new AddressRange(prefix.firstAddress(), prefix.lastAddress());
     }
 
-    /** One address, a prefix, or {@code first-last}. */
+    /** Parses a single address, a prefix, or {@code first-last}. */
     public static Parsed<AddressRange> parse(String text) {
         int dash = text.indexOf('-');
         if (dash < 0) {
@@ -42,19 +42,19 @@ public record AddressRange(Prefix first, Prefix last) {
         return prefix.contains(first) && prefix.contains(last);
     }
 
-    /** True if they have an address in common. */
+    /** Returns whether this range and the prefix share an address. */
     public boolean overlaps(Prefix prefix) {
         return first.family() == prefix.family()
                 && first.compareTo(prefix.lastAddress()) <= 0
                 && last.compareTo(prefix.firstAddress()) >= 0;
     }
 
-    /** What of it is inside of a prefix that it overlaps. */
+    /** Returns the part of this range that lies inside the prefix, which must overlap it. */
     public AddressRange within(Prefix prefix) {
         return intersection(of(prefix));
     }
 
-    /** True if they have an address in common. */
+    /** Returns whether the two ranges share an address. */
     public boolean overlaps(AddressRange other) {
         return first.compareTo(other.last) <= 0 && last.compareTo(other.first) >= 0;
     }
@@ -88,7 +88,7 @@ public record AddressRange(Prefix first, Prefix last) {
         return first.address() + "-" + last.address();
     }
 
-    /** The shortest of the forms that {@link #parse} reads. */
+    /** Returns the shortest of the forms that {@link #parse} reads. */
     @Override
     public String toString() {
         if (first.equals(last)) {

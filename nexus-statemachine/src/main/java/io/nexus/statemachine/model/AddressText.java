@@ -1,16 +1,17 @@
 package io.nexus.statemachine.model;
 
 /**
- * IP addresses and prefixes as text. The parser is strict: what two programs could read differently is refused, with a
- * sentence that says how to write it. The formatter gives the one canonical form (RFC 5952 for IPv6).
+ * Parses and formats IP addresses and prefixes. The parser is strict: it rejects any text that two programs could read
+ * differently, and its message says how to write the value. The formatter produces the canonical form (RFC 5952 for
+ * IPv6).
  */
 public final class AddressText {
-    /** No address with its length is longer; keeps junk out of the parsers. */
+    /** Longer than any valid address. Longer input is rejected before it reaches the parsers. */
     private static final int LENGTH_MAX = 64;
 
     private AddressText() {}
 
-    /** An address alone: {@code 100.64.0.1}, {@code 2001:db8::1}. */
+    /** Parses an address without a prefix length, such as {@code 100.64.0.1} or {@code 2001:db8::1}. */
     public static Parsed<Prefix> parseAddress(String text) {
         if (text.indexOf('/') >= 0) {
             return Parsed.bad("%s has a prefix length; give the address without it", Quoted.of(text));
@@ -18,7 +19,7 @@ public final class AddressText {
         return address(text);
     }
 
-    /** A prefix with its length and without host bits: {@code 100.64.0.0/16}. */
+    /** Parses a prefix in CIDR notation, such as {@code 100.64.0.0/16}. Host bits must be zero. */
     public static Parsed<Prefix> parsePrefix(String text) {
         int slash = text.indexOf('/');
         Parsed<Prefix> address = address(slash < 0 ? text : text.substring(0, slash));
@@ -44,12 +45,12 @@ public final class AddressText {
                 : Parsed.bad("%s has host bits set; did you mean %s?", Quoted.of(text), masked);
     }
 
-    /** A prefix, or an address for the prefix of full length. */
+    /** Parses a prefix, or an address as a full-length prefix. */
     public static Parsed<Prefix> parseAddressOrPrefix(String text) {
         return text.indexOf('/') < 0 ? address(text) : parsePrefix(text);
     }
 
-    /** The base address in canonical form, without length. */
+    /** Formats the base address in canonical form, without the prefix length. */
     static String format(Prefix prefix) {
         return prefix.family() == Family.IPV4
                 ? Ipv4Text.format(prefix.lo())
@@ -77,14 +78,14 @@ public final class AddressText {
         return colon < 0 ? Ipv4Text.parse(text) : Ipv6Text.parse(text);
     }
 
-    /** A valid prefix of a usual length that starts at the address. */
+    /** Returns a valid prefix that starts at the address, to suggest in an error message. */
     private static Prefix example(Prefix base) {
         int usual = base.family() == Family.IPV4 ? 24 : 56;
         Prefix masked = Prefix.masked(base.family(), base.hi(), base.lo(), usual);
         return masked.hi() == base.hi() && masked.lo() == base.lo() ? masked : base;
     }
 
-    /** -1 if the text from the offset on is not a plain number from 0 to max. */
+    /** Parses the rest of the text as a prefix length. Returns -1 unless it is a plain decimal number from 0 to max. */
     private static int length(String text, int from, int max) {
         int digits = text.length() - from;
         if (digits < 1 || digits > 3 || (digits > 1 && text.charAt(from) == '0')) {

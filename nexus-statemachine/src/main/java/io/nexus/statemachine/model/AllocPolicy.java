@@ -1,17 +1,17 @@
 package io.nexus.statemachine.model;
 
 /**
- * Which free unit a pool hands out next to somebody who has no right to a particular one. All take the same time in an
- * empty and in a nearly full pool. The codes are part of the durable format.
+ * Selects the free unit that a pool allocates when the subscriber has no claim to a particular one. Every policy takes
+ * the same time in an empty pool as in a nearly full one. The codes are part of the durable format.
  */
 public enum AllocPolicy {
-    /** The next free one after the last that was given: a freed address rests until the turn comes round. */
+    /** The next free unit after the last one allocated. A released address stays unused until the cursor returns. */
     ROTATE(1),
-    /** The lowest free one: keeps a pool dense. */
+    /** The lowest free unit, which keeps the pool dense. */
     LOWEST(2),
-    /** One that was never used, else the one that was released longest ago, by the second of its release. */
+    /** A unit that was never used, or else the least recently released one, at a resolution of one second. */
     LRU(3),
-    /** The first free one after a place that the command's id decides: not to be guessed from the last one. */
+    /** The first free unit after a position derived from the command id, so earlier allocations do not predict it. */
     RANDOM(4);
 
     private final int code;

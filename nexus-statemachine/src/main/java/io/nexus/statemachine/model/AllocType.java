@@ -1,12 +1,12 @@
 package io.nexus.statemachine.model;
 
-/** How long an allocation lasts. The codes are part of the durable format. */
+/** The lifetime of an allocation. The codes are part of the durable format. */
 public enum AllocType {
-    /** A lease: ends at its deadline unless renewed. */
+    /** A lease that expires at its deadline unless it is renewed. */
     SESSION(1),
-    /** A lease whose address is kept for its owner after release. */
+    /** A lease whose address is kept for its holder after release. */
     STICKY(2),
-    /** Never expires. */
+    /** An allocation that never expires. */
     PERMANENT(3);
 
     private final int code;

@@ -1,20 +1,21 @@
 package io.nexus.statemachine.model;
 
 /**
- * The record that binds a subscriber to a prefix of a pool.
+ * The assignment of one address or prefix of a pool to a subscriber. Times are in the replicated state's clock.
  *
  * @param instance the pool instance
- * @param unit ordinal of the prefix in the pool, 0 to 2^32-1
+ * @param unit the index of the prefix in the pool, 0 to 2^32-1
+ * @param owner the holder of the address
  * @param mac six octets, or empty
- * @param allocatedAtMillis when it was given out, in the state's clock
- * @param renewedAtMillis when it was last asked to be extended; equal to allocatedAtMillis before the first renewal
- * @param expiresAtMillis deadline of the lease or offer; 0: permanent
- * @param causalLength odd: this holding's generation of the address
- * @param incarnation of the stream in which it was last changed
- * @param seq of the step that last changed it
- * @param commandId of the command that made it
+ * @param allocatedAtMillis the time of the allocation
+ * @param renewedAtMillis the time of the last renewal; equal to {@code allocatedAtMillis} before the first one
+ * @param expiresAtMillis the deadline of the lease or offer; 0 for a permanent allocation
+ * @param causalLength the allocation generation, an odd number that distinguishes successive allocations of the address
+ * @param incarnation the segment's incarnation at the last change
+ * @param seq the sequence number of the change set that last changed the allocation
+ * @param commandId the id of the command that created the allocation
  */
-@SuppressWarnings("ArrayRecordComponent") // mac: compared by content only in tests
+@SuppressWarnings("ArrayRecordComponent") // only tests compare mac, and they compare its content
 public record Allocation(
         String poolId,
         String space,
@@ -33,7 +34,7 @@ public record Allocation(
         long commandId,
         Stage stage,
         Attachment attachment) {
-    /** One that is given, to somebody somewhere. */
+    /** Creates an {@linkplain Stage#ACTIVE active} allocation without an attachment. */
     public Allocation(
             String poolId,
             String space,

@@ -3,10 +3,12 @@ package io.nexus.statemachine.model;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Where a subscriber is attached, as far as the caller said so.
+ * The BNG and circuit through which a subscriber is connected, as reported by the caller.
  *
- * @param gateway for example a NAS identifier, at most {@value #GATEWAY_BYTES_MAX} bytes of UTF-8; empty if not known
- * @param circuit for example an Agent-Circuit-Id, at most {@value #CIRCUIT_BYTES_MAX} bytes; empty if not known
+ * @param gateway the BNG id, such as a NAS-Identifier, at most {@value #GATEWAY_BYTES_MAX} bytes of UTF-8; empty if
+ *     unknown
+ * @param circuit the circuit id, such as an Agent-Circuit-Id, at most {@value #CIRCUIT_BYTES_MAX} bytes; empty if
+ *     unknown
  */
 public record Attachment(String gateway, String circuit) {
     public static final int GATEWAY_BYTES_MAX = 64;
@@ -18,8 +20,8 @@ public record Attachment(String gateway, String circuit) {
     }
 
     /**
-     * Where it is attached once a caller has told this. Who names less of the same line says nothing new: renewals often
-     * come without the circuit.
+     * Returns the attachment to store after a caller has reported one. A report that only omits parts of this
+     * attachment changes nothing, because renewals often lack the circuit. Any other report replaces it.
      */
     public Attachment after(Attachment told) {
         boolean isSame = told.gateway.equals(gateway) || told.gateway.isEmpty();
@@ -27,12 +29,12 @@ public record Attachment(String gateway, String circuit) {
         return isSame && isLess ? this : told;
     }
 
-    /** False if it is known to be at another gateway than this; empty: none in particular. */
+    /** Returns false only if the subscriber is known to be at a different BNG. An empty argument matches any BNG. */
     public boolean mayBeAt(String other) {
         return other.isEmpty() || gateway.isEmpty() || gateway.equals(other);
     }
 
-    /** False if a part is too long to be stored. */
+    /** Returns whether both parts are short enough to be stored. */
     public boolean isPossible() {
         return gateway.getBytes(StandardCharsets.UTF_8).length <= GATEWAY_BYTES_MAX
                 && circuit.getBytes(StandardCharsets.UTF_8).length <= CIRCUIT_BYTES_MAX;

@@ -3,15 +3,15 @@ package io.nexus.statemachine.model;
 import java.util.HexFormat;
 
 /**
- * For whom an address is reserved: a subscriber, a DHCPv6 client with its IAID, or a hardware address. The kinds' order
- * is part of the durable format.
+ * The party that an address is reserved for: a subscriber, a DHCPv6 client with its IAID, or a MAC address. The order
+ * of the kinds is part of the durable format.
  *
- * @param name the subscriber id; of a client {@code duid in hex/iaid}; of a hardware address its six octets in hex
+ * @param name the subscriber id, {@code <DUID in hex>/<IAID>}, or the six octets of the MAC address in hex
  */
 public record Claimant(Kind kind, String name) {
     private static final HexFormat HEX = HexFormat.of();
 
-    /** What is compared with a request. */
+    /** The part of a request that the reservation is matched against. */
     public enum Kind {
         SUBSCRIBER,
         DUID,
@@ -30,12 +30,12 @@ public record Claimant(Kind kind, String name) {
         return new Claimant(Kind.MAC, HEX.formatHex(mac));
     }
 
-    /** The name as callers write it: a hardware address with colons. */
+    /** Returns the name as callers write it, which for a MAC address is with colons. */
     public String shownName() {
         return kind == Kind.MAC ? Macs.format(HEX.parseHex(name)) : name;
     }
 
-    /** True if this is who asks. */
+    /** Returns whether a request with this identity and MAC address comes from the claimant. */
     public boolean is(Identity owner, byte[] mac) {
         return switch (kind) {
             case SUBSCRIBER -> name.equals(owner.subscriber());

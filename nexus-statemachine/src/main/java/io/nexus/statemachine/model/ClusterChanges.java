@@ -9,16 +9,16 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is under way in a cluster, beside its {@link ClusterPlan}: nodes that are not simply there, and seats that move.
+ * The membership changes and replica moves that are in progress in a cluster. It complements the {@link ClusterPlan}.
  *
- * @param version raised with each change, from 0
- * @param standings by node id; who is missing is {@link NodeStanding#ACTIVE}
- * @param moves in the order in which they began; one at most for each segment
- * @param nextMove id of the next move
+ * @param version starts at 0 and increases with each change
+ * @param standings the membership state by node id; a node without an entry is {@link NodeStanding#ACTIVE}
+ * @param moves the replica moves in the order in which they began, at most one per segment
+ * @param nextMove the id that the next move gets
  */
 public record ClusterChanges(
         long version, SortedMap<String, NodeStanding> standings, List<SeatMove> moves, long nextMove) {
-    /** So many seats move at one time in the whole cluster. */
+    /** The maximum number of concurrent replica moves in the cluster. */
     public static final int MOVES_MAX = 2;
 
     public static final ClusterChanges NONE = new ClusterChanges(0, new TreeMap<>(), List.of(), 1);
@@ -28,10 +28,12 @@ public record ClusterChanges(
         moves = List.copyOf(moves);
     }
 
+    /** Returns the node's membership state. */
     public NodeStanding standing(String nodeId) {
         return standings.getOrDefault(nodeId, NodeStanding.ACTIVE);
     }
 
+    /** Returns the segment's replica move, or null if none is in progress. */
     public @Nullable SeatMove moveOf(int segment) {
         return moves.stream()
                 .filter(move -> move.segment() == segment)
@@ -43,6 +45,7 @@ public record ClusterChanges(
         return moves.stream().filter(move -> move.id() == id).findFirst().orElse(null);
     }
 
+    /** Sets the node's membership state. */
     public ClusterChanges with(String nodeId, NodeStanding standing) {
         SortedMap<String, NodeStanding> next = new TreeMap<>(standings);
         if (standing == NodeStanding.ACTIVE) {
@@ -53,21 +56,24 @@ public record ClusterChanges(
         return new ClusterChanges(version + 1, next, moves, nextMove);
     }
 
-    /** The node is off the roster. */
+    /** Drops the membership state of a node that has left the cluster. */
     public ClusterChanges without(String nodeId) {
         return with(nodeId, NodeStanding.ACTIVE);
     }
 
+    /** Adds a replica move with the next id. */
     public ClusterChanges begin(int segment, String from, String to, SeatMove.Phase phase, long nowMillis) {
         List<SeatMove> next = new ArrayList<>(moves);
         next.add(new SeatMove(nextMove, segment, from, to, phase, nowMillis));
         return new ClusterChanges(version + 1, standings, next, nextMove + 1);
     }
 
+    /** Replaces the move that has the same id. */
     public ClusterChanges advanced(SeatMove move) {
         return replaced(known -> known.id() == move.id() ? move : known);
     }
 
+    /** Removes a finished or aborted move. */
     public ClusterChanges ended(long moveId) {
         return new ClusterChanges(
                 version + 1,
@@ -76,12 +82,15 @@ public record ClusterChanges(
                 nextMove);
     }
 
-    /** The same with a version that no other branch of the catalogue has reached. */
+    /** Raises the version to at least {@code newVersion}, so that it exceeds any on a branch lost in a recovery. */
     public ClusterChanges liftedTo(long newVersion) {
         return new ClusterChanges(Math.max(version + 1, newVersion), standings, moves, nextMove);
     }
 
-    /** One node took another's place, and its standing, unless that one was given up as dead: who comes is not. */
+    /**
+     * Substitutes a replacement node for the old one in the moves and membership states. The new node inherits the
+     * state, except that {@link NodeStanding#REMOVED} becomes {@link NodeStanding#ACTIVE}.
+     */
     public ClusterChanges renamed(String oldNodeId, String newNodeId) {
         NodeStanding standing = standing(oldNodeId);
         boolean concerned =

@@ -7,14 +7,18 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
- * The founding act and then the current layout of a cluster: roster, hard settings and who sits where.
+ * The cluster topology: the members, the settings fixed at bootstrap, and the replica assignments ("seats").
  *
- * <p>It also says which segments exist: those of the ring, from 1 to its number, and after them the lone ones. A lone
- * segment has one member and pools with one replica; it is made when the first of these is, and keeps its number for good.
+ * <p>The topology also defines which segments exist. Segments 1 to {@code segmentCount} divide the hash ring. Higher
+ * numbers are single-replica ("lone") segments, each of which has one voting replica and stores single-replica pools.
+ * Such a segment is created with its first pool and keeps its number permanently.
  *
- * @param version raised by one with each change of roster or seats, from 1
- * @param segmentCount segments of the ring, fixed when the cluster is founded
- * @param seats one list for each group, index = segment, 0 is the meta group; node ids, preferred owner first
+ * @param version starts at 1 and increases with each change of members or replica assignments
+ * @param nodes the members of the cluster
+ * @param segmentCount the number of ring segments, fixed at bootstrap
+ * @param formatVersion encodes the {@link FeatureLevel}
+ * @param seats the node ids of each Raft group's voting replicas, preferred leader first; indexed by segment, where 0
+ *     is the meta group
  */
 public record ClusterPlan(
         long version,
@@ -28,10 +32,10 @@ public record ClusterPlan(
     /** The number of the meta group, which stores the catalogue. Segments with allocations are numbered from 1. */
     public static final int META_SEGMENT = 0;
 
-    /** Every node talks to every other: what this is built and tested for. */
+    /** The largest cluster that Nexus is designed and tested for. Every node connects to every other. */
     public static final int NODES_MAX = 9;
 
-    /** Lone segments are a group on one node and a stream on all; there are so many at most. */
+    /** The maximum number of single-replica segments. Each costs a Raft group on one node and a feed on all nodes. */
     public static final int LONE_MAX = 16;
 
     public ClusterPlan {
@@ -43,7 +47,9 @@ public record ClusterPlan(
         }
     }
 
-    /** So many groups, and hence streams, a cluster can ever have: the meta group, the ring's, the lone ones. */
+    /**
+     * Returns the maximum number of Raft groups, and so of feeds: the meta group plus ring and single-replica segments.
+     */
     public static int streamsMax(int segmentCount) {
         return segmentCount + 1 + LONE_MAX;
     }
@@ -59,41 +65,42 @@ public record ClusterPlan(
         return new ClusterPlan(version, clusterId, nodes, segmentCount, hashSeed, format, virtualNodes, seats);
     }
 
-    /* --------------- which segments exist --------------- */
+    /* Segments */
 
-    /** The number of groups, the meta group included; their numbers are 0 to one less. */
+    /** Returns the number of Raft groups, including the meta group. They are numbered from 0. */
     public int groupCount() {
         return seats.size();
     }
 
-    /** All groups, the meta group first. */
+    /** Returns the numbers of all Raft groups, starting with the meta group. */
     public IntStream groups() {
         return IntStream.range(0, groupCount());
     }
 
-    /** All segments that may have pools: without the meta group. */
+    /** Returns the numbers of all segments that can store pools, which excludes the meta group. */
     public IntStream segments() {
         return IntStream.range(1, groupCount());
     }
 
+    /** Returns whether the segment exists; 0 is the meta group. */
     public boolean has(int segment) {
         return segment >= 0 && segment < groupCount();
     }
 
-    /** True for a segment beyond the ring, with one member for good. */
+    /** Returns whether the number is beyond the ring, where segments permanently have a single voting replica. */
     public boolean isLone(int segment) {
         return segment > segmentCount;
     }
 
-    /* --------------- later versions --------------- */
+    /* Derived versions */
 
-    /** The next version, with another roster and other seats. */
+    /** Returns the next version, with the given members and replica assignments. */
     public ClusterPlan next(List<NodeEntry> newNodes, List<List<String>> newSeats) {
         return new ClusterPlan(
                 version + 1, clusterId, newNodes, segmentCount, hashSeed, formatVersion, virtualNodes, newSeats);
     }
 
-    /** The next version, with other members of one segment. */
+    /** Returns the next version, with the voting replicas of one segment changed. */
     public ClusterPlan reseated(int segment, UnaryOperator<List<String>> change) {
         List<List<String>> next = new ArrayList<>(seats);
         next.set(segment, change.apply(seats.get(segment)));
@@ -104,6 +111,7 @@ public record ClusterPlan(
         return nodes.stream().filter(node -> node.nodeId().equals(nodeId)).findFirst();
     }
 
+    /** Returns whether the node is a member of the cluster. */
     public boolean names(String nodeId) {
         return nodes.stream().anyMatch(node -> node.nodeId().equals(nodeId));
     }

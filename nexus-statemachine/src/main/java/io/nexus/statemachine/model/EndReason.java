@@ -1,19 +1,21 @@
 package io.nexus.statemachine.model;
 
-/** Why an allocation ended, or a part of it. The order is part of the durable format. */
+/** The reason why an allocation, or one history entry of it, ended. The order is part of the durable format. */
 public enum EndReason {
-    /** Its owner gave it back. */
+    /** The holder released the address. */
     RELEASED,
-    /** Its lease was not renewed in time. */
+    /** The lease was not renewed in time. */
     EXPIRED,
-    /** It was offered, and the offer was not taken. */
+    /** The offer was not confirmed. */
     UNCONFIRMED,
-    /** Its owner found it in use elsewhere. */
+    /** The holder declined the address because it is in use elsewhere. */
     DECLINED,
-    /** Everything that was given through its gateway was released at once. */
+    /** All allocations of the holder's BNG were released at once. */
     GATEWAY_RELEASED,
-    /** It was in a backup, or on a copy that was left, and could not come back: the time is the latest possible. */
+    /**
+     * The allocation was in a backup or a discarded replica and could not be restored. The end time is an upper bound.
+     */
     SUPERSEDED,
-    /** Not the allocation ended but its time at that gateway and circuit: its owner has it elsewhere since. */
+    /** The holder moved to another BNG or circuit. The allocation continues in a new history entry. */
     MOVED
 }

@@ -1,6 +1,6 @@
 package io.nexus.statemachine.model;
 
-/** IP version, with the number of bits of its addresses. */
+/** An IP version and its address length in bits. */
 public enum Family {
     IPV4(32),
     IPV6(128);

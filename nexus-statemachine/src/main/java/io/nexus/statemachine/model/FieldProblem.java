@@ -1,9 +1,9 @@
 package io.nexus.statemachine.model;
 
 /**
- * What is wrong with one field of a request.
+ * A validation error in one field of a request. Callers show it as {@code field: message}.
  *
- * @param field as the API spells it
- * @param message without the field's name
+ * @param field the field's name in the API
+ * @param message the error, in lower case and without the field's name
  */
 public record FieldProblem(String field, String message) {}

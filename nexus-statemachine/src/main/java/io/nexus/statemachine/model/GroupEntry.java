@@ -3,15 +3,17 @@ package io.nexus.statemachine.model;
 import java.util.List;
 
 /**
- * A pool group as the catalogue (meta group) recorded it: pools that serve in their order, the next when one is full.
+ * A pool group as stored in the catalogue: an ordered list of pools, where allocation falls through to the next pool
+ * when one is full.
  *
- * @param id shares the name space of pool ids
- * @param space of all its pools
- * @param family of all its pools
- * @param pools ids, at least one, each once; a pool that is in a group cannot be deleted, so an id means one instance
- * @param instance one life of the id, issued by the catalogue, never reused, from 1
- * @param home the segment whose log says in which pool each of its subscribers sits; for good
- * @param revision how often it was changed since it was created
+ * @param id shares one namespace with pool ids
+ * @param space the address space of all its pools
+ * @param family the address family of all its pools
+ * @param pools at least one pool id, without duplicates; a pool in a group cannot be deleted, so each id refers to one
+ *     pool instance
+ * @param instance distinguishes groups that reuse an id; issued by the catalogue from 1 and never reused
+ * @param home the segment that stores which pool each subscriber is bound to; it never changes
+ * @param revision starts at 0 and increases with each change
  */
 public record GroupEntry(
         String id, String space, Family family, List<String> pools, int instance, int home, int revision) {
@@ -21,12 +23,12 @@ public record GroupEntry(
         pools = List.copyOf(pools);
     }
 
-    /** With another list of pools, as its next revision. */
+    /** Returns the next revision, with the given pools. */
     public GroupEntry with(List<String> otherPools) {
         return after(otherPools, revision + 1);
     }
 
-    /** With a list of pools, as a later revision. */
+    /** Returns this group with the given pools and revision. */
     public GroupEntry after(List<String> laterPools, int laterRevision) {
         return new GroupEntry(id, space, family, laterPools, instance, home, laterRevision);
     }

@@ -1,10 +1,13 @@
 package io.nexus.statemachine.model;
 
-/** What happens to an address in its hold when somebody else could use it. The codes are part of the durable format. */
+/**
+ * Decides whether another subscriber may get an address that is on hold for its last holder. The codes are part of the
+ * durable format.
+ */
 public enum HoldPolicy {
-    /** It is given to somebody else when the pool has nothing else left, after it rested for the quarantine. */
+    /** Another subscriber may get the address after its quarantine, if the pool has no other free address. */
     SOFT(1),
-    /** Nobody but its last owner gets it before hold and quarantine are over. */
+    /** Only the last holder can get the address until both the hold and the quarantine have ended. */
     STRICT(2);
 
     private final int code;

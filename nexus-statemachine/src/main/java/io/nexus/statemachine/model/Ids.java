@@ -27,7 +27,7 @@ public final class Ids {
         return id.isEmpty() ? "must not be empty" : attachmentProblem(id, SUBSCRIBER_MAX);
     }
 
-    /** A subscriber's id as it is kept: six pairs of hex digits with colons mean the same in either case, and are lower case. */
+    /** Returns a subscriber id as it is stored. A MAC address with colons is lower-cased; other ids are unchanged. */
     public static String subscriber(String id) {
         if (id.length() != MAC_LENGTH) {
             return id;
@@ -99,12 +99,15 @@ public final class Ids {
         return problem(id, SPACE_MAX);
     }
 
-    /** For a request id that was given: an empty one is a problem here. */
+    /** Checks a request id that the caller supplied. An empty id is invalid here. */
     public static @Nullable String requestProblem(String id) {
         return problem(id, REQUEST_MAX);
     }
 
-    /** Of a text of another system that is kept as it is: printable, with spaces; may be empty. */
+    /**
+     * Checks text from another system that is stored verbatim. It may be empty or contain spaces, but no control
+     * characters.
+     */
     public static @Nullable String attachmentProblem(String text, int bytesMax) {
         int bytes = 0;
         int position = 1;

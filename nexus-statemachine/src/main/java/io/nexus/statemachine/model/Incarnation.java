@@ -4,16 +4,16 @@ import io.nexus.crdt.Position;
 import java.util.List;
 
 /**
- * How a stream goes on after its group lost its majority: a new Raft group whose first entry makes the copy at
- * {@code parent} the stream's content and the following seq its first step. Decided once, by the meta group for a
- * segment and by the surviving nodes for the meta group.
+ * The decision to restart a segment that has lost its quorum. A new Raft group starts from a surviving replica: its
+ * first log entry adopts that replica's state, and its first change set follows the {@code parent} sequence number. The
+ * decision is made once, by the meta group for a segment and by the surviving nodes for the meta group.
  *
  * @param segment 0 for the meta group
- * @param number from 2; larger than all that the stream had
- * @param nonce random: two recoveries that chose the same number without knowing of each other differ in it
- * @param parent where the copy is that the stream goes on from; its seq is the fork point
- * @param members node ids of the new group, preferred owner first
- * @param holding nothing new is given out until it is settled what becomes of what other copies held
+ * @param number the new epoch: at least 2, and higher than all earlier ones of the segment
+ * @param nonce a random value that distinguishes two independent recoveries that chose the same number
+ * @param parent the position of the surviving replica; its sequence number is the fork point
+ * @param members the node ids of the new group's voting replicas, preferred leader first
+ * @param holding whether new allocations are suspended until the contents of the other replicas have been reconciled
  */
 public record Incarnation(int segment, int number, long nonce, Position parent, List<String> members, boolean holding) {
     public Incarnation {
@@ -24,7 +24,7 @@ public record Incarnation(int segment, int number, long nonce, Position parent, 
         }
     }
 
-    /** True if a copy at this position is the one that the incarnation begins with. */
+    /** Returns whether a replica at this position has exactly the state that the incarnation starts from. */
     public boolean beginsAt(Position position) {
         return position.sameBranch(parent)
                 && position.seq() == parent.seq()

@@ -2,7 +2,7 @@ package io.nexus.statemachine.model;
 
 import org.jspecify.annotations.Nullable;
 
-/** Checks that stay on in production. A broken invariant stops the segment on this node; it never goes on. */
+/** Assertions that stay enabled in production. A violation stops the segment on this node. */
 public final class Invariant {
     private Invariant() {}
 
@@ -12,7 +12,7 @@ public final class Invariant {
         }
     }
 
-    /** The value, which must be there. */
+    /** Returns the value, or throws {@link InvariantBroken} if it is null. */
     public static <T> T present(@Nullable T value, String format, Object... args) {
         if (value == null) {
             throw broken(format, args);
@@ -24,7 +24,7 @@ public final class Invariant {
         return new InvariantBroken(String.format(format, args));
     }
 
-    /** Thrown where an invariant does not hold. Never caught to go on: only to stop and to report. */
+    /** Signals a violated invariant. Catch it only to stop and report, never to continue. */
     public static final class InvariantBroken extends IllegalStateException {
         InvariantBroken(String message) {
             super("Invariant violated: " + message);

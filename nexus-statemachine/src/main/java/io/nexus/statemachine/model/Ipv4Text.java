@@ -2,7 +2,7 @@ package io.nexus.statemachine.model;
 
 import java.util.Locale;
 
-/** Dotted decimal, four numbers, nothing else. */
+/** Parses and formats IPv4 addresses. Only dotted decimal with four numbers is accepted. */
 final class Ipv4Text {
     private Ipv4Text() {}
 

@@ -4,13 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Groups of hexadecimal digits; written as RFC 5952 says, read as RFC 4291 2.2 says, less IPv4-mapped addresses. */
+/** Formats IPv6 addresses by RFC 5952 and parses them by RFC 4291, section 2.2. IPv4-mapped addresses are rejected. */
 final class Ipv6Text {
     private static final int GROUPS = 8;
 
     private Ipv6Text() {}
 
-    /* --------------- format --------------- */
+    /* Formatting */
 
     static String format(long hi, long lo) {
         int[] run = longestZeroRun(hi, lo);
@@ -29,7 +29,9 @@ final class Ipv6Text {
         return text.toString();
     }
 
-    /** Start and length of the first longest run of zero groups; a single zero group is not shortened: start -1. */
+    /**
+     * Returns the start and length of the first longest run of zero groups. The start is -1 if no run has two or more.
+     */
     private static int[] longestZeroRun(long hi, long lo) {
         int[] longest = {-1, 1};
         int start = 0;
@@ -48,7 +50,7 @@ final class Ipv6Text {
         return (int) ((i < 4 ? hi : lo) >>> (48 - 16 * (i & 3))) & 0xffff;
     }
 
-    /* --------------- parse --------------- */
+    /* Parsing */
 
     static Parsed<Prefix> parse(String text) {
         int gap = text.indexOf("::");
@@ -76,7 +78,7 @@ final class Ipv6Text {
         return checked(text, join(groups, 0), join(groups, 4));
     }
 
-    /** @return what is wrong, or null */
+    /** Appends the groups on one side of {@code ::}. Returns a description of the problem, or null. */
     private static @Nullable String addGroups(String side, boolean mayEndDotted, List<Integer> groups) {
         if (side.isEmpty()) {
             return null;

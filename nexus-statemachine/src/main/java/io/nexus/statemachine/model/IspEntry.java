@@ -1,8 +1,9 @@
 package io.nexus.statemachine.model;
 
 /**
- * An ISP configuration as the catalogue recorded it.
+ * An ISP configuration as stored in the catalogue.
  *
- * @param revision from 1; grows with every change of any ISP, so that a deleted one that is written again goes on above
+ * @param revision starts at 1 and comes from a counter that all ISPs share, so a deleted and recreated ISP never
+ *     repeats a revision
  */
 public record IspEntry(IspSpec spec, int revision) {}

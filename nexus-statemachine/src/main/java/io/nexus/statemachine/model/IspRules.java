@@ -8,19 +8,19 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What an ISP configuration must be, whatever else there is. Finds all problems, each with the field's name. Pure. */
+/** Validates an ISP configuration on its own, without the catalogue. Reports the first problem of each field. Pure. */
 public final class IspRules {
     public static final int NAME_BYTES_MAX = 256;
     public static final int REALM_MAX = 253;
     public static final int POOLS_MAX = 64;
     public static final int ATTRIBUTES_MAX = 64;
-    /** A RADIUS attribute carries at most so many octets (RFC 2865, section 5). */
+    /** The maximum length of a RADIUS attribute's value, in octets (RFC 2865, section 5). */
     public static final int ATTRIBUTE_BYTES_MAX = 253;
 
     /** A realm as in an NAI (RFC 7542, section 2.2), in its ASCII form. */
     private static final Pattern REALM =
             Pattern.compile("[a-z0-9]([a-z0-9-]*[a-z0-9])?(\\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*");
-    /** As in dictionaries of RADIUS servers. */
+    /** An attribute name as RADIUS dictionaries spell it. */
     private static final Pattern ATTRIBUTE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._:/-]{0,127}");
 
     private IspRules() {}

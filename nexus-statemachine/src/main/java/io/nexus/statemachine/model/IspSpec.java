@@ -6,16 +6,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What an operator says of one ISP (or brand, or wholesale customer): which realm its subscribers log in with, and what
- * they get.
+ * The configuration of one ISP, brand or wholesale customer: the realm that its subscribers log in with, and the pools
+ * and settings that they get.
  *
  * @param id unique in the cluster
- * @param name for people; may be empty
- * @param realm what follows the {@code @} in a user name, lower case; unique in the cluster, empty: none
- * @param pools ids of pools and groups, in order of preference
- * @param dns name servers for its subscribers
- * @param attributes RADIUS attributes of its replies, by name
- * @param loginPolicy how RADIUS logins are admitted
+ * @param name a display name; may be empty
+ * @param realm the part of a user name after the {@code @}, in lower case and unique in the cluster; empty if none
+ * @param pools the ids of pools and pool groups, in order of preference
+ * @param dns the name servers for its subscribers
+ * @param attributes the attributes to add to its RADIUS replies, by name
+ * @param loginPolicy the admission rules for RADIUS logins
  */
 public record IspSpec(
         String id,
@@ -28,10 +28,10 @@ public record IspSpec(
     public IspSpec {
         pools = List.copyOf(pools);
         dns = List.copyOf(dns);
-        attributes = Collections.unmodifiableMap(new TreeMap<>(attributes)); // sorted: encoded the same everywhere
+        attributes = Collections.unmodifiableMap(new TreeMap<>(attributes)); // sorted for a deterministic encoding
     }
 
-    /** With the default login policy. */
+    /** Creates a configuration with the default login policy. */
     public IspSpec(
             String id,
             String name,

@@ -1,13 +1,13 @@
 package io.nexus.statemachine.model;
 
 /**
- * The right to bring one node into the cluster. The token itself is known to whoever asked for it and nobody else.
+ * The stored form of a token that admits one node to the cluster. Only its requester knows the token itself.
  *
- * @param hash SHA-256 of the token, hex
- * @param expiresMillis by the state's clock
- * @param usedBy node id; empty: not used yet
+ * @param hash the SHA-256 of the token, in hex
+ * @param expiresMillis the expiry time, in the replicated state's clock
+ * @param usedBy the id of the node that used the token; empty if unused
  */
 public record JoinToken(String hash, long expiresMillis, String usedBy) {
-    /** So many are kept at one time. */
+    /** The maximum number of tokens stored at a time. */
     public static final int TOKENS_MAX = 64;
 }

@@ -1,26 +1,26 @@
 package io.nexus.statemachine.model;
 
 /**
- * A row of a backup that was not entered, because something newer contradicts it.
+ * A backup row that a restore skipped, because it conflicts with newer state or is unusable.
  *
- * @param row its place in the command, from 0
- * @param by who has the address, or what its owner has instead; may be empty
+ * @param row the row's index in the command, from 0
+ * @param by the address's current holder, or the address that the row's holder has instead; may be empty
  */
 public record LeftOut(int row, Why why, String by) {
 
-    /** The order is part of the format in which outcomes travel. */
+    /** The reason for skipping a row. The order is part of the wire format of outcomes. */
     public enum Why {
-        /** Somebody else has the address. */
+        /** Another subscriber holds the address. */
         TAKEN,
-        /** Its owner has something else in the pool; the address rests as long as he may still use it. */
+        /** The holder has another address in the pool. This one stays unavailable while the holder may still use it. */
         HAS_OTHER,
-        /** It has ended since. */
+        /** The allocation has ended since the backup. */
         ENDED,
-        /** The address is reserved for somebody else by now, or cannot be reserved. */
+        /** The address is now reserved for another claimant, or cannot be reserved. */
         RESERVED,
-        /** Who had the address then is known otherwise. */
+        /** The existing history has a different record of the address or its reservation. */
         KNOWN_OTHERWISE,
-        /** The row cannot be read, or the pool has no such address. */
+        /** The row cannot be decoded, or the pool has no such address. */
         UNUSABLE
     }
 }

@@ -2,7 +2,7 @@ package io.nexus.statemachine.model;
 
 import java.util.List;
 
-/** A node of the roster: its identity (from its disk) and where it is reached; addresses are {@code host:port}. */
+/** A member of the cluster: the node id from its data directory, its name, and its addresses as {@code host:port}. */
 public record NodeEntry(
         String nodeId, String name, String peerAddr, String raftAddr, String grpcAddr, String httpAddr) {
     /** True if both entries have the same peer address and Raft address, the two that other nodes dial. */
@@ -15,7 +15,7 @@ public record NodeEntry(
         return raftAddr.startsWith("127.") || raftAddr.startsWith("localhost:") || raftAddr.startsWith("[::1]");
     }
 
-    /** What people call the node; the id itself if it is none of these. */
+    /** Returns the name of the node with this id, or the id itself if the list has no such node. */
     public static String nameOf(String nodeId, List<NodeEntry> nodes) {
         for (NodeEntry node : nodes) {
             if (node.nodeId.equals(nodeId)) {

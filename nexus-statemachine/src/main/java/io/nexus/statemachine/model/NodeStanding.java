@@ -1,16 +1,21 @@
 package io.nexus.statemachine.model;
 
-/** What the cluster decided about a node of its roster; whether it answers is another matter. Codes are durable. */
+/**
+ * The membership state of a node, as decided by the meta group. It is independent of whether the node is reachable. The
+ * codes are part of the durable format.
+ */
 public enum NodeStanding {
-    /** Admitted; copies the segments, has no seats yet. */
+    /** The node was admitted and is replicating the segments. It has no voting replicas yet. */
     JOINING(1),
-    /** May have seats and lead. */
+    /** The node may have voting replicas and lead segments. */
     ACTIVE(2),
-    /** Keeps its seats, leads nothing, gets nothing new. */
+    /** The node keeps its voting replicas, but gives up leadership and is assigned nothing new. */
     DRAINING(3),
-    /** Its seats move away; then it is off the roster. */
+    /** The node's voting replicas are moving to other nodes. Afterwards it leaves the cluster. */
     LEAVING(4),
-    /** Given up as dead by an operator: its seats are replaced without it; then it is off the roster. */
+    /**
+     * An operator declared the node dead. Its voting replicas are replaced without it, and then it leaves the cluster.
+     */
     REMOVED(5);
 
     private final int code;
@@ -23,12 +28,12 @@ public enum NodeStanding {
         return code;
     }
 
-    /** Whether its seats stay. */
+    /** Returns whether a node in this state keeps its replica assignments. */
     public boolean keepsSeats() {
         return this == ACTIVE || this == DRAINING;
     }
 
-    /** On its way out. */
+    /** Returns whether a node in this state is leaving the cluster. */
     public boolean departs() {
         return this == LEAVING || this == REMOVED;
     }

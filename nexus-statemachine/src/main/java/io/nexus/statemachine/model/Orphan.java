@@ -1,11 +1,11 @@
 package io.nexus.statemachine.model;
 
 /**
- * An allocation that some node's copy held and that the copy which a rebuilt segment goes on from did not.
+ * An allocation that some replica contained, but that is missing from the replica which a segment was recovered from.
  *
- * @param instance pool instance
+ * @param instance the pool instance
  * @param unit 0 to 2^32-1
- * @param row value of its ALLOCATION row as that copy had it
+ * @param row the value of the ALLOCATION row in the replica that contained it
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record Orphan(int instance, long unit, byte[] row) {}

@@ -4,9 +4,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value made from text, or a sentence that says what is wrong with the text. Exactly one of the two is there.
+ * The result of parsing text: either a value or a description of the problem, never both.
  *
- * @param problem for the caller of the API, without the name of the field
+ * @param problem a message for the API's caller, which is shown after the field's name
  */
 public record Parsed<T>(@Nullable T value, @Nullable String problem) {
     public Parsed {
@@ -19,11 +19,12 @@ public record Parsed<T>(@Nullable T value, @Nullable String problem) {
         return new Parsed<>(value, null);
     }
 
+    /** Returns a failed result with a formatted problem. */
     public static <T> Parsed<T> bad(String format, Object... args) {
         return new Parsed<>(null, String.format(Locale.ROOT, format, args));
     }
 
-    /** The same problem with another type; only where there is one. */
+    /** Converts a failed result to another value type. Must not be called on a successful result. */
     <U> Parsed<U> recast() {
         return new Parsed<>(null, problem);
     }
@@ -32,7 +33,7 @@ public record Parsed<T>(@Nullable T value, @Nullable String problem) {
         return problem == null;
     }
 
-    /** The value; throws IllegalArgumentException with the problem if there is none. */
+    /** Returns the value, or throws an IllegalArgumentException with the problem as its message. */
     public T get() {
         if (value == null) {
             throw new IllegalArgumentException(problem);

@@ -1,30 +1,31 @@
 package io.nexus.statemachine.model;
 
 /**
- * One life of a pool id, as the catalogue (meta group) recorded it.
+ * A pool as stored in the catalogue.
  *
- * @param instance issued by the catalogue, never reused, from 1
- * @param segment the segment whose group decides about its addresses, from 1
- * @param revision how often it was changed since it was created
- * @param returning it came out of a backup: its segment gives nothing in it before it is told who has what there
+ * @param instance distinguishes pools that reuse an id; issued by the catalogue from 1 and never reused
+ * @param segment the segment whose Raft group allocates the pool's addresses, from 1
+ * @param revision starts at 0 and increases with each change
+ * @param returning whether the pool was restored from a backup; its segment allocates nothing in it until the backup's
+ *     allocations are loaded
  */
 public record PoolEntry(PoolSpec spec, int instance, int segment, int revision, boolean returning) {
-    /** As it was created. */
+    /** Creates the entry of a new pool, at revision 0. */
     public PoolEntry(PoolSpec spec, int instance, int segment) {
         this(spec, instance, segment, 0);
     }
 
-    /** One that did not come out of a backup. */
+    /** Creates the entry of a pool that was not restored from a backup. */
     public PoolEntry(PoolSpec spec, int instance, int segment, int revision) {
         this(spec, instance, segment, revision, false);
     }
 
-    /** The same revision, once nobody has anything in what it gives up. */
+    /** Returns the entry after its pending shrink has completed. The revision stays the same. */
     public PoolEntry shrunk() {
         return new PoolEntry(spec.shrunk(), instance, segment, revision, returning);
     }
 
-    /** The same life with other settings. */
+    /** Returns the next revision of this pool instance, with the given specification. */
     public PoolEntry changed(PoolSpec next) {
         return new PoolEntry(next, instance, segment, revision + 1, returning);
     }

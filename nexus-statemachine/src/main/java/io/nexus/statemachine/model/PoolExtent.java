@@ -3,13 +3,13 @@ package io.nexus.statemachine.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a pool reached and is to reach, besides what it has now.
+ * The past and planned size of a pool, in addition to its current CIDR.
  *
- * @param widest contains everything that the pool ever had: its rows are of units of this CIDR
- * @param shrinksTo the part of the pool that stays once nobody has anything in the rest; null: all of it
+ * @param widest contains every address that the pool ever had; the pool's rows use the units of this CIDR
+ * @param shrinksTo the part that remains once the rest is unused; null unless the pool is shrinking
  */
 public record PoolExtent(Prefix widest, @Nullable Prefix shrinksTo) {
-    /** Of a pool that never was another. */
+    /** Returns the extent of a pool that has not shrunk and is not shrinking. */
     public static PoolExtent of(Prefix cidr) {
         return new PoolExtent(cidr, null);
     }

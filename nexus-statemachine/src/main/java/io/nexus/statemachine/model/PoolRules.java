@@ -8,8 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a pool must be before it may enter the catalogue. Finds all problems at once, each with the field as
- * {@code nexus.v1.PoolSpec} spells it.
+ * Validates a pool before it enters the catalogue. Reports all problems at once, with the field names of
+ * {@code nexus.v1.PoolSpec}.
  */
 public final class PoolRules {
     public static final int EXCLUSIONS_MAX = 1024;
@@ -31,7 +31,7 @@ public final class PoolRules {
         this.spec = spec;
     }
 
-    /** All problems, in the order of the fields; none: the pool is valid. */
+    /** Returns all problems in field order. An empty list means that the pool is valid. */
     public static List<FieldProblem> problems(PoolSpec spec) {
         PoolRules rules = new PoolRules(spec);
         rules.check();

@@ -7,21 +7,22 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an operator asked for when creating a pool. Validity of the parts against each other (gateway and exclusions
- * inside the CIDR, unit count) is checked by {@code PoolRules}.
+ * The definition of a pool. {@link PoolRules} checks that the parts fit together, for example that the gateway and the
+ * exclusions lie inside the CIDR.
  *
  * @param id unique in the cluster
- * @param space address space (VRF); pools overlap only across spaces
- * @param cidr all of it, without host bits; for a range pool only the covering prefix, so use {@link #contains}
- * @param unitLength length of what is handed out: 32 for IPv4, the delegated length for IPv6
- * @param gateway never handed out; null where the operator gave none
- * @param exclusions ranges never handed out
- * @param defaultTtlSeconds lease time where the request names none; 0 means permanent
- * @param terms how addresses are given out and taken back
- * @param origin the CIDR that the pool was created with: units are counted from it
- * @param replicas 0: as many as the cluster's segments have; 1: it lives in the segment of one node alone
- * @param extent what it had before, and whether it gives a part of its CIDR up
- * @param options its range, its RADIUS attribute, and whether it hands out every address
+ * @param space the address space (VRF); only pools in different spaces may overlap
+ * @param cidr the pool's addresses, without host bits; for a range pool only the covering prefix, so use
+ *     {@link #contains}
+ * @param unitLength the prefix length of each allocation: 32 for IPv4, the delegated length for IPv6
+ * @param gateway the default gateway, which is never allocated; null if the operator named none
+ * @param exclusions ranges that are never allocated
+ * @param defaultTtlSeconds the lease time for requests that specify none; 0 means permanent
+ * @param terms the lease policy
+ * @param origin the CIDR that the pool was created with, from which units are numbered
+ * @param replicas 0 for the cluster's replication factor, or 1 for a single-replica pool
+ * @param extent the pool's widest CIDR so far, and its pending shrink
+ * @param options the pool's range and RADIUS attribute, and whether it allocates every address
  */
 public record PoolSpec(
         String id,
@@ -40,7 +41,7 @@ public record PoolSpec(
         PoolOptions options) {
     public static final String DEFAULT_SPACE = "default";
 
-    /** With the default options. */
+    /** Creates a pool with the default options. */
     public PoolSpec(
             String id,
             String space,
@@ -72,7 +73,7 @@ public record PoolSpec(
                 PoolOptions.DEFAULT);
     }
 
-    /** That never had another CIDR than one inside of this. */
+    /** Creates a pool that has not shrunk and is not shrinking. */
     public PoolSpec(
             String id,
             String space,
@@ -102,7 +103,7 @@ public record PoolSpec(
                 PoolExtent.of(cidr));
     }
 
-    /** With as many replicas as the cluster's segments have. */
+    /** Creates a pool with the cluster's replication factor. */
     public PoolSpec(
             String id,
             String space,
@@ -118,7 +119,7 @@ public record PoolSpec(
         this(id, space, cidr, unitLength, gateway, exclusions, dns, defaultTtlSeconds, metadata, terms, origin, 0);
     }
 
-    /** Of a new pool. */
+    /** Creates a new pool, whose origin is its CIDR. */
     public PoolSpec(
             String id,
             String space,
@@ -133,7 +134,7 @@ public record PoolSpec(
         this(id, space, cidr, unitLength, gateway, exclusions, dns, defaultTtlSeconds, metadata, terms, cidr);
     }
 
-    /** With the default terms. */
+    /** Creates a new pool with the default lease policy. */
     public PoolSpec(
             String id,
             String space,
@@ -147,7 +148,7 @@ public record PoolSpec(
         this(id, space, cidr, unitLength, gateway, exclusions, dns, defaultTtlSeconds, metadata, PoolTerms.DEFAULT);
     }
 
-    /** As an operator would ask for it: without a memory of how it grew or shrank. */
+    /** Returns the pool as an operator would request it, without the record of its growth or shrinking. */
     public PoolSpec asAsked() {
         PoolRange range = range();
         return range != null
@@ -159,7 +160,9 @@ public record PoolSpec(
         return with(cidr, exclusions, origin, newReplicas, extent);
     }
 
-    /** This as what another pool becomes: its rows keep their units. */
+    /**
+     * Returns this specification as the successor of another, whose unit numbering it keeps so that rows stay valid.
+     */
     public PoolSpec after(PoolSpec before) {
         Prefix widest = cidr.contains(before.extent.widest()) ? cidr : before.extent.widest();
         PoolSpec next = with(cidr, exclusions, before.origin, replicas, new PoolExtent(widest, extent.shrinksTo()));
@@ -172,20 +175,25 @@ public record PoolSpec(
                 options.withRange(new PoolRange(range.addresses(), range.subnet(), everOwned, range.shrinksTo())));
     }
 
-    /** @param part of the CIDR, which stays when nobody has anything in the rest; null: all of it stays */
+    /**
+     * Returns this pool with a pending shrink.
+     *
+     * @param part the part of the CIDR that remains once the rest is unused; null for no shrink
+     */
     public PoolSpec shrinkingTo(@Nullable Prefix part) {
         return with(cidr, exclusions, origin, replicas, new PoolExtent(extent.widest(), part));
     }
 
-    /** What of the CIDR is given out: all of it, or the part that stays. */
+    /** Returns the part of the CIDR that the pool allocates from: all of it, or the part that it is shrinking to. */
     public Prefix staying() {
         Prefix part = extent.shrinksTo();
         return part == null ? cidr : part;
     }
 
     /**
-     * What gateways take for their own address: the one that is named, else the first host of what stays of an IPv4 pool (of a /31
-     * and a /32 the base address). Null: none is named, and the pool is IPv6, a range, or hands out all addresses.
+     * Returns the address that BNGs use as the pool's default gateway: the explicit one, or else the first host of
+     * {@link #staying} (the base address of a /31 or /32). Without an explicit gateway, returns null for an IPv6 pool,
+     * a range pool, or a pool that allocates all addresses.
      */
     public @Nullable Prefix assumedGateway() {
         Prefix part = staying();
@@ -196,14 +204,16 @@ public record PoolSpec(
         return new Prefix(base.family(), base.hi(), base.lo() + (part.hasNetworkAddress() ? 1 : 0), base.length());
     }
 
-    /** The same, but that it never hands this address out. */
+    /** Returns this pool with the address added to its exclusions. */
     public PoolSpec excluding(Prefix address) {
         List<AddressRange> more = new ArrayList<>(exclusions);
         more.add(new AddressRange(address, address));
         return with(cidr, more, origin, replicas, extent);
     }
 
-    /** The pool once it has shrunk; exclusions are cut to what stays. */
+    /**
+     * Returns the pool after its pending shrink has completed. The exclusions are clipped to the remaining addresses.
+     */
     public PoolSpec shrunk() {
         Prefix part = staying();
         AddressRange remaining = stayingAddresses();
@@ -329,7 +339,10 @@ public record PoolSpec(
         return range() == null ? "cidr" : "range";
     }
 
-    /** True if one node alone decides and keeps it: it goes on in any partition, and what it answered is on one disk. */
+    /**
+     * Returns whether this is a single-replica ("lone") pool. One node decides and stores its allocations, so it keeps
+     * serving on that node in any partition, but an acknowledged allocation is durable on only one disk.
+     */
     public boolean isLone() {
         return replicas == 1;
     }
@@ -341,6 +354,6 @@ public record PoolSpec(
         exclusions = List.copyOf(exclusions);
         dns = List.copyOf(dns);
         metadata =
-                java.util.Collections.unmodifiableMap(new TreeMap<>(metadata)); // sorted: encoded the same everywhere
+                java.util.Collections.unmodifiableMap(new TreeMap<>(metadata)); // sorted for a deterministic encoding
     }
 }

@@ -1,19 +1,21 @@
 package io.nexus.statemachine.model;
 
 /**
- * By which rules a pool gives its addresses out and takes them back. A change concerns what is given or released from
- * then on: times that run already run to their end.
+ * The lease policy of a pool: the rules for allocating and reclaiming its addresses. A change applies to later
+ * allocations and releases; periods that have already started keep their end time.
  *
- * @param policy which free unit is next
- * @param holdPolicy whether somebody else may need an address that is held
- * @param holdSeconds how long a released address is held for its last owner; 0: not at all
- * @param quarantineSeconds how long it rests after that before somebody new gets it; its last owner may return
- * @param declineSeconds how long nobody gets an address that its owner found in use elsewhere
- * @param offerSeconds how long an offer stands that names no time itself; at least 1
- * @param subscriberLimit allocations of one subscriber in the pool at a time, whatever the DUID; 0: no limit
- * @param historySeconds how long it is known who had an address; 0: not at all
- * @param draining nobody gets anything new; who has something keeps and renews it
- * @param thresholds when somebody is told how much of the pool is in use
+ * @param policy selects the next free unit
+ * @param holdPolicy whether another subscriber may get an address that is on hold
+ * @param holdSeconds the time for which a released address is held for its last holder; 0 disables the hold
+ * @param quarantineSeconds the further time before a new subscriber may get the address; its last holder may still
+ *     return
+ * @param declineSeconds the time for which a declined address is not allocated
+ * @param offerSeconds the lifetime of an offer that specifies none; at least 1
+ * @param subscriberLimit the maximum concurrent allocations per subscriber in the pool, across all DUIDs; 0 for no
+ *     limit
+ * @param historySeconds the retention time of address history; 0 disables history
+ * @param draining whether the pool refuses new allocations; existing ones can still be renewed
+ * @param thresholds the utilization levels that trigger notifications
  */
 public record PoolTerms(
         AllocPolicy policy,
@@ -26,11 +28,11 @@ public record PoolTerms(
         long historySeconds,
         boolean draining,
         Thresholds thresholds) {
-    /** Held for an hour as long as nobody needs it, declined for a day, offered for a minute, known for half a year. */
+    /** A soft hold of one hour, no quarantine, declines for one day, offers for one minute, and 180 days of history. */
     public static final PoolTerms DEFAULT =
             new PoolTerms(AllocPolicy.ROTATE, HoldPolicy.SOFT, 3_600, 0, 86_400, 60, 0, 15_552_000, false);
 
-    /** Of a pool that is in use. */
+    /** Creates the policy of a pool that is not draining and has no thresholds. */
     public PoolTerms(
             AllocPolicy policy,
             HoldPolicy holdPolicy,
@@ -52,7 +54,7 @@ public record PoolTerms(
                 false);
     }
 
-    /** Nobody is told how much is in use. */
+    /** Creates a policy without utilization thresholds. */
     public PoolTerms(
             AllocPolicy policy,
             HoldPolicy holdPolicy,

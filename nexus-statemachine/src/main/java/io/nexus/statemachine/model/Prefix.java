@@ -1,11 +1,12 @@
 package io.nexus.statemachine.model;
 
 /**
- * An IP prefix: an address is a prefix of full length. Bits beyond {@code length} are zero (checked).
+ * An IP prefix. An address is a prefix of full length. The constructor requires the bits beyond {@code length} to be
+ * zero.
  *
- * @param hi upper 64 bits of an IPv6 address; 0 for IPv4
- * @param lo lower 64 bits of an IPv6 address; the 32 bits of an IPv4 address
- * @param length 0 to 32 or 128
+ * @param hi the upper 64 bits of an IPv6 address; 0 for IPv4
+ * @param lo the lower 64 bits of an IPv6 address, or the 32 bits of an IPv4 address
+ * @param length 0 to 32 for IPv4, 0 to 128 for IPv6
  */
 public record Prefix(Family family, long hi, long lo, int length) implements Comparable<Prefix> {
     public Prefix {
@@ -20,7 +21,7 @@ public record Prefix(Family family, long hi, long lo, int length) implements Com
         }
     }
 
-    /** The prefix of the given length that contains the address; host bits are cut off. */
+    /** Returns the prefix of the given length that contains the address, by clearing the host bits. */
     public static Prefix masked(Family family, long hi, long lo, int length) {
         return new Prefix(family, hi & maskHi(family, length), lo & maskLo(family, length), length);
     }
@@ -51,7 +52,7 @@ public record Prefix(Family family, long hi, long lo, int length) implements Com
         return contains(other) || other.contains(this);
     }
 
-    /** The longest prefix that contains both; they are of one family. */
+    /** Returns the longest prefix that contains this prefix and another of the same family. */
     public Prefix commonPrefix(Prefix other) {
         int unused = 128 - family.bits(); // an IPv4 address is the low half of lo
         int equal = hi != other.hi
@@ -70,12 +71,15 @@ public record Prefix(Family family, long hi, long lo, int length) implements Com
         return new Prefix(family, hi | hostHi, lo | hostLo, family.bits());
     }
 
-    /** True if its first and its last address name it and everybody in it: IPv4, /30 or wider. */
+    /** Returns whether the first and last addresses are the network and broadcast addresses: IPv4, /30 or wider. */
     public boolean hasNetworkAddress() {
         return family == Family.IPV4 && length <= 30;
     }
 
-    /** True if its first address is that of whatever router there is (RFC 4291, 2.6.1): IPv6, /126 or wider (RFC 6164). */
+    /**
+     * Returns whether the first address is the Subnet-Router anycast address (RFC 4291, section 2.6.1): IPv6, /126 or
+     * wider (RFC 6164).
+     */
     public boolean hasRouterAddress() {
         return family == Family.IPV6 && length <= 126;
     }
@@ -84,7 +88,7 @@ public record Prefix(Family family, long hi, long lo, int length) implements Com
         return length == family.bits();
     }
 
-    /** Family, then unsigned address, then shorter prefixes first. */
+    /** Orders by family, then by unsigned address, then with shorter prefixes first. */
     @Override
     public int compareTo(Prefix other) {
         int byFamily = family.compareTo(other.family);
@@ -93,12 +97,12 @@ public record Prefix(Family family, long hi, long lo, int length) implements Com
         return byLo != 0 ? byLo : Integer.compare(length, other.length);
     }
 
-    /** The base address in canonical text, without the length (RFC 5952 for IPv6). */
+    /** Returns the base address in canonical form (RFC 5952 for IPv6), without the length. */
     public String address() {
         return AddressText.format(this);
     }
 
-    /** Canonical text with the length: {@code 100.64.0.0/16}. */
+    /** Returns the canonical CIDR notation, such as {@code 100.64.0.0/16}. */
     @Override
     public String toString() {
         return address() + "/" + length;

@@ -1,17 +1,17 @@
 package io.nexus.statemachine.model;
 
-/** How somebody would come by an address or prefix of a pool. The order is part of the durable format. */
+/** The result of a dry run: the way a subscriber would get its address. The order is part of the durable format. */
 public enum Prospect {
-    /** It has it already. */
+    /** The subscriber already holds the address. */
     HELD_ALREADY,
-    /** It had it last, and may return. */
+    /** The subscriber was the last holder and would get the address back. */
     RETURNED,
-    /** It is reserved for it. */
+    /** The address is reserved for the subscriber. */
     RESERVED,
-    /** It asks for exactly this one, which is free. */
+    /** The subscriber requested this address, and it is free. */
     REQUESTED,
-    /** The next free one. */
+    /** The address is the next free one. */
     NEXT_FREE,
-    /** Nothing is free: one that was left for somebody else to come back to, or whose lease is over. */
+    /** No address is free, so the pool would reclaim one that is on hold for another subscriber or has expired. */
     YIELDED
 }

@@ -1,6 +1,6 @@
 package io.nexus.statemachine.model;
 
-/** A caller's text as a message may repeat it: cut short, in quotes, nothing in it that could forge a log line. */
+/** Quotes a caller's text for a message. It truncates the text and masks characters that could forge a log line. */
 final class Quoted {
     private static final int LENGTH_MAX = 64;
 

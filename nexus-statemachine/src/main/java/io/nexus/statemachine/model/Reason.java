@@ -1,16 +1,18 @@
 package io.nexus.statemachine.model;
 
 /**
- * Why a request was not served. A public contract: the names travel in errors, metrics and logs. The table from reason
- * to gRPC and HTTP status is {@code io.nexus.api.error.StatusTable}; {@code docs/reference/errors.md} is held to it by
- * a test. The codes are part of the durable format.
+ * The reason why a request failed. The names are a public contract, because they appear in errors, metrics and logs.
+ * The codes are part of the durable format.
+ *
+ * <p>{@code io.nexus.api.error.StatusTable} maps each reason to a gRPC and an HTTP status, and
+ * {@code docs/reference/errors.md} describes it.
  */
 public enum Reason {
-    // The caller's request cannot be right; nothing was changed.
+    // The request is invalid; nothing was changed.
     INVALID_FIELD(1),
     MESSAGE_TOO_LARGE(2),
 
-    // The domain says no.
+    // The request conflicts with the current state or a policy.
     NO_SUCH_POOL(10),
     NO_SUCH_ALLOCATION(11),
     POOL_EXHAUSTED(12),
@@ -33,7 +35,7 @@ public enum Reason {
     POOL_CHANGED(29),
     MEMBERSHIP_REFUSED(46),
 
-    // The machinery could not answer.
+    // The cluster could not serve the request.
     NO_LEADER(30),
     OVERLOADED(31),
     NODE_STARTING(32),
@@ -45,10 +47,10 @@ public enum Reason {
     NODE_STOPPING(38),
     SEGMENT_RECOVERING(44),
 
-    // The domain says no, to what the catalogue keeps besides pools.
+    // The request conflicts with another ISP configuration.
     REALM_TAKEN(45),
 
-    // An invariant does not hold.
+    // An internal invariant was violated.
     INVARIANT_BROKEN(50),
     // The request needs a higher feature level than the cluster has; nothing was changed.
     UPGRADE_REQUIRED(47),

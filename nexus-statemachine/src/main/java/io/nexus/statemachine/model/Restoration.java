@@ -1,24 +1,24 @@
 package io.nexus.statemachine.model;
 
 /**
- * How far a pool has come back from a backup.
+ * The progress of restoring one pool from a backup.
  *
- * @param backup which one: a number made from its manifest
- * @param exact nobody had anything in this instance before: generations are those of the backup
- * @param entered rows of the pool that were gone through, in the order in which they are taken out of the backup
- * @param leftOut how many of those contradict what is so here, and were not entered
+ * @param backup identifies the backup; derived from its manifest
+ * @param exact whether the pool instance had no earlier allocations, so that generations match the backup
+ * @param entered the number of the pool's rows processed so far, in backup order
+ * @param leftOut the number of those rows that were skipped because they conflict with the current state
  */
 public record Restoration(long backup, Stage stage, boolean exact, long entered, long leftOut) {
-    /** Of a backup that is not known yet. */
+    /** The state of a pool whose backup has not been identified yet. */
     public static final Restoration AWAITED = new Restoration(0, Stage.FILLING, true, 0, 0);
 
-    /** They only follow each other. The order is part of the durable format. */
+    /** The stages of a restore, which only moves forward. The order is part of the durable format. */
     public enum Stage {
-        /** Who has what is still coming: nobody gets anything new. */
+        /** Allocations are still being loaded, so the pool makes no new ones. */
         FILLING,
-        /** In use like any other pool; history may still come. */
+        /** The pool serves requests normally. History may still be loading. */
         SERVING,
-        /** There is no more to come: the same backup changes nothing any more. */
+        /** The restore has finished. Restoring the same backup again changes nothing. */
         COMPLETE
     }
 
@@ -29,6 +29,7 @@ public record Restoration(long backup, Stage stage, boolean exact, long entered,
         }
     }
 
+    /** Returns the same progress at another stage. */
     public Restoration in(Stage next) {
         return new Restoration(backup, next, exact, entered, leftOut);
     }

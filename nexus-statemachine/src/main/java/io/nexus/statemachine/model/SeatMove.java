@@ -1,23 +1,23 @@
 package io.nexus.statemachine.model;
 
 /**
- * One seat of one segment on its way from a node to another, as the meta group's log has it. A seat may also come from
- * nowhere (the group grows) or go nowhere (it shrinks).
+ * The move of a segment's voting replica ("seat") from one node to another, as recorded by the meta group. A move
+ * without a source grows the Raft group, and a move without a target shrinks it.
  *
- * @param id of the move, never issued again
- * @param from node id; empty: the group grows
- * @param to node id; empty: the group shrinks
- * @param beganMillis by the state's clock
+ * @param id identifies the move and is never reused
+ * @param from the source node id; empty if the group grows
+ * @param to the target node id; empty if the group shrinks
+ * @param beganMillis the start time, in the replicated state's clock
  */
 public record SeatMove(long id, int segment, String from, String to, Phase phase, long beganMillis) {
 
-    /** How far it is. Each phase can be carried out again from its beginning. Codes are durable. */
+    /** The progress of a move. Each phase can be repeated from its start. The codes are part of the durable format. */
     public enum Phase {
-        /** The new node starts an empty member, which cannot vote. */
+        /** The target node starts an empty Raft server for the group, which cannot vote yet. */
         PREPARE(1),
-        /** The plan names the new members; the group's leader takes the new one in and lets the old one go. */
+        /** The topology lists the new replicas, and the group's leader changes the Raft configuration to match. */
         SWITCH(2),
-        /** The old node stops its member and deletes its log. */
+        /** The source node stops its replica and deletes its log. */
         RETIRE(3);
 
         private final int code;
@@ -54,11 +54,12 @@ public record SeatMove(long id, int segment, String from, String to, Phase phase
         return to.isEmpty();
     }
 
-    /** Whether the move is over with this phase. */
+    /** Returns whether the current phase is the last one of this move. */
     public boolean isLast() {
         return phase == (grows() ? Phase.SWITCH : Phase.RETIRE);
     }
 
+    /** Returns whether the node is the source or the target. */
     public boolean concerns(String nodeId) {
         return from.equals(nodeId) || to.equals(nodeId);
     }
@@ -67,7 +68,7 @@ public record SeatMove(long id, int segment, String from, String to, Phase phase
         return new SeatMove(id, segment, from, to, next, beganMillis);
     }
 
-    /** With one node in another's place. */
+    /** Returns this move with a replacement node substituted for the old one. */
     public SeatMove renamed(String oldNodeId, String newNodeId) {
         return new SeatMove(
                 id,

@@ -1,14 +1,17 @@
 package io.nexus.statemachine.model;
 
-/** How firm an allocation is. The order is part of the durable format. */
+/** Distinguishes offers from confirmed allocations. The order is part of the durable format. */
 public enum Stage {
-    /** Offered: ends by itself unless its owner confirms it. */
+    /** An offer, which expires unless its holder confirms it. */
     OFFERED,
-    /** Offered to its last owner, which keeps its right to the address if it does not confirm. */
+    /** An offer to the address's last holder, which keeps its claim to the address if it does not confirm. */
     OFFERED_AGAIN,
-    /** Given. */
+    /** A confirmed allocation. */
     ACTIVE,
-    /** As OFFERED_AGAIN, and it was kept for its last owner though others may have needed it: so it is kept further. */
+    /**
+     * Like {@link #OFFERED_AGAIN}, for an address that was kept for its last holder even if other subscribers needed
+     * it. If the offer lapses, the address is kept in the same way again.
+     */
     OFFERED_KEPT;
 
     public boolean isOffer() {

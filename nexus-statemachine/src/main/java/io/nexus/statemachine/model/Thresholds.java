@@ -3,11 +3,11 @@ package io.nexus.statemachine.model;
 import java.util.List;
 
 /**
- * At which shares of a pool that are in use somebody is to be told. With hysteresis, as a Schmitt trigger has it (O. H.
- * Schmitt, A thermionic trigger, 1938): told upwards at the threshold, downwards only that much below it.
+ * The utilization levels at which a pool sends notifications. A threshold is crossed when utilization reaches it, and
+ * clears only when utilization falls more than {@code hysteresis} below it, as in a Schmitt trigger.
  *
- * @param percents ascending, from 1 to 100; empty: nobody is told
- * @param hysteresis percentage points
+ * @param percents ascending percentages from 1 to 100; empty for no notifications
+ * @param hysteresis in percentage points
  */
 public record Thresholds(List<Integer> percents, int hysteresis) {
     public static final int HYSTERESIS_DEFAULT = 5;
@@ -30,10 +30,12 @@ public record Thresholds(List<Integer> percents, int hysteresis) {
     }
 
     /**
-     * The highest threshold that counts as crossed now; 0: none. Pure, so that every member comes to the same.
+     * Returns the highest threshold that now counts as crossed, or 0 if none does. The function is pure, so all
+     * replicas agree.
      *
-     * @param crossed the highest that counted as crossed before
-     * @param size what can be handed out
+     * @param crossed the previous result
+     * @param allocated the number of allocated units
+     * @param size the number of allocatable units
      */
     public int crossed(int crossed, long allocated, long size) {
         int highest = 0;

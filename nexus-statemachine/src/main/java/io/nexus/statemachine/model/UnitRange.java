@@ -1,6 +1,6 @@
 package io.nexus.statemachine.model;
 
-/** Units of a pool from first to last, both included; 0 to 2^32-1. */
+/** An inclusive range of a pool's units, within 0 to 2^32-1. */
 public record UnitRange(long first, long last) {
     public UnitRange {
         if (first < 0 || last < first || last >= AddressPlan.UNITS_MAX) {
@@ -12,7 +12,7 @@ public record UnitRange(long first, long last) {
         return unit >= first && unit <= last;
     }
 
-    /** One of them for any number, the same for the same. */
+    /** Maps any number deterministically to a unit in this range. */
     public long at(long number) {
         return first + Long.remainderUnsigned(number, count());
     }

@@ -1,4 +1,7 @@
-/** The words of the domain as validated records and enums. Immutable: any thread may use them. */
+/**
+ * The domain types of Nexus, such as pools, allocations and the cluster topology, with their parsers and validators.
+ * All types are immutable and thread-safe.
+ */
 @NullMarked
 package io.nexus.statemachine.model;
 

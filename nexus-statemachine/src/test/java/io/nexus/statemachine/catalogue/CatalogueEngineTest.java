@@ -230,7 +230,9 @@ class CatalogueEngineTest {
         assertRejected(
                 catalogue.apply(new ReplaceNode("n9", node("n4"))), Reason.INVALID_FIELD, "n9 is not in the cluster");
         assertRejected(
-                catalogue.apply(new ReplaceNode("n1", node("n2"))), Reason.INVALID_FIELD, "n2 is already in the cluster");
+                catalogue.apply(new ReplaceNode("n1", node("n2"))),
+                Reason.INVALID_FIELD,
+                "n2 is already in the cluster");
         assertRejected(
                 catalogue.apply(new ReplaceNode("n1", node("n1"))), Reason.INVALID_FIELD, "n1 is in the cluster");
         assertThat(storedPlan(catalogue)).isEqualTo(PLAN);

@@ -101,8 +101,7 @@ class PoolRulesTest {
     void ttl_outOfBounds_isAProblem(long ttl) {
         assertThat(PoolRules.problems(spec(List.of(), List.of(), ttl, Map.of())))
                 .containsExactly(new FieldProblem(
-                        "default_ttl_seconds",
-                        "must be between 0 (permanent) and 315360000 (ten years), not " + ttl));
+                        "default_ttl_seconds", "must be between 0 (permanent) and 315360000 (ten years), not " + ttl));
     }
 
     @Test

@@ -40,7 +40,8 @@ final class CatalogueOptionsHttpTest extends CatalogueHttpTestBase {
 
     @Test
     void radiusAttribute_mustFitThePool_andSurvivesOtherUpdates() {
-        assertThat(create("x", "'cidr':'10.0.0.0/24'," + DELEGATED).body()).contains("cannot be used with an IPv4 pool");
+        assertThat(create("x", "'cidr':'10.0.0.0/24'," + DELEGATED).body())
+                .contains("cannot be used with an IPv4 pool");
         assertThat(create("x", "'cidr':'2001:db8::/120','prefix':128," + DELEGATED)
                         .body())
                 .contains("single addresses");
