@@ -84,7 +84,7 @@ final class GrpcServerTest extends GrpcFixture {
                 .build();
         StatusRuntimeException refused = error(() -> stub.join(fitting));
         assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
-        assertThat(refused.getStatus().getDescription()).contains("this token is not known");
+        assertThat(refused.getStatus().getDescription()).contains("The join token is unknown");
         String token = stub.createJoinToken(CreateJoinTokenRequest.getDefaultInstance())
                 .getToken();
         JoinRequest allowed = fitting.toBuilder().setToken(token).build();
