@@ -119,7 +119,7 @@ class CatalogueEngineTest {
                 new CreatePool(spec), new CreatePool(other), new CreatePool(spec("p", "default", "10.0.1.0/24")));
 
         assertRejected(outcomes.get(1), Reason.POOL_EXISTS, "a different gateway, default_ttl_seconds. Choose");
-        assertRejected(outcomes.get(2), Reason.POOL_EXISTS, "another cidr: choose");
+        assertRejected(outcomes.get(2), Reason.POOL_EXISTS, "a different cidr. Choose");
     }
 
     @ParameterizedTest
@@ -234,7 +234,9 @@ class CatalogueEngineTest {
                 Reason.INVALID_FIELD,
                 "n2 is already in the cluster");
         assertRejected(
-                catalogue.apply(new ReplaceNode("n1", node("n1"))), Reason.INVALID_FIELD, "n1 is in the cluster");
+                catalogue.apply(new ReplaceNode("n1", node("n1"))),
+                Reason.INVALID_FIELD,
+                "n1 is already in the cluster");
         assertThat(storedPlan(catalogue)).isEqualTo(PLAN);
     }
 

@@ -91,7 +91,7 @@ final class RosterRulesTest {
         accept(new MarkNode("n2", null, NodeStanding.REMOVED));
         refuse(new MarkNode("n3", null, NodeStanding.LEAVING), "the last node");
         refuse(new MarkNode("n2", null, NodeStanding.ACTIVE), "cannot become");
-        refuse(new MarkNode("n1", NodeStanding.ACTIVE, NodeStanding.DRAINING), "is LEAVING and not ACTIVE");
+        refuse(new MarkNode("n1", NodeStanding.ACTIVE, NodeStanding.DRAINING), "is LEAVING, not ACTIVE");
     }
 
     @Test

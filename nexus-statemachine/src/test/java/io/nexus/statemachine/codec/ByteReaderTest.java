@@ -90,7 +90,7 @@ class ByteReaderTest {
 
         assertThatThrownBy(() -> new ByteReader(huge).bytes(Integer.MAX_VALUE)).isInstanceOf(MalformedBytes.class);
         assertThatThrownBy(() -> new ByteReader(huge).string(100)).hasMessageContaining("exceeds the limit of 100");
-        assertThatThrownBy(() -> new ByteReader(huge).count(1)).hasMessageContaining("at most 0");
+        assertThatThrownBy(() -> new ByteReader(huge).count(1)).hasMessageContaining("exceeds the limit of 0");
     }
 
     @Test

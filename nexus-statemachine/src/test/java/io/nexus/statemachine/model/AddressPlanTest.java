@@ -91,7 +91,7 @@ class AddressPlanTest {
         assertThatThrownBy(() -> AddressPlan.of(spec("10.0.0.0/24", 33, null)))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> AddressPlan.of(spec("10.0.0.0/24", 32, "10.0.1.1")))
-                .hasMessage("10.0.1.1 is not inside 10.0.0.0/24");
+                .hasMessage("10.0.1.1 is not inside 10.0.0.0/24.");
     }
 
     static PoolSpec spec(String cidr, int unitLength, @Nullable String gateway, String... exclusions) {
