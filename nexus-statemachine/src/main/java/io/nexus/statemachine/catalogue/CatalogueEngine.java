@@ -55,40 +55,40 @@ public final class CatalogueEngine implements Engine {
     public static final int SEGMENTS_MAX = 64;
 
     private final PoolIndex pools = new PoolIndex();
-    private final RecentCreations creations = new RecentCreations();
+    private final RecentCreations recentCreations = new RecentCreations();
     private final CatalogueDeduplicator deduplicator = new CatalogueDeduplicator();
-    private final PoolNumbers numbers = new PoolNumbers();
-    private final Rebuilding rebuilding = new Rebuilding();
-    private final PoolPages told = new PoolPages();
-    private final CatalogueBooks books = new CatalogueBooks(pools);
-    private final PoolChanges changes = new PoolChanges(pools, books);
-    private final CatalogueRestoring restoring =
-            new CatalogueRestoring(pools, books, rebuilding, this::refusal, numbers, this::lonePlace);
+    private final PoolInstanceCounter instances = new PoolInstanceCounter();
+    private final CatalogueRecovery recovery = new CatalogueRecovery();
+    private final PoolPages reportedPools = new PoolPages();
+    private final PoolReferences references = new PoolReferences(pools);
+    private final PoolUpdater changes = new PoolUpdater(pools, references);
+    private final CatalogueRestoreHandler restorer = new CatalogueRestoreHandler(
+            pools, references, recovery, this::checkNewPool, instances, this::placeSingleReplica);
     private @Nullable Rows rows;
-    private RosterState roster = RosterState.UNFOUNDED;
+    private ClusterState membership = ClusterState.NOT_BOOTSTRAPPED;
     private long clockMillis;
 
     @Override
     public void load(Rows loaded, @Nullable Position position) {
         rows = loaded;
         clockMillis = position == null ? 0 : position.clockMillis();
-        roster = RosterState.read(loaded);
-        numbers.load(loaded);
-        creations.load(loaded);
+        membership = ClusterState.read(loaded);
+        instances.load(loaded);
+        recentCreations.load(loaded);
         deduplicator.load(loaded);
-        rebuilding.load(loaded);
-        told.load(loaded);
+        recovery.load(loaded);
+        reportedPools.load(loaded);
         pools.clear();
         loaded.scan(CatalogueKeys.prefix(CatalogueKeys.ENTRY), (key, value) -> loadEntry(key, value));
-        books.load(loaded);
+        references.load(loaded);
     }
 
     private void loadEntry(byte[] key, byte[] value) {
         PoolEntry entry = PoolEntryCodec.decode(ByteBuffer.wrap(value));
-        ClusterPlan plan = roster.plan();
+        ClusterPlan plan = membership.plan();
         Invariant.check(
                 entry.instance() == CatalogueKeys.instance(key)
-                        && numbers.isGiven(entry.instance())
+                        && instances.isIssued(entry.instance())
                         && plan != null
                         && plan.has(entry.segment()),
                 "pool %s (instance %d) does not match its key, the instance counter or the topology",
@@ -119,9 +119,9 @@ public final class CatalogueEngine implements Engine {
     private Outcome decide(Envelope envelope, PendingRows pending) {
         Command command = envelope.command();
         if (command instanceof FoundCluster found) {
-            return found(found.plan(), pending);
+            return bootstrap(found.plan(), pending);
         }
-        ClusterPlan current = roster.plan();
+        ClusterPlan current = membership.plan();
         if (current == null) {
             return Rejected.because(Reason.NODE_STARTING, "The cluster has not finished bootstrapping. Try again.");
         }
@@ -131,16 +131,16 @@ public final class CatalogueEngine implements Engine {
                     id, command, clockMillis, pending, inner -> decide(new Envelope(id, inner), pending));
         }
         if (command instanceof RecoverSegment recover) {
-            return rebuilding.recover(recover.incarnation(), current, pending, this::storeRebuilt);
+            return recovery.recoverSegment(recover.incarnation(), current, pending, this::storeRebuilt);
         }
         if (command instanceof BeginIncarnation begin) {
-            return rebuilding.begin(begin.incarnation(), current, pending, this::storeRebuilt);
+            return recovery.recoverMetaGroup(begin.incarnation(), current, pending, this::storeRebuilt);
         }
         if (command instanceof AdoptPools adopt) {
             return adopt(adopt, pending);
         }
         if (command instanceof PoolsPage page) {
-            return hear(page, pending);
+            return receivePoolsPage(page, pending);
         }
         if (command instanceof CreatePool create) {
             return create(envelope.commandId(), create, current, pending);
@@ -156,24 +156,24 @@ public final class CatalogueEngine implements Engine {
             return entry != null ? Accepted.of(false, entry) : noSuchPool(find.poolId());
         }
         if (command instanceof RemovePool remove) {
-            return books.remove(remove.instance(), pending);
+            return references.remove(remove.instance(), pending);
         }
         if (command instanceof ReplaceNode replace) {
             return replace(replace, current, pending);
         }
         if (command instanceof RosterCommand change) {
-            RosterDecision decision = new RosterRules(roster, current, clockMillis).decide(change);
+            MembershipDecision decision = new MembershipPolicy(membership, current, clockMillis).decide(change);
             store(decision.state(), pending);
             return decision.outcome();
         }
         if (command instanceof RestoreCommand restore) {
-            return restoring.decide(restore, current, pending);
+            return restorer.decide(restore, current, pending);
         }
-        if (command instanceof CatalogueCommand further) {
-            boolean isNewGroup = further instanceof CatalogueCommand.CreateGroup;
-            return isNewGroup && rebuilding.isUnsettled()
-                    ? Rebuilding.UNSETTLED
-                    : books.decide(further, clockMillis, pending);
+        if (command instanceof CatalogueCommand catalogueCommand) {
+            boolean isNewGroup = catalogueCommand instanceof CatalogueCommand.CreateGroup;
+            return isNewGroup && recovery.isReconciliationPending()
+                    ? CatalogueRecovery.RECONCILIATION_PENDING
+                    : references.decide(catalogueCommand, clockMillis, pending);
         }
         return command instanceof Tick
                 ? Accepted.UNCHANGED
@@ -185,25 +185,25 @@ public final class CatalogueEngine implements Engine {
 
     /* Topology */
 
-    private Outcome found(ClusterPlan wanted, PendingRows pending) {
-        ClusterPlan current = roster.plan();
+    private Outcome bootstrap(ClusterPlan requested, PendingRows pending) {
+        ClusterPlan current = membership.plan();
         if (current != null) {
-            return current.clusterId().equals(wanted.clusterId())
+            return current.clusterId().equals(requested.clusterId())
                     ? Accepted.UNCHANGED
                     : Rejected.because(
                             Reason.INVARIANT_BROKEN,
                             "Cluster %s is already bootstrapped and cannot become cluster %s.",
                             current.clusterId(),
-                            wanted.clusterId());
+                            requested.clusterId());
         }
-        if (wanted.segmentCount() < 1 || wanted.segmentCount() > SEGMENTS_MAX) {
+        if (requested.segmentCount() < 1 || requested.segmentCount() > SEGMENTS_MAX) {
             return Rejected.because(
                     Reason.INVARIANT_BROKEN,
                     "The segment count is %d, but must be between 1 and %d.",
-                    wanted.segmentCount(),
+                    requested.segmentCount(),
                     SEGMENTS_MAX);
         }
-        store(roster.with(wanted), pending);
+        store(membership.with(requested), pending);
         return Accepted.CHANGED;
     }
 
@@ -217,29 +217,29 @@ public final class CatalogueEngine implements Engine {
             return new Rejected(Reason.INVALID_FIELD, "node_id", problem);
         }
         ClusterChanges renamed =
-                roster.changes().renamed(command.oldNodeId(), command.node().nodeId());
-        store(roster.with(replacement.plan()).with(renamed), pending);
+                membership.changes().renamed(command.oldNodeId(), command.node().nodeId());
+        store(membership.with(replacement.plan()).with(renamed), pending);
         return Accepted.CHANGED;
     }
 
     /** Stores the topology after a Raft group was rebuilt, and cancels that group's replica move. */
     private void storeRebuilt(int segment, ClusterPlan next, PendingRows pending) {
-        SeatMove move = roster.changes().moveOf(segment);
+        SeatMove move = membership.changes().moveOf(segment);
         ClusterChanges changes =
-                move == null ? roster.changes() : roster.changes().ended(move.id());
-        store(roster.with(next).with(segment == 0 ? changes.liftedTo(next.version()) : changes), pending);
+                move == null ? membership.changes() : membership.changes().ended(move.id());
+        store(membership.with(next).with(segment == 0 ? changes.liftedTo(next.version()) : changes), pending);
     }
 
-    private void store(RosterState next, PendingRows pending) {
-        next.write(roster, pending);
-        roster = next;
+    private void store(ClusterState next, PendingRows pending) {
+        next.write(membership, pending);
+        membership = next;
     }
 
     /* Pools */
 
     private Outcome create(long commandId, CreatePool command, ClusterPlan current, PendingRows pending) {
-        int before = creations.instance(commandId);
-        if (before != 0 && pools.byInstance(before) == null) {
+        int earlierInstance = recentCreations.instance(commandId);
+        if (earlierInstance != 0 && pools.byInstance(earlierInstance) == null) {
             return new Rejected(
                     Reason.NO_SUCH_POOL,
                     "id",
@@ -247,7 +247,7 @@ public final class CatalogueEngine implements Engine {
         }
         Outcome outcome = create(command, current, pending);
         if (outcome instanceof Accepted accepted && accepted.pool() != null) {
-            creations.remember(commandId, accepted.pool().instance(), clockMillis, pending);
+            recentCreations.remember(commandId, accepted.pool().instance(), clockMillis, pending);
         }
         return outcome;
     }
@@ -260,45 +260,46 @@ public final class CatalogueEngine implements Engine {
                     ? Accepted.of(false, existing)
                     : SpecDifference.refusal(existing.spec(), spec);
         }
-        if (rebuilding.isUnsettled()) {
-            return Rebuilding.UNSETTLED;
+        if (recovery.isReconciliationPending()) {
+            return CatalogueRecovery.RECONCILIATION_PENDING;
         }
-        Outcome refusal = books.isGroup(spec.id()) ? GroupBook.taken(spec.id(), "group") : refusal(spec);
+        Outcome refusal =
+                references.isGroup(spec.id()) ? PoolGroupRegistry.idTaken(spec.id(), "group") : checkNewPool(spec);
         if (refusal != null) {
             return refusal;
         }
-        LonePlace lone = spec.isLone() ? lonePlace(command.nodes(), current, pending) : null;
-        if (lone != null && lone.refusal() != null) {
-            return lone.refusal();
+        SingleReplicaPlacement placement = spec.isLone() ? placeSingleReplica(command.nodes(), current, pending) : null;
+        if (placement != null && placement.refusal() != null) {
+            return placement.refusal();
         }
-        int segment = lone != null
-                ? lone.segment()
+        int segment = placement != null
+                ? placement.segment()
                 : PoolPlacement.segment(current.hashSeed(), spec.id(), current.segmentCount());
-        PoolEntry entry = new PoolEntry(spec, numbers.take(pending), segment);
+        PoolEntry entry = new PoolEntry(spec, instances.issue(pending), segment);
         pools.add(entry);
         pending.put(CatalogueKeys.entry(entry.instance()), PoolEntryCodec.encode(entry));
         return Accepted.of(true, entry);
     }
 
     /** Chooses the segment for a single-replica pool, and creates the segment if the chosen node has none. */
-    private LonePlace lonePlace(List<String> nodes, ClusterPlan current, PendingRows pending) {
-        LonePlace place = LonePlace.choose(nodes, roster, current, pools);
+    private SingleReplicaPlacement placeSingleReplica(List<String> nodes, ClusterPlan current, PendingRows pending) {
+        SingleReplicaPlacement place = SingleReplicaPlacement.choose(nodes, membership, current, pools);
         if (place.isNew()) {
-            store(roster.with(place.plan()), pending);
+            store(membership.with(place.plan()), pending);
             pending.put(CatalogueKeys.founder(place.segment()), place.node().getBytes(StandardCharsets.UTF_8));
         }
         return place;
     }
 
-    private Outcome hear(PoolsPage page, PendingRows pending) {
-        if (!rebuilding.isUnsettled()) {
+    private Outcome receivePoolsPage(PoolsPage page, PendingRows pending) {
+        if (!recovery.isReconciliationPending()) {
             return Accepted.UNCHANGED;
         }
-        if (!told.add(page, pending)) {
+        if (!reportedPools.add(page, pending)) {
             return Rejected.because(
                     Reason.SEGMENT_RECOVERING, "Another recovery is now reporting pools to the catalogue. Try again.");
         }
-        AdoptPools all = told.all();
+        AdoptPools all = reportedPools.all();
         return all == null ? Accepted.CHANGED : adopt(all, pending);
     }
 
@@ -307,44 +308,45 @@ public final class CatalogueEngine implements Engine {
      * a known one is skipped.
      */
     private Outcome adopt(AdoptPools command, PendingRows pending) {
-        if (!rebuilding.isUnsettled()) {
+        if (!recovery.isReconciliationPending()) {
             return Accepted.UNCHANGED;
         }
-        store(LonePlace.seated(roster, command.pools()), pending);
-        changes.forgetReplaced(command.pools(), pending);
-        changes.catchUp(command.pools(), pending); // first, as added pools may use addresses that a shrink freed
+        store(SingleReplicaPlacement.addMissingSegments(membership, command.pools()), pending);
+        changes.removeSuperseded(command.pools(), pending);
+        changes.applyMissedRevisions(
+                command.pools(), pending); // first, as added pools may use addresses that a shrink freed
         for (PoolEntry entry : command.pools()) {
-            boolean free = roster.has(entry.segment())
+            boolean canAdd = membership.has(entry.segment())
                     && pools.byInstance(entry.instance()) == null
                     && pools.byId(entry.spec().id()) == null
-                    && refusal(entry.spec()) == null;
-            if (free) {
+                    && checkNewPool(entry.spec()) == null;
+            if (canAdd) {
                 pools.add(entry);
                 pending.put(CatalogueKeys.entry(entry.instance()), PoolEntryCodec.encode(entry));
-                numbers.skipTo(entry.instance() + 1, pending);
+                instances.skipTo(entry.instance() + 1, pending);
             }
         }
-        numbers.skipTo(command.firstFreeInstance(), pending);
-        books.catchUp(pending);
-        told.clear(pending);
-        rebuilding.settled(pending);
+        instances.skipTo(command.firstFreeInstance(), pending);
+        references.reconcile(pending);
+        reportedPools.clear(pending);
+        recovery.markReconciled(pending);
         return Accepted.CHANGED;
     }
 
     /** Returns the reason why a pool with a new id cannot be added, or null if it can. */
-    private @Nullable Outcome refusal(PoolSpec spec) {
-        if (pools.size() >= POOLS_MAX || numbers.areUsedUp()) {
+    private @Nullable Outcome checkNewPool(PoolSpec spec) {
+        if (pools.size() >= POOLS_MAX || instances.isExhausted()) {
             return Rejected.because(Reason.POOL_EXHAUSTED, "The catalogue is full: it has %d pools.", pools.size());
         }
-        Outcome overlap = changes.overlap(spec);
-        return overlap == null ? unworkable(spec) : overlap;
+        Outcome overlap = changes.checkOverlap(spec);
+        return overlap == null ? checkAddressPlan(spec) : overlap;
     }
 
     /**
      * Rejects a pool whose address plan cannot be computed; returns null otherwise. The services run the full
      * {@code PoolRules}. This check decides the outcome of log entries, so it must never change.
      */
-    static @Nullable Outcome unworkable(PoolSpec spec) {
+    static @Nullable Outcome checkAddressPlan(PoolSpec spec) {
         try {
             AddressPlan.of(spec);
             return null;

@@ -47,13 +47,13 @@ public final class CatalogueKeys {
     public static final int UNSETTLED = 0x27;
     public static final int GROUP = 0x28;
     public static final int ISP = 0x29;
-    private static final int NUMBERS = 0x2A;
-    private static final int PAST = 0x2B;
+    private static final int COUNTERS = 0x2A;
+    private static final int DELETED_POOL = 0x2B;
     private static final int RECORDS = 0x2C;
     private static final int FOUNDER = 0x2D;
-    private static final int LONE_HOME = 0x2E;
+    private static final int SEGMENT_MAP = 0x2E;
     static final int CREATION = 0x2F;
-    static final int TOLD = 0x30;
+    static final int POOLS_PAGE = 0x30;
     static final int REMOVAL = 0x31;
     public static final int RECEIPT = 0x32;
 
@@ -100,11 +100,11 @@ public final class CatalogueKeys {
     }
 
     static byte[] nextGroup() {
-        return new byte[] {NUMBERS, 1};
+        return new byte[] {COUNTERS, 1};
     }
 
     static byte[] lastIspRevision() {
-        return new byte[] {NUMBERS, 2};
+        return new byte[] {COUNTERS, 2};
     }
 
     /**
@@ -112,8 +112,8 @@ public final class CatalogueKeys {
      *
      * @param instance the pool's instance in the cluster that the backup came from
      */
-    static byte[] past(long origin, int instance) {
-        return new ByteWriter(13).u8(PAST).u64(origin).u32(instance).toByteArray();
+    static byte[] deletedPool(long origin, int instance) {
+        return new ByteWriter(13).u8(DELETED_POOL).u64(origin).u32(instance).toByteArray();
     }
 
     /**
@@ -121,8 +121,8 @@ public final class CatalogueKeys {
      *
      * @param segment the segment in the cluster that the backup came from
      */
-    static byte[] loneHome(long origin, int segment) {
-        return new ByteWriter(11).u8(LONE_HOME).u64(origin).u16(segment).toByteArray();
+    static byte[] segmentMap(long origin, int segment) {
+        return new ByteWriter(11).u8(SEGMENT_MAP).u64(origin).u16(segment).toByteArray();
     }
 
     static byte[] records(long backup) {
@@ -137,8 +137,8 @@ public final class CatalogueKeys {
         return new ByteWriter(9).u8(RECEIPT).u64(commandId).toByteArray();
     }
 
-    static byte[] told(int page) {
-        return new ByteWriter(3).u8(TOLD).u16(page).toByteArray();
+    static byte[] poolsPage(int page) {
+        return new ByteWriter(3).u8(POOLS_PAGE).u16(page).toByteArray();
     }
 
     static byte[] removal(int instance, long request) {

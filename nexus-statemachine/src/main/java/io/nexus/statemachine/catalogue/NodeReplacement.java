@@ -29,12 +29,12 @@ record NodeReplacement(ClusterPlan current, String oldNodeId, NodeEntry node) {
     ClusterPlan plan() {
         List<NodeEntry> nodes = new ArrayList<>(current.nodes());
         nodes.replaceAll(entry -> entry.nodeId().equals(oldNodeId) ? node : entry);
-        List<List<String>> seats = new ArrayList<>();
+        List<List<String>> assignments = new ArrayList<>();
         for (List<String> group : current.seats()) {
             List<String> members = new ArrayList<>(group);
             members.replaceAll(member -> member.equals(oldNodeId) ? node.nodeId() : member);
-            seats.add(members);
+            assignments.add(members);
         }
-        return current.next(nodes, seats);
+        return current.next(nodes, assignments);
     }
 }

@@ -34,10 +34,10 @@ final class PendingRows {
     }
 
     private void change(byte[] key, byte @Nullable [] after) {
-        ByteBuffer name = ByteBuffer.wrap(key);
-        RowUpdate earlier = updates.get(name);
+        ByteBuffer mapKey = ByteBuffer.wrap(key);
+        RowUpdate earlier = updates.get(mapKey);
         byte[] before = earlier != null ? earlier.before() : rows.get(key);
-        updates.put(name, new RowUpdate(key, before, after));
+        updates.put(mapKey, new RowUpdate(key, before, after));
     }
 
     /** Returns the batch's net changes, omitting rows that ended with their original value. */

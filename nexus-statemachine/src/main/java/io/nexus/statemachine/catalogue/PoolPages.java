@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  * engine.
  */
 final class PoolPages {
-    private final List<PoolsPage> heard = new ArrayList<>();
+    private final List<PoolsPage> received = new ArrayList<>();
 
     void load(Rows rows) {
-        heard.clear();
+        received.clear();
         rows.scan(
-                CatalogueKeys.prefix(CatalogueKeys.TOLD),
-                (key, value) -> heard.add((PoolsPage) CommandCodec.decode(ByteBuffer.wrap(value.clone()))));
+                CatalogueKeys.prefix(CatalogueKeys.POOLS_PAGE),
+                (key, value) -> received.add((PoolsPage) CommandCodec.decode(ByteBuffer.wrap(value.clone()))));
     }
 
     /**
@@ -30,15 +30,15 @@ final class PoolPages {
      * pages, which may be out of date.
      */
     boolean add(PoolsPage page, PendingRows pending) {
-        boolean isKnown = !heard.isEmpty() && heard.get(0).recovery() == page.recovery();
-        if (!isKnown && page.page() == 1) {
+        boolean isSameRecovery = !received.isEmpty() && received.get(0).recovery() == page.recovery();
+        if (!isSameRecovery && page.page() == 1) {
             clear(pending);
-        } else if (!isKnown || page.page() > heard.size() + 1) {
+        } else if (!isSameRecovery || page.page() > received.size() + 1) {
             return false;
         }
-        if (page.page() > heard.size()) {
-            heard.add(page);
-            pending.put(CatalogueKeys.told(page.page()), CommandCodec.encode(page));
+        if (page.page() > received.size()) {
+            received.add(page);
+            pending.put(CatalogueKeys.poolsPage(page.page()), CommandCodec.encode(page));
         }
         return true;
     }
@@ -46,12 +46,12 @@ final class PoolPages {
     /** Returns the pools of all pages, or null while pages are missing. */
     @Nullable
     AdoptPools all() {
-        if (heard.isEmpty() || heard.size() < heard.get(0).pages()) {
+        if (received.isEmpty() || received.size() < received.get(0).pages()) {
             return null;
         }
         List<PoolEntry> pools =
-                heard.stream().flatMap(page -> page.part().pools().stream()).toList();
-        int firstFree = heard.stream()
+                received.stream().flatMap(page -> page.part().pools().stream()).toList();
+        int firstFree = received.stream()
                 .mapToInt(page -> page.part().firstFreeInstance())
                 .max()
                 .orElse(1);
@@ -59,7 +59,7 @@ final class PoolPages {
     }
 
     void clear(PendingRows pending) {
-        heard.forEach(page -> pending.delete(CatalogueKeys.told(page.page())));
-        heard.clear();
+        received.forEach(page -> pending.delete(CatalogueKeys.poolsPage(page.page())));
+        received.clear();
     }
 }

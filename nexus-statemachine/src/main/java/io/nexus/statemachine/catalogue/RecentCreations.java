@@ -14,9 +14,9 @@ import java.util.TreeSet;
  */
 final class RecentCreations {
     /** Matches the time for which segments remember commands. */
-    static final long KEEP_MILLIS = 600_000;
+    static final long RETENTION_MILLIS = 600_000;
 
-    private static final int FORGOTTEN_PER_CREATION = 4;
+    private static final int EVICTIONS_PER_CREATION_MAX = 4;
 
     private final Map<Long, Creation> byId = new HashMap<>(); // never iterated
     private final TreeSet<Creation> oldestFirst =
@@ -40,8 +40,8 @@ final class RecentCreations {
 
     /** Returns the pool instance in the request's response, or 0 if the request is not remembered. */
     int instance(long commandId) {
-        Creation known = byId.get(commandId);
-        return known == null ? 0 : known.instance;
+        Creation creation = byId.get(commandId);
+        return creation == null ? 0 : creation.instance;
     }
 
     /** Records a request, and evicts a few expired ones. */
@@ -49,9 +49,9 @@ final class RecentCreations {
         if (byId.containsKey(commandId)) {
             return;
         }
-        for (int i = 0; i < FORGOTTEN_PER_CREATION && !oldestFirst.isEmpty(); i++) {
+        for (int i = 0; i < EVICTIONS_PER_CREATION_MAX && !oldestFirst.isEmpty(); i++) {
             Creation oldest = oldestFirst.first();
-            if (clockMillis - oldest.clockMillis < KEEP_MILLIS) {
+            if (clockMillis - oldest.clockMillis < RETENTION_MILLIS) {
                 break;
             }
             oldestFirst.remove(oldest);

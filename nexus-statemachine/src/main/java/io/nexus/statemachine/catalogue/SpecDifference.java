@@ -14,12 +14,12 @@ final class SpecDifference {
     private SpecDifference() {}
 
     /** Rejects the creation of a pool whose id exists with a different specification. */
-    static Rejected refusal(PoolSpec existing, PoolSpec wanted) {
+    static Rejected refusal(PoolSpec existing, PoolSpec requested) {
         return new Rejected(
                 Reason.POOL_EXISTS,
                 "id",
-                "Pool '" + wanted.id() + "' already exists with a different "
-                        + String.join(", ", between(existing, wanted))
+                "Pool '" + requested.id() + "' already exists with a different "
+                        + String.join(", ", between(existing, requested))
                         + ". Choose another id, or delete the pool first.");
     }
 

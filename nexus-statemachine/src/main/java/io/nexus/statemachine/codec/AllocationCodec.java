@@ -61,7 +61,7 @@ public final class AllocationCodec {
         int incarnation = reader.vint31();
         long seq = reader.vint();
         long commandId = reader.u64();
-        Stage stage = stage(reader);
+        Stage stage = readStage(reader);
         Attachment attachment = readAttachment(reader);
         return new Allocation(
                 poolId,
@@ -91,7 +91,7 @@ public final class AllocationCodec {
         return new Attachment(reader.string(), reader.string());
     }
 
-    private static Stage stage(ByteReader reader) {
+    private static Stage readStage(ByteReader reader) {
         int code = reader.u8();
         Stage[] stages = Stage.values();
         if (code >= stages.length) {

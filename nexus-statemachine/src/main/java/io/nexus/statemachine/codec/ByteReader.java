@@ -42,22 +42,22 @@ public final class ByteReader {
     /* Fixed width, big-endian */
 
     public int u8() {
-        need(1);
+        requireRemaining(1);
         return buffer.get() & 0xff;
     }
 
     public int u16() {
-        need(2);
+        requireRemaining(2);
         return buffer.getShort() & 0xffff;
     }
 
     public long u32() {
-        need(4);
+        requireRemaining(4);
         return buffer.getInt() & 0xffff_ffffL;
     }
 
     public long u64() {
-        need(8);
+        requireRemaining(8);
         return buffer.getLong();
     }
 
@@ -101,10 +101,10 @@ public final class ByteReader {
 
     /** Reads a varint from 0 to {@code max}. */
     public int vint(int max) {
-        return within(vint(), max);
+        return requireAtMost(vint(), max);
     }
 
-    private int within(long value, int max) {
+    private int requireAtMost(long value, int max) {
         if (value < 0 || value > max) {
             throw malformed("The number " + Long.toUnsignedString(value) + " exceeds the limit of " + max);
         }
@@ -119,7 +119,7 @@ public final class ByteReader {
      */
     public int count(int bytesEach) {
         long value = vint();
-        return within(value, buffer.remaining() / bytesEach);
+        return requireAtMost(value, buffer.remaining() / bytesEach);
     }
 
     /** Reads an array of at most {@code maxLength} bytes that {@link ByteWriter#bytes} wrote. */
@@ -133,7 +133,7 @@ public final class ByteReader {
     }
 
     public byte[] raw(int length) {
-        need(length);
+        requireRemaining(length);
         byte[] value = new byte[length];
         buffer.get(value);
         return value;
@@ -174,7 +174,7 @@ public final class ByteReader {
         return new MalformedBytes(message + ", at offset " + offset());
     }
 
-    private void need(int bytes) {
+    private void requireRemaining(int bytes) {
         if (buffer.remaining() < bytes) {
             throw malformed("The input is truncated: " + bytes + " bytes needed, " + buffer.remaining() + " left");
         }

@@ -44,15 +44,15 @@ public final class ByteWriter {
     /* Fixed width, big-endian */
 
     public ByteWriter u8(int value) {
-        inRange(value, 0xff);
-        room(1);
+        requireInRange(value, 0xff);
+        ensureCapacity(1);
         array[size++] = (byte) value;
         return this;
     }
 
     public ByteWriter u16(int value) {
-        inRange(value, 0xffff);
-        room(2);
+        requireInRange(value, 0xffff);
+        ensureCapacity(2);
         array[size++] = (byte) (value >>> 8);
         array[size++] = (byte) value;
         return this;
@@ -60,13 +60,13 @@ public final class ByteWriter {
 
     /** Writes a number from 0 to 2^32-1 as four bytes. */
     public ByteWriter u32(long value) {
-        inRange(value, 0xffff_ffffL);
-        return fixed(value, 4);
+        requireInRange(value, 0xffff_ffffL);
+        return writeFixed(value, 4);
     }
 
     /** Writes all 64 bits as eight bytes. */
     public ByteWriter u64(long value) {
-        return fixed(value, 8);
+        return writeFixed(value, 8);
     }
 
     public ByteWriter bool(boolean value) {
@@ -77,7 +77,7 @@ public final class ByteWriter {
 
     /** Writes an unsigned LEB128 varint: seven bits per byte, low bits first. A negative value takes ten bytes. */
     public ByteWriter vint(long value) {
-        room(10);
+        ensureCapacity(10);
         long rest = value;
         while ((rest & ~0x7fL) != 0) {
             array[size++] = (byte) (rest | 0x80);
@@ -89,7 +89,7 @@ public final class ByteWriter {
 
     /** Writes a non-negative int as a varint, for {@link ByteReader#vint31}. */
     public ByteWriter vint31(int value) {
-        inRange(value, Integer.MAX_VALUE);
+        requireInRange(value, Integer.MAX_VALUE);
         return vint(value);
     }
 
@@ -105,7 +105,7 @@ public final class ByteWriter {
 
     /** Writes the bytes without a length, which the reader must know. */
     public ByteWriter raw(byte[] value) {
-        room(value.length);
+        ensureCapacity(value.length);
         System.arraycopy(value, 0, array, size, value.length);
         size += value.length;
         return this;
@@ -120,7 +120,7 @@ public final class ByteWriter {
         int start = size;
         int length = value.length();
         vint(length);
-        room(length);
+        ensureCapacity(length);
         for (int i = 0; i < length; i++) {
             char c = value.charAt(i);
             if (c >= 0x80) {
@@ -143,21 +143,21 @@ public final class ByteWriter {
         }
     }
 
-    private ByteWriter fixed(long value, int width) {
-        room(width);
+    private ByteWriter writeFixed(long value, int width) {
+        ensureCapacity(width);
         for (int shift = 8 * (width - 1); shift >= 0; shift -= 8) {
             array[size++] = (byte) (value >>> shift);
         }
         return this;
     }
 
-    private void room(int more) {
-        if (array.length - size < more) {
-            array = Arrays.copyOf(array, Math.max(Math.addExact(size, more), array.length * 2));
+    private void ensureCapacity(int additionalBytes) {
+        if (array.length - size < additionalBytes) {
+            array = Arrays.copyOf(array, Math.max(Math.addExact(size, additionalBytes), array.length * 2));
         }
     }
 
-    private static void inRange(long value, long max) {
+    private static void requireInRange(long value, long max) {
         if (value < 0 || value > max) {
             throw new IllegalArgumentException(value + " is not between 0 and " + max);
         }

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 /** Encodes {@link ClusterChanges}, the membership states and replica moves, as one row of the meta group. */
 public final class ChangesCodec {
     private static final int VERSION = 1;
-    private static final int STANDING_BYTES_MIN = 2;
+    private static final int NODE_STATE_BYTES_MIN = 2;
     private static final int MOVE_BYTES_MIN = 6;
 
     private ChangesCodec() {}
@@ -38,11 +38,11 @@ public final class ChangesCodec {
     private static ClusterChanges read(ByteReader reader) {
         long version = reader.vint();
         long nextMove = reader.vint();
-        SortedMap<String, NodeStanding> standings = new TreeMap<>();
-        ListCodec.read(reader, STANDING_BYTES_MIN, in -> Map.entry(in.string(), NodeStanding.ofCode(in.u8())))
-                .forEach(each -> standings.put(each.getKey(), each.getValue()));
+        SortedMap<String, NodeStanding> nodeStates = new TreeMap<>();
+        ListCodec.read(reader, NODE_STATE_BYTES_MIN, in -> Map.entry(in.string(), NodeStanding.ofCode(in.u8())))
+                .forEach(each -> nodeStates.put(each.getKey(), each.getValue()));
         return new ClusterChanges(
-                version, standings, ListCodec.read(reader, MOVE_BYTES_MIN, ChangesCodec::readMove), nextMove);
+                version, nodeStates, ListCodec.read(reader, MOVE_BYTES_MIN, ChangesCodec::readMove), nextMove);
     }
 
     private static void writeMove(ByteWriter writer, SeatMove move) {

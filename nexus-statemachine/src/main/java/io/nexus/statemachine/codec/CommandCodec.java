@@ -78,21 +78,21 @@ public final class CommandCodec {
         } else if (command instanceof Renew renew) {
             RenewalCodec.write(writer, renew);
         } else if (command instanceof Release release) {
-            EndingCodec.write(writer, release);
+            ReleaseCodec.write(writer, release);
         } else if (command instanceof DedupCommand dedup) {
             DedupCodec.write(writer, dedup);
         } else if (command instanceof SessionCommand session) {
             SessionCommandCodec.write(writer, session);
         } else if (RecoveryCodec.handles(command)) {
             RecoveryCodec.write(writer, command);
-        } else if (isLifeOfAnAddress(command)) {
-            writeLife(writer, command);
+        } else if (isOfferOrReservationCommand(command)) {
+            writeOfferOrReservationCommand(writer, command);
         } else if (command instanceof Expire expire) {
             writeExpire(writer.u8(EXPIRE), expire);
         } else if (command instanceof ForgetHistory forget) {
             writeForget(writer.u8(FORGET_HISTORY), forget);
         } else if (command instanceof ReleaseGateway release) {
-            GatewayReleaseCodec.write(writer, release);
+            BngReleaseCodec.write(writer, release);
         } else if (command instanceof FinishRelease finish) {
             writer.u8(FINISH_RELEASE).vint31(finish.instance());
         } else if (command instanceof Foresee foresee) {
@@ -108,7 +108,7 @@ public final class CommandCodec {
         }
     }
 
-    private static boolean isLifeOfAnAddress(Command command) {
+    private static boolean isOfferOrReservationCommand(Command command) {
         return command instanceof Offer
                 || command instanceof Confirm
                 || command instanceof Decline
@@ -116,7 +116,7 @@ public final class CommandCodec {
                 || command instanceof Unreserve;
     }
 
-    private static void writeLife(ByteWriter writer, Command command) {
+    private static void writeOfferOrReservationCommand(ByteWriter writer, Command command) {
         if (command instanceof Offer offer) {
             IdentityCodec.write(writer.u8(OFFER).vint31(offer.instance()), offer.owner());
             writeOptional(writer.bytes(offer.mac()), offer.requested());
@@ -124,7 +124,7 @@ public final class CommandCodec {
         } else if (command instanceof Confirm confirm) {
             RenewalCodec.write(writer, confirm);
         } else if (command instanceof Decline decline) {
-            EndingCodec.write(writer, decline);
+            ReleaseCodec.write(writer, decline);
         } else if (command instanceof Reserve reserve) {
             PrefixCodec.write(writer.u8(RESERVE).vint31(reserve.instance()), reserve.prefix());
             writer.u8(reserve.claimant().kind().ordinal())
@@ -142,11 +142,11 @@ public final class CommandCodec {
         return new Claimant(Claimant.Kind.values()[kind], reader.string());
     }
 
-    static int code(@Nullable AllocType type) {
+    static int allocTypeCode(@Nullable AllocType type) {
         return type == null ? 0 : type.code();
     }
 
-    static @Nullable AllocType type(int code) {
+    static @Nullable AllocType allocTypeOf(int code) {
         return code == 0 ? null : AllocType.ofCode(code);
     }
 
@@ -164,8 +164,8 @@ public final class CommandCodec {
             writer.u8(REMOVE_POOL).vint31(remove.instance());
         } else if (command instanceof ReplaceNode replace) {
             PlanCodec.writeNode(writer.u8(REPLACE_NODE).string(replace.oldNodeId()), replace.node());
-        } else if (command instanceof Command.RosterCommand roster) {
-            RosterCommandCodec.write(writer, roster);
+        } else if (command instanceof Command.RosterCommand membership) {
+            MembershipCommandCodec.write(writer, membership);
         } else {
             GroupCommandCodec.write(writer, command);
         }
@@ -187,11 +187,11 @@ public final class CommandCodec {
             case SEAL_POOL -> new SealPool(reader.vint31());
             case ALLOCATE -> readAllocate(reader);
             case FORESEE -> new Foresee(readAllocate(reader));
-            case EndingCodec.RELEASE,
-                    EndingCodec.RELEASE_GENERATION,
-                    EndingCodec.RELEASE_AT,
-                    EndingCodec.DECLINE,
-                    EndingCodec.DECLINE_AT -> EndingCodec.read(type, reader);
+            case ReleaseCodec.RELEASE,
+                    ReleaseCodec.RELEASE_GENERATION,
+                    ReleaseCodec.RELEASE_AT_BNG,
+                    ReleaseCodec.DECLINE,
+                    ReleaseCodec.DECLINE_AT_BNG -> ReleaseCodec.read(type, reader);
             case EXPIRE -> readExpire(reader);
             case OFFER ->
                 new Offer(
@@ -209,10 +209,10 @@ public final class CommandCodec {
             case FORGET_HISTORY -> readForget(reader);
             case RESERVE -> new Reserve(reader.vint31(), PrefixCodec.read(reader), readClaimant(reader));
             case UNRESERVE -> new Unreserve(reader.vint31(), PrefixCodec.read(reader));
-            case GatewayReleaseCodec.EVERYTHING,
-                    GatewayReleaseCodec.IDLE,
-                    GatewayReleaseCodec.IDLE_PART,
-                    GatewayReleaseCodec.IDLE_ENDING -> GatewayReleaseCodec.read(type, reader);
+            case BngReleaseCodec.EVERYTHING,
+                    BngReleaseCodec.IDLE,
+                    BngReleaseCodec.IDLE_PART,
+                    BngReleaseCodec.IDLE_LEGACY -> BngReleaseCodec.read(type, reader);
             case FINISH_RELEASE -> new FinishRelease(reader.vint31());
             case TICK -> new Tick();
             case FOUND_CLUSTER -> new FoundCluster(PlanCodec.read(reader));
@@ -228,14 +228,14 @@ public final class CommandCodec {
                     RecoveryCodec.RECOVER_SEGMENT,
                     RecoveryCodec.ADOPT_POOLS,
                     RecoveryCodec.POOLS_PAGE -> RecoveryCodec.read(type, reader);
-            default -> RosterCommandCodec.read(type, reader);
+            default -> MembershipCommandCodec.read(type, reader);
         };
     }
 
     private static void writeCreate(ByteWriter writer, CreatePool create) {
-        boolean anywhere = create.nodes().isEmpty();
-        PoolEntryCodec.writeSpec(writer.u8(anywhere ? CREATE_POOL : CREATE_POOL_ON), create.spec());
-        if (!anywhere) {
+        boolean onAnyNode = create.nodes().isEmpty();
+        PoolEntryCodec.writeSpec(writer.u8(onAnyNode ? CREATE_POOL : CREATE_POOL_ON), create.spec());
+        if (!onAnyNode) {
             ListCodec.write(writer, create.nodes(), ByteWriter::string);
         }
     }
@@ -252,18 +252,18 @@ public final class CommandCodec {
     private static void writeAllocate(ByteWriter writer, Allocate allocate) {
         IdentityCodec.write(writer.vint31(allocate.instance()), allocate.owner());
         writeOptional(writer.bytes(allocate.mac()), allocate.requested());
-        writer.u8(code(allocate.type())).vint(allocate.ttlSeconds());
+        writer.u8(allocTypeCode(allocate.type())).vint(allocate.ttlSeconds());
         AllocationCodec.writeAttachment(writer, allocate.attachment());
     }
 
     private static Allocate readAllocate(ByteReader reader) {
         int instance = reader.vint31();
-        Identity owner = IdentityCodec.read(reader);
+        Identity holder = IdentityCodec.read(reader);
         byte[] mac = reader.bytes();
         Prefix requested = readOptional(reader);
-        AllocType type = type(reader.u8());
+        AllocType type = allocTypeOf(reader.u8());
         return new Allocate(
-                instance, owner, mac, requested, type, reader.vint(), AllocationCodec.readAttachment(reader));
+                instance, holder, mac, requested, type, reader.vint(), AllocationCodec.readAttachment(reader));
     }
 
     /** Reads a generation other than 0. A command without one has another type, so that each has a single encoding. */

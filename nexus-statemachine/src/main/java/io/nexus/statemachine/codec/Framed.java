@@ -17,21 +17,21 @@ final class Framed {
     /**
      * Decodes a record, or throws {@link MalformedBytes}.
      *
-     * @param what the record's name for error messages, with its article
+     * @param recordName the record's name for error messages, with its article
      */
-    static <T> T decode(ByteBuffer buffer, int version, String what, Function<ByteReader, T> body) {
+    static <T> T decode(ByteBuffer buffer, int version, String recordName, Function<ByteReader, T> body) {
         ByteReader reader = new ByteReader(buffer);
-        int found = reader.u8();
-        if (found != version) {
-            throw reader.malformed(
-                    "Format version " + found + " of " + what + " is not supported; expected version " + version);
+        int actualVersion = reader.u8();
+        if (actualVersion != version) {
+            throw reader.malformed("Format version " + actualVersion + " of " + recordName
+                    + " is not supported; expected version " + version);
         }
         T value;
         try {
             value = body.apply(reader);
         } catch (IllegalArgumentException e) { // a constructor rejected the decoded values
             throw new MalformedBytes(
-                    "Cannot decode " + what + ", before offset " + reader.offset() + ": " + e.getMessage(), e);
+                    "Cannot decode " + recordName + ", before offset " + reader.offset() + ": " + e.getMessage(), e);
         }
         reader.end();
         return value;

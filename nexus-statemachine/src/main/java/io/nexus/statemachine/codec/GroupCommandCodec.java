@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupCommandCodec {
     /** The type of all pool group binding commands ({@link SeatCommand}). A second byte holds the subtype. */
-    private static final int SEAT = 17;
+    private static final int BINDING = 17;
 
     private static final int CREATE_GROUP = 46;
     private static final int UPDATE_GROUP = 47;
@@ -85,8 +85,8 @@ final class GroupCommandCodec {
                     .vint31(giveUp.instance())
                     .u64(giveUp.request())
                     .bool(giveUp.isAlive());
-        } else if (command instanceof SeatCommand seat) {
-            writeSeat(writer.u8(SEAT), seat);
+        } else if (command instanceof SeatCommand binding) {
+            writeBindingCommand(writer.u8(BINDING), binding);
         } else if (command instanceof RestoreCommand restore) {
             RestoreCodec.write(writer.u8(RestoreCodec.TYPE), restore);
         } else {
@@ -108,7 +108,7 @@ final class GroupCommandCodec {
             case SHRINK_POOL -> new ShrinkPool(reader.vint31(), reader.vint31());
             case BEGIN_REMOVAL -> new BeginRemoval(reader.vint31(), reader.u64());
             case GIVE_UP_REMOVAL -> new GiveUpRemoval(reader.vint31(), reader.u64(), reader.bool());
-            case SEAT -> readSeat(reader);
+            case BINDING -> readBindingCommand(reader);
             case RestoreCodec.TYPE -> RestoreCodec.read(reader);
             default -> throw reader.malformed("Unknown command type " + type);
         };
@@ -129,11 +129,11 @@ final class GroupCommandCodec {
 
     /* Pool group bindings */
 
-    private static void writeSeat(ByteWriter writer, SeatCommand command) {
+    private static void writeBindingCommand(ByteWriter writer, SeatCommand command) {
         if (command instanceof TakeSeat take) {
             writeGroup(writer.u8(TAKE), take.group());
             writer.vint31(take.target());
-            writeWish(writer, take.isOffer(), take.owner(), take.mac(), take.type(), take.ttlSeconds());
+            writeRequest(writer, take.isOffer(), take.owner(), take.mac(), take.type(), take.ttlSeconds());
             CommandCodec.writeOptional(writer, take.requested());
             AllocationCodec.writeAttachment(writer, take.attachment());
         } else if (command instanceof ClaimSeat claim) {
@@ -150,7 +150,7 @@ final class GroupCommandCodec {
                     .vint31(keep.generation())
                     .bool(keep.mayReturn())
                     .u64(keep.returnId());
-            writeWish(writer, keep.isOffer(), keep.owner(), keep.mac(), keep.type(), keep.ttlSeconds());
+            writeRequest(writer, keep.isOffer(), keep.owner(), keep.mac(), keep.type(), keep.ttlSeconds());
             AllocationCodec.writeAttachment(writer, keep.attachment());
         } else if (command instanceof LeaveSeat leave) {
             IdentityCodec.write(writer.u8(LEAVE).vint31(leave.instance()), leave.owner());
@@ -161,24 +161,24 @@ final class GroupCommandCodec {
         }
     }
 
-    private static Command readSeat(ByteReader reader) {
+    private static Command readBindingCommand(ByteReader reader) {
         int kind = reader.u8();
         return switch (kind) {
             case TAKE -> {
                 GroupView group = readGroup(reader);
                 int target = reader.vint31();
-                Wish wish = readWish(reader);
+                AllocationRequest request = readRequest(reader);
                 Prefix requested = CommandCodec.readOptional(reader);
                 Attachment attachment = AllocationCodec.readAttachment(reader);
                 yield new TakeSeat(
                         group,
                         target,
-                        wish.isOffer,
-                        wish.owner,
-                        wish.mac,
+                        request.isOffer,
+                        request.holder,
+                        request.mac,
                         requested,
-                        wish.type,
-                        wish.ttlSeconds,
+                        request.type,
+                        request.ttlSeconds,
                         attachment);
             }
             case CLAIM -> readClaim(readGroup(reader), reader);
@@ -187,39 +187,39 @@ final class GroupCommandCodec {
                 int generation = reader.vint31();
                 boolean mayReturn = reader.bool();
                 long returnId = reader.u64();
-                Wish wish = readWish(reader);
+                AllocationRequest request = readRequest(reader);
                 Attachment attachment = AllocationCodec.readAttachment(reader);
                 yield new KeepSeat(
                         instance,
                         generation,
                         mayReturn,
                         returnId,
-                        wish.isOffer,
-                        wish.owner,
-                        wish.mac,
-                        wish.type,
-                        wish.ttlSeconds,
+                        request.isOffer,
+                        request.holder,
+                        request.mac,
+                        request.type,
+                        request.ttlSeconds,
                         attachment);
             }
             case LEAVE -> new LeaveSeat(reader.vint31(), IdentityCodec.read(reader), reader.vint31());
             case FORGET -> {
                 int group = reader.vint31();
-                Identity owner = IdentityCodec.read(reader);
+                Identity holder = IdentityCodec.read(reader);
                 Holding expected = readHolding(reader);
                 if (expected == null) {
                     throw reader.malformed("A ForgetClaim command requires the expected allocation");
                 }
-                yield new ForgetClaim(group, owner, expected);
+                yield new ForgetClaim(group, holder, expected);
             }
             default -> throw reader.malformed("Unknown binding command subtype " + kind);
         };
     }
 
     private static ClaimSeat readClaim(GroupView group, ByteReader reader) {
-        Identity owner = IdentityCodec.read(reader);
+        Identity holder = IdentityCodec.read(reader);
         Holding expected = readHolding(reader);
         boolean remembers = reader.bool();
-        return new ClaimSeat(group, owner, expected, reader.bool() ? AllocationCodec.read(reader) : null, remembers);
+        return new ClaimSeat(group, holder, expected, reader.bool() ? AllocationCodec.read(reader) : null, remembers);
     }
 
     private static void writeGroup(ByteWriter writer, GroupView group) {
@@ -248,24 +248,29 @@ final class GroupCommandCodec {
     }
 
     @SuppressWarnings("ArrayRecordComponent")
-    private record Wish(
+    private record AllocationRequest(
             boolean isOffer,
-            Identity owner,
+            Identity holder,
             byte[] mac,
             @Nullable AllocType type,
             long ttlSeconds) {}
 
-    private static void writeWish(
-            ByteWriter writer, boolean isOffer, Identity owner, byte[] mac, @Nullable AllocType type, long ttlSeconds) {
-        IdentityCodec.write(writer.bool(isOffer), owner);
-        writer.bytes(mac).u8(CommandCodec.code(type)).vint(ttlSeconds);
+    private static void writeRequest(
+            ByteWriter writer,
+            boolean isOffer,
+            Identity holder,
+            byte[] mac,
+            @Nullable AllocType type,
+            long ttlSeconds) {
+        IdentityCodec.write(writer.bool(isOffer), holder);
+        writer.bytes(mac).u8(CommandCodec.allocTypeCode(type)).vint(ttlSeconds);
     }
 
-    private static Wish readWish(ByteReader reader) {
+    private static AllocationRequest readRequest(ByteReader reader) {
         boolean isOffer = reader.bool();
-        Identity owner = IdentityCodec.read(reader);
+        Identity holder = IdentityCodec.read(reader);
         byte[] mac = reader.bytes();
-        AllocType type = CommandCodec.type(reader.u8());
-        return new Wish(isOffer, owner, mac, type, reader.vint());
+        AllocType type = CommandCodec.allocTypeOf(reader.u8());
+        return new AllocationRequest(isOffer, holder, mac, type, reader.vint());
     }
 }

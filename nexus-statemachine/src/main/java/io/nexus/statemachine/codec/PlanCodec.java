@@ -25,7 +25,7 @@ public final class PlanCodec {
         ListCodec.write(writer, plan.nodes(), PlanCodec::writeNode);
         writer.vint31(plan.segmentCount()).u64(plan.hashSeed());
         writer.vint31(plan.formatVersion()).vint31(plan.virtualNodes());
-        ListCodec.write(writer, plan.seats(), PlanCodec::writeSeats);
+        ListCodec.write(writer, plan.seats(), PlanCodec::writeReplicas);
     }
 
     static ClusterPlan read(ByteReader reader) {
@@ -36,8 +36,9 @@ public final class PlanCodec {
         long hashSeed = reader.u64();
         int formatVersion = reader.vint31();
         int virtualNodes = reader.vint31();
-        List<List<String>> seats = ListCodec.read(reader, 1, PlanCodec::readSeats);
-        return new ClusterPlan(version, clusterId, nodes, segmentCount, hashSeed, formatVersion, virtualNodes, seats);
+        List<List<String>> replicas = ListCodec.read(reader, 1, PlanCodec::readReplicas);
+        return new ClusterPlan(
+                version, clusterId, nodes, segmentCount, hashSeed, formatVersion, virtualNodes, replicas);
     }
 
     static void writeNode(ByteWriter writer, NodeEntry node) {
@@ -51,11 +52,11 @@ public final class PlanCodec {
                 reader.string(), reader.string(), reader.string(), reader.string(), reader.string(), reader.string());
     }
 
-    private static void writeSeats(ByteWriter writer, List<String> seats) {
-        ListCodec.write(writer, seats, ByteWriter::string);
+    private static void writeReplicas(ByteWriter writer, List<String> replicas) {
+        ListCodec.write(writer, replicas, ByteWriter::string);
     }
 
-    private static List<String> readSeats(ByteReader reader) {
+    private static List<String> readReplicas(ByteReader reader) {
         return ListCodec.read(reader, 1, ByteReader::string);
     }
 }

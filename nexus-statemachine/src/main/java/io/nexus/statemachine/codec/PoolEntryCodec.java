@@ -31,7 +31,7 @@ public final class PoolEntryCodec {
      */
     private static final int GATEWAY = 0x01;
 
-    private static final int LONE = 0x02;
+    private static final int SINGLE_REPLICA = 0x02;
 
     /** Marks a restored pool. Valid only in a {@link PoolEntry}, never in a bare {@link PoolSpec}. */
     private static final int RETURNING = 0x04;
@@ -62,7 +62,7 @@ public final class PoolEntryCodec {
         int instance = reader.vint31();
         int segment = reader.vint31();
         int revision = reader.vint31();
-        Flagged pool = readFlagged(reader);
+        SpecWithFlags pool = readSpecWithFlags(reader);
         return new PoolEntry(pool.spec, instance, segment, revision, (pool.flags & RETURNING) != 0);
     }
 
@@ -75,9 +75,12 @@ public final class PoolEntryCodec {
         PrefixCodec.write(writer, spec.cidr());
         Prefix gateway = spec.gateway();
         boolean isShrunk = !spec.extent().equals(PoolExtent.of(spec.cidr()));
-        int all = flags | (gateway != null ? GATEWAY : 0) | (spec.isLone() ? LONE : 0) | (isShrunk ? SHRUNK : 0);
+        int allFlags = flags
+                | (gateway != null ? GATEWAY : 0)
+                | (spec.isLone() ? SINGLE_REPLICA : 0)
+                | (isShrunk ? SHRUNK : 0);
         boolean hasOptions = !spec.options().equals(PoolOptions.DEFAULT);
-        writer.vint31(spec.unitLength()).u8(all | (hasOptions ? OPTIONS : 0));
+        writer.vint31(spec.unitLength()).u8(allFlags | (hasOptions ? OPTIONS : 0));
         if (gateway != null) {
             PrefixCodec.write(writer, gateway);
         }
@@ -98,20 +101,20 @@ public final class PoolEntryCodec {
     }
 
     private static PoolExtent readExtent(ByteReader reader, Prefix cidr) {
-        PoolExtent read = new PoolExtent(PrefixCodec.read(reader), CommandCodec.readOptional(reader));
-        if (read.equals(PoolExtent.of(cidr))) {
+        PoolExtent decoded = new PoolExtent(PrefixCodec.read(reader), CommandCodec.readOptional(reader));
+        if (decoded.equals(PoolExtent.of(cidr))) {
             throw reader.malformed("The SHRUNK flag is set, but the pool has the default extent");
         }
-        return read;
+        return decoded;
     }
 
     private static void writeTerms(ByteWriter writer, PoolTerms terms) {
         writer.u8(terms.policy().code()).u8(terms.holdPolicy().code());
         writer.vint(terms.holdSeconds()).vint(terms.quarantineSeconds()).vint(terms.declineSeconds());
         writer.vint(terms.offerSeconds()).vint31(terms.subscriberLimit()).vint(terms.historySeconds());
-        boolean isWatched = !terms.thresholds().equals(Thresholds.NONE);
-        writer.u8((terms.draining() ? DRAINING : 0) | (isWatched ? THRESHOLDS : 0));
-        if (isWatched) {
+        boolean hasThresholds = !terms.thresholds().equals(Thresholds.NONE);
+        writer.u8((terms.draining() ? DRAINING : 0) | (hasThresholds ? THRESHOLDS : 0));
+        if (hasThresholds) {
             ListCodec.write(writer, terms.thresholds().percents(), ByteWriter::vint31);
             writer.vint31(terms.thresholds().hysteresis());
         }
@@ -144,30 +147,30 @@ public final class PoolEntryCodec {
     }
 
     private static Thresholds readThresholds(ByteReader reader) {
-        Thresholds read = new Thresholds(ListCodec.read(reader, 1, ByteReader::vint31), reader.vint31());
-        if (read.equals(Thresholds.NONE)) {
+        Thresholds decoded = new Thresholds(ListCodec.read(reader, 1, ByteReader::vint31), reader.vint31());
+        if (decoded.equals(Thresholds.NONE)) {
             throw reader.malformed("The THRESHOLDS flag is set, but the pool has no thresholds");
         }
-        return read;
+        return decoded;
     }
 
     static PoolSpec readSpec(ByteReader reader) {
-        Flagged read = readFlagged(reader);
-        if ((read.flags & RETURNING) != 0) {
+        SpecWithFlags decoded = readSpecWithFlags(reader);
+        if ((decoded.flags & RETURNING) != 0) {
             throw reader.malformed("The RETURNING flag is not allowed on a pool specification");
         }
-        return read.spec;
+        return decoded.spec;
     }
 
-    private record Flagged(PoolSpec spec, int flags) {}
+    private record SpecWithFlags(PoolSpec spec, int flags) {}
 
-    private static Flagged readFlagged(ByteReader reader) {
+    private static SpecWithFlags readSpecWithFlags(ByteReader reader) {
         String id = reader.string();
         String space = reader.string();
         Prefix cidr = PrefixCodec.read(reader);
         int unitLength = reader.vint31();
         int flags = reader.u8();
-        if ((flags & ~(GATEWAY | LONE | RETURNING | SHRUNK | OPTIONS)) != 0) {
+        if ((flags & ~(GATEWAY | SINGLE_REPLICA | RETURNING | SHRUNK | OPTIONS)) != 0) {
             throw reader.malformed("Unknown pool flags " + flags);
         }
         Prefix gateway = (flags & GATEWAY) != 0 ? PrefixCodec.read(reader) : null;
@@ -188,10 +191,10 @@ public final class PoolEntryCodec {
                 metadata,
                 terms,
                 PrefixCodec.read(reader),
-                (flags & LONE) != 0 ? 1 : 0,
+                (flags & SINGLE_REPLICA) != 0 ? 1 : 0,
                 (flags & SHRUNK) != 0 ? readExtent(reader, cidr) : PoolExtent.of(cidr),
                 (flags & OPTIONS) != 0 ? PoolOptionsCodec.read(reader) : PoolOptions.DEFAULT);
-        return new Flagged(spec, flags);
+        return new SpecWithFlags(spec, flags);
     }
 
     private static Map<String, String> readMetadata(ByteReader reader) {

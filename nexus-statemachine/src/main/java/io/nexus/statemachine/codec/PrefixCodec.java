@@ -18,14 +18,14 @@ public final class PrefixCodec {
     private PrefixCodec() {}
 
     public static void write(ByteWriter writer, Prefix prefix) {
-        int covered = covered(prefix.length());
+        int addressBytes = byteCount(prefix.length());
         if (prefix.family() == Family.IPV4) {
             writer.u8(prefix.length());
-            writeTop(writer, prefix.lo() << 32, covered);
+            writeHighBytes(writer, prefix.lo() << 32, addressBytes);
         } else {
             writer.u8(IPV6_BASE + prefix.length());
-            writeTop(writer, prefix.hi(), Math.min(covered, 8));
-            writeTop(writer, prefix.lo(), Math.max(covered - 8, 0));
+            writeHighBytes(writer, prefix.hi(), Math.min(addressBytes, 8));
+            writeHighBytes(writer, prefix.lo(), Math.max(addressBytes - 8, 0));
         }
     }
 
@@ -35,11 +35,11 @@ public final class PrefixCodec {
             throw reader.malformed("Invalid prefix family and length code " + code);
         }
         if (code < IPV6_BASE) {
-            return new Prefix(Family.IPV4, 0, readTop(reader, covered(code)) >>> 32, code);
+            return new Prefix(Family.IPV4, 0, readHighBytes(reader, byteCount(code)) >>> 32, code);
         }
-        int covered = covered(code - IPV6_BASE);
-        long hi = readTop(reader, Math.min(covered, 8));
-        long lo = readTop(reader, Math.max(covered - 8, 0));
+        int addressBytes = byteCount(code - IPV6_BASE);
+        long hi = readHighBytes(reader, Math.min(addressBytes, 8));
+        long lo = readHighBytes(reader, Math.max(addressBytes - 8, 0));
         return new Prefix(Family.IPV6, hi, lo, code - IPV6_BASE);
     }
 
@@ -52,17 +52,17 @@ public final class PrefixCodec {
         return new AddressRange(read(reader), read(reader));
     }
 
-    private static int covered(int length) {
+    private static int byteCount(int length) {
         return (length + 7) / 8;
     }
 
-    private static void writeTop(ByteWriter writer, long bits, int count) {
+    private static void writeHighBytes(ByteWriter writer, long bits, int count) {
         for (int i = 0; i < count; i++) {
             writer.u8((int) (bits >>> (56 - 8 * i)) & 0xff);
         }
     }
 
-    private static long readTop(ByteReader reader, int count) {
+    private static long readHighBytes(ByteReader reader, int count) {
         long bits = 0;
         for (int i = 0; i < count; i++) {
             bits |= (long) reader.u8() << (56 - 8 * i);

@@ -37,7 +37,7 @@ final class RenewalCodec {
         writer.u8(isAttached ? CONFIRM_ATTACHED : CONFIRM).vint31(confirm.instance());
         IdentityCodec.write(writer, confirm.owner());
         CommandCodec.writeOptional(writer, confirm.prefix());
-        writer.u8(CommandCodec.code(confirm.type())).vint(confirm.ttlSeconds());
+        writer.u8(CommandCodec.allocTypeCode(confirm.type())).vint(confirm.ttlSeconds());
         if (isAttached) {
             AllocationCodec.writeAttachment(writer, confirm.attachment());
         }
@@ -64,7 +64,7 @@ final class RenewalCodec {
                         reader.vint31(),
                         IdentityCodec.read(reader),
                         CommandCodec.readOptional(reader),
-                        CommandCodec.type(reader.u8()),
+                        CommandCodec.allocTypeOf(reader.u8()),
                         reader.vint(),
                         type == CONFIRM ? Attachment.NONE : readAttachment(reader));
         };

@@ -73,7 +73,7 @@ final class RestoreCodec {
                         reader.vint(),
                         reader.vint(),
                         ListCodec.read(reader, ROW_BYTES_MIN, in -> new RowChange(in.bytes(), in.bytes())),
-                        stage(reader));
+                        readStage(reader));
             case PLACE_POOL -> readPlace(reader);
             case GROUP -> new RestoreGroup(GroupEntryCodec.read(reader));
             case ISP -> new RestoreIsp(IspEntryCodec.read(reader));
@@ -83,11 +83,11 @@ final class RestoreCodec {
     }
 
     private static void writeBegin(ByteWriter writer, BeginRestore begin) {
-        boolean isWhole = begin.historyFromMillis() == 0;
-        PoolEntryCodec.write(writer.u8(isWhole ? BEGIN : BEGIN_HISTORY), begin.pool());
+        boolean hasFullHistory = begin.historyFromMillis() == 0;
+        PoolEntryCodec.write(writer.u8(hasFullHistory ? BEGIN : BEGIN_HISTORY), begin.pool());
         writer.bool(begin.ended()).u64(begin.backup());
         writer.vint31(begin.floor()).vint(begin.cursor()).vint31(begin.crossed());
-        if (!isWhole) {
+        if (!hasFullHistory) {
             writer.vint(begin.historyFromMillis());
         }
     }
@@ -114,7 +114,7 @@ final class RestoreCodec {
         return new PlacePool(origin, pool, ended, nodes);
     }
 
-    private static Restoration.Stage stage(ByteReader reader) {
+    private static Restoration.Stage readStage(ByteReader reader) {
         int stage = reader.u8();
         if (stage >= Restoration.Stage.values().length) {
             throw reader.malformed("Unknown restore stage " + stage);
@@ -131,22 +131,23 @@ final class RestoreCodec {
         ListCodec.write(
                 writer,
                 restored.leftOut(),
-                (out, left) -> out.vint31(left.row()).u8(left.why().ordinal()).string(left.by()));
+                (out, skipped) ->
+                        out.vint31(skipped.row()).u8(skipped.why().ordinal()).string(skipped.by()));
     }
 
     static Restored readOutcome(ByteReader reader) {
         long backup = reader.u64();
-        Restoration.Stage stage = stage(reader);
+        Restoration.Stage stage = readStage(reader);
         Restoration restoration = new Restoration(backup, stage, reader.bool(), reader.vint(), reader.vint());
         return new Restored(restoration, ListCodec.read(reader, LEFT_OUT_BYTES_MIN, RestoreCodec::readLeftOut));
     }
 
     private static LeftOut readLeftOut(ByteReader reader) {
         int row = reader.vint31();
-        int why = reader.u8();
-        if (why >= LeftOut.Why.values().length) {
-            throw reader.malformed("Unknown reason for a skipped row: " + why);
+        int reason = reader.u8();
+        if (reason >= LeftOut.Why.values().length) {
+            throw reader.malformed("Unknown reason for a skipped row: " + reason);
         }
-        return new LeftOut(row, LeftOut.Why.values()[why], reader.string());
+        return new LeftOut(row, LeftOut.Why.values()[reason], reader.string());
     }
 }

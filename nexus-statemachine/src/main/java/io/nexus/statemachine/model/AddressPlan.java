@@ -49,7 +49,7 @@ public final class AddressPlan {
         widest = spec.extent().widest();
         origin = spec.origin();
         unitLength = spec.unitLength();
-        Prefix part = spec.staying();
+        Prefix retained = spec.staying();
         int unitBits = unitLength - widest.length();
         if (unitBits < 0
                 || unitBits > UNIT_BITS_MAX
@@ -61,8 +61,8 @@ public final class AddressPlan {
             throw new IllegalArgumentException("CIDR " + cidr + " is inconsistent with the pool's original CIDR "
                     + origin + " and its widest CIDR " + widest + ".");
         }
-        if (!cidr.contains(part) || part.length() > unitLength) {
-            throw new IllegalArgumentException("CIDR " + cidr + " cannot shrink to " + part + ".");
+        if (!cidr.contains(retained) || retained.length() > unitLength) {
+            throw new IllegalArgumentException("CIDR " + cidr + " cannot shrink to " + retained + ".");
         }
         this.unitCount = 1L << unitBits;
         this.withheld = List.of();
@@ -71,15 +71,15 @@ public final class AddressPlan {
         this.staying = List.of();
     }
 
-    private AddressPlan(AddressPlan whole, List<UnitRange> own, List<UnitRange> staying, List<UnitRange> withheld) {
-        this.spec = whole.spec;
-        this.cidr = whole.cidr;
-        this.widest = whole.widest;
+    private AddressPlan(AddressPlan base, List<UnitRange> own, List<UnitRange> staying, List<UnitRange> withheld) {
+        this.spec = base.spec;
+        this.cidr = base.cidr;
+        this.widest = base.widest;
         this.own = List.copyOf(own);
         this.staying = List.copyOf(staying);
-        this.origin = whole.origin;
-        this.unitLength = whole.unitLength;
-        this.unitCount = whole.unitCount;
+        this.origin = base.origin;
+        this.unitLength = base.unitLength;
+        this.unitCount = base.unitCount;
         this.withheld = List.copyOf(withheld);
         this.allocatable =
                 unitCount - withheld.stream().mapToLong(UnitRange::count).sum();
@@ -92,10 +92,10 @@ public final class AddressPlan {
      *     reports the same problems without throwing
      */
     public static AddressPlan of(PoolSpec spec) {
-        AddressPlan whole = new AddressPlan(spec);
-        List<UnitRange> own = merged(new ArrayList<>(whole.units(spec.addresses())));
-        List<UnitRange> staying = merged(new ArrayList<>(whole.units(spec.stayingAddresses())));
-        return new AddressPlan(whole, own, staying, merged(whole.neverHandedOut(staying)));
+        AddressPlan base = new AddressPlan(spec);
+        List<UnitRange> own = merged(new ArrayList<>(base.units(spec.addresses())));
+        List<UnitRange> staying = merged(new ArrayList<>(base.units(spec.stayingAddresses())));
+        return new AddressPlan(base, own, staying, merged(base.computeWithheld(staying)));
     }
 
     /**
@@ -223,14 +223,14 @@ public final class AddressPlan {
      */
     public OptionalLong unitContaining(Prefix prefix) {
         return prefix.length() >= unitLength && spec.contains(prefix)
-                ? OptionalLong.of(ordinal(prefix))
+                ? OptionalLong.of(unitNumber(prefix))
                 : OptionalLong.empty();
     }
 
     /** Like {@link #unitContaining(Prefix)}, but also covers addresses that the pool has given up by shrinking. */
     public OptionalLong unitOnceContaining(Prefix prefix) {
         return prefix.length() >= unitLength && spec.everOwned().contains(AddressRange.of(prefix))
-                ? OptionalLong.of(ordinal(prefix))
+                ? OptionalLong.of(unitNumber(prefix))
                 : OptionalLong.empty();
     }
 
@@ -242,25 +242,26 @@ public final class AddressPlan {
         if (!range.isInside(cidr)) {
             throw new IllegalArgumentException(range + " is not inside " + cidr + ".");
         }
-        long turned = ordinal(widest.firstAddress()); // XOR of a unit's number and its position in address order
-        long place = ordinal(range.first()) ^ turned;
-        long last = ordinal(range.last()) ^ turned;
-        if (turned == 0) {
-            return List.of(new UnitRange(place, last));
+        long numberingMask =
+                unitNumber(widest.firstAddress()); // XOR of a unit's number and its position in address order
+        long position = unitNumber(range.first()) ^ numberingMask;
+        long last = unitNumber(range.last()) ^ numberingMask;
+        if (numberingMask == 0) {
+            return List.of(new UnitRange(position, last));
         }
         List<UnitRange> ranges = new ArrayList<>();
-        while (place <= last) {
+        while (position <= last) {
             // The XOR maps a block that is aligned to its size onto one block, so take the largest that starts here.
-            long aligned = place == 0 ? unitCount : Long.lowestOneBit(place);
-            long size = Math.min(aligned, Long.highestOneBit(last - place + 1));
-            long first = (place ^ turned) & -size;
+            long aligned = position == 0 ? unitCount : Long.lowestOneBit(position);
+            long size = Math.min(aligned, Long.highestOneBit(last - position + 1));
+            long first = (position ^ numberingMask) & -size;
             ranges.add(new UnitRange(first, first + size - 1));
-            place += size;
+            position += size;
         }
         return ranges;
     }
 
-    private long ordinal(Prefix inside) {
+    private long unitNumber(Prefix inside) {
         int shift = cidr.family().bits() - unitLength;
         long hi = inside.hi() ^ origin.hi();
         long lo = inside.lo() ^ origin.lo();
@@ -287,17 +288,17 @@ public final class AddressPlan {
         return gaps;
     }
 
-    private List<UnitRange> neverHandedOut(List<UnitRange> stayingUnits) {
+    private List<UnitRange> computeWithheld(List<UnitRange> stayingUnits) {
         List<UnitRange> ranges = complement(stayingUnits);
-        Prefix part = spec.staying();
-        if (spec.isSubnet() && part.hasNetworkAddress()) {
-            ranges.add(single(ordinal(part.firstAddress())));
-            ranges.add(single(ordinal(part.lastAddress())));
+        Prefix retained = spec.staying();
+        if (spec.isSubnet() && retained.hasNetworkAddress()) {
+            ranges.add(single(unitNumber(retained.firstAddress())));
+            ranges.add(single(unitNumber(retained.lastAddress())));
         }
         if (spec.isSubnet()
-                && part.hasRouterAddress()
-                && unitLength == part.family().bits()) {
-            ranges.add(single(ordinal(part.firstAddress())));
+                && retained.hasRouterAddress()
+                && unitLength == retained.family().bits()) {
+            ranges.add(single(unitNumber(retained.firstAddress())));
         }
         Prefix gateway = spec.assumedGateway();
         if (gateway != null && (spec.isSubnet() || spec.contains(gateway))) {

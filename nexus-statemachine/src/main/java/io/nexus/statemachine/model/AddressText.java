@@ -31,7 +31,7 @@ public final class AddressText {
             return Parsed.bad(
                     "%s has no prefix length; write it as a CIDR, such as %s", Quoted.of(text), example(base));
         }
-        int length = length(text, slash + 1, base.family().bits());
+        int length = parseLength(text, slash + 1, base.family().bits());
         if (length < 0) {
             return Parsed.bad(
                     "prefix length %s in %s must be a number from 0 to %d",
@@ -80,13 +80,13 @@ public final class AddressText {
 
     /** Returns a valid prefix that starts at the address, to suggest in an error message. */
     private static Prefix example(Prefix base) {
-        int usual = base.family() == Family.IPV4 ? 24 : 56;
-        Prefix masked = Prefix.masked(base.family(), base.hi(), base.lo(), usual);
+        int typicalLength = base.family() == Family.IPV4 ? 24 : 56;
+        Prefix masked = Prefix.masked(base.family(), base.hi(), base.lo(), typicalLength);
         return masked.hi() == base.hi() && masked.lo() == base.lo() ? masked : base;
     }
 
     /** Parses the rest of the text as a prefix length. Returns -1 unless it is a plain decimal number from 0 to max. */
-    private static int length(String text, int from, int max) {
+    private static int parseLength(String text, int from, int max) {
         int digits = text.length() - from;
         if (digits < 1 || digits > 3 || (digits > 1 && text.charAt(from) == '0')) {
             return -1;

@@ -23,10 +23,10 @@ public record Attachment(String gateway, String circuit) {
      * Returns the attachment to store after a caller has reported one. A report that only omits parts of this
      * attachment changes nothing, because renewals often lack the circuit. Any other report replaces it.
      */
-    public Attachment after(Attachment told) {
-        boolean isSame = told.gateway.equals(gateway) || told.gateway.isEmpty();
-        boolean isLess = told.circuit.equals(circuit) || told.circuit.isEmpty();
-        return isSame && isLess ? this : told;
+    public Attachment after(Attachment reported) {
+        boolean gatewayMatches = reported.gateway.equals(gateway) || reported.gateway.isEmpty();
+        boolean circuitMatches = reported.circuit.equals(circuit) || reported.circuit.isEmpty();
+        return gatewayMatches && circuitMatches ? this : reported;
     }
 
     /** Returns false only if the subscriber is known to be at a different BNG. An empty argument matches any BNG. */

@@ -70,7 +70,7 @@ public record ClusterChanges(
 
     /** Replaces the move that has the same id. */
     public ClusterChanges advanced(SeatMove move) {
-        return replaced(known -> known.id() == move.id() ? move : known);
+        return mapMoves(existing -> existing.id() == move.id() ? move : existing);
     }
 
     /** Removes a finished or aborted move. */
@@ -93,17 +93,17 @@ public record ClusterChanges(
      */
     public ClusterChanges renamed(String oldNodeId, String newNodeId) {
         NodeStanding standing = standing(oldNodeId);
-        boolean concerned =
+        boolean isAffected =
                 standing != NodeStanding.ACTIVE || moves.stream().anyMatch(move -> move.concerns(oldNodeId));
-        if (!concerned) {
+        if (!isAffected) {
             return this;
         }
-        ClusterChanges moved = replaced(move -> move.renamed(oldNodeId, newNodeId));
+        ClusterChanges moved = mapMoves(move -> move.renamed(oldNodeId, newNodeId));
         return moved.without(oldNodeId)
                 .with(newNodeId, standing == NodeStanding.REMOVED ? NodeStanding.ACTIVE : standing);
     }
 
-    private ClusterChanges replaced(UnaryOperator<SeatMove> change) {
+    private ClusterChanges mapMoves(UnaryOperator<SeatMove> change) {
         return new ClusterChanges(
                 version + 1, standings, moves.stream().map(change).toList(), nextMove);
     }

@@ -92,16 +92,16 @@ public final class Ids {
     }
 
     public static @Nullable String poolProblem(String id) {
-        return problem(id, POOL_MAX);
+        return asciiIdProblem(id, POOL_MAX);
     }
 
     public static @Nullable String spaceProblem(String id) {
-        return problem(id, SPACE_MAX);
+        return asciiIdProblem(id, SPACE_MAX);
     }
 
     /** Checks a request id that the caller supplied. An empty id is invalid here. */
     public static @Nullable String requestProblem(String id) {
-        return problem(id, REQUEST_MAX);
+        return asciiIdProblem(id, REQUEST_MAX);
     }
 
     /**
@@ -114,7 +114,8 @@ public final class Ids {
         for (int i = 0; i < text.length(); position++) {
             int c = text.codePointAt(i);
             if (Character.isISOControl(c) || (c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE)) {
-                return "contains a control character or invalid Unicode: " + name(c) + " at position " + position;
+                return "contains a control character or invalid Unicode: " + describeCharacter(c) + " at position "
+                        + position;
             }
             bytes += c < 0x80 ? 1 : c < 0x800 ? 2 : c < 0x10000 ? 3 : 4;
             i += Character.charCount(c);
@@ -122,7 +123,7 @@ public final class Ids {
         return bytes <= bytesMax ? null : "has " + bytes + " bytes, but the limit is " + bytesMax;
     }
 
-    private static @Nullable String problem(String id, int max) {
+    private static @Nullable String asciiIdProblem(String id, int max) {
         if (id.isEmpty()) {
             return "must not be empty";
         }
@@ -134,7 +135,7 @@ public final class Ids {
                 return String.format(
                         Locale.ROOT,
                         "character %s at position %d of %s is not allowed; use a-z, A-Z, 0-9 and %s",
-                        name(id.codePointAt(i)),
+                        describeCharacter(id.codePointAt(i)),
                         i + 1,
                         Quoted.of(id),
                         "- _ . : @ /");
@@ -150,7 +151,7 @@ public final class Ids {
                 || PUNCTUATION.indexOf(c) >= 0;
     }
 
-    private static String name(int character) {
+    private static String describeCharacter(int character) {
         return character > 0x20 && character < 0x7f
                 ? Quoted.of(Character.toString(character))
                 : String.format(Locale.ROOT, "U+%04X", character);

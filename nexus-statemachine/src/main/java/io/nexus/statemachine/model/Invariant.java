@@ -6,21 +6,21 @@ import org.jspecify.annotations.Nullable;
 public final class Invariant {
     private Invariant() {}
 
-    public static void check(boolean holds, String format, Object... args) {
-        if (!holds) {
-            throw broken(format, args);
+    public static void check(boolean condition, String format, Object... args) {
+        if (!condition) {
+            throw violation(format, args);
         }
     }
 
     /** Returns the value, or throws {@link InvariantBroken} if it is null. */
     public static <T> T present(@Nullable T value, String format, Object... args) {
         if (value == null) {
-            throw broken(format, args);
+            throw violation(format, args);
         }
         return value;
     }
 
-    private static InvariantBroken broken(String format, Object... args) {
+    private static InvariantBroken violation(String format, Object... args) {
         return new InvariantBroken(String.format(format, args));
     }
 

@@ -13,19 +13,19 @@ final class Ipv4Text {
     static Parsed<Prefix> parse(String text) {
         String[] parts = text.split("\\.", -1);
         if (parts.length != 4) {
-            return bad(text, "it has %d numbers instead of 4", parts.length);
+            return invalid(text, "it has %d numbers instead of 4", parts.length);
         }
         long bits = 0;
         for (String part : parts) {
             if (!isNumber(part)) {
-                return bad(text, "%s is not a number from 0 to 255", Quoted.of(part));
+                return invalid(text, "%s is not a number from 0 to 255", Quoted.of(part));
             }
             if (part.length() > 1 && part.charAt(0) == '0') {
-                return bad(text, "%s has a leading zero, which some programs read as octal", Quoted.of(part));
+                return invalid(text, "%s has a leading zero, which some programs read as octal", Quoted.of(part));
             }
             int value = Integer.parseInt(part);
             if (value > 255) {
-                return bad(text, "%d is larger than 255", value);
+                return invalid(text, "%d is larger than 255", value);
             }
             bits = bits << 8 | value;
         }
@@ -41,7 +41,7 @@ final class Ipv4Text {
         return !part.isEmpty() && part.length() <= 3;
     }
 
-    private static Parsed<Prefix> bad(String text, String format, Object... args) {
+    private static Parsed<Prefix> invalid(String text, String format, Object... args) {
         return Parsed.bad("%s is not an IPv4 address: %s", Quoted.of(text), String.format(Locale.ROOT, format, args));
     }
 }

@@ -55,7 +55,7 @@ final class Ipv6Text {
     static Parsed<Prefix> parse(String text) {
         int gap = text.indexOf("::");
         if (gap >= 0 && text.indexOf("::", gap + 1) >= 0) {
-            return bad(text, "'::' may appear only once");
+            return invalid(text, "'::' may appear only once");
         }
         List<Integer> groups = new ArrayList<>(GROUPS);
         String problem = addGroups(gap < 0 ? text : text.substring(0, gap), gap < 0, groups);
@@ -64,10 +64,10 @@ final class Ipv6Text {
             problem = addGroups(text.substring(gap + 2), true, groups);
         }
         if (problem != null) {
-            return bad(text, problem);
+            return invalid(text, problem);
         }
         if (gap < 0 ? groups.size() != GROUPS : groups.size() >= GROUPS) {
-            return bad(
+            return invalid(
                     text,
                     "it has " + groups.size() + " groups"
                             + (gap < 0 ? " instead of 8" : " besides '::', but the limit is 7"));
@@ -75,7 +75,7 @@ final class Ipv6Text {
         while (groups.size() < GROUPS) {
             groups.add(before, 0);
         }
-        return checked(text, join(groups, 0), join(groups, 4));
+        return rejectIfMapped(text, join(groups, 0), join(groups, 4));
     }
 
     /** Appends the groups on one side of {@code ::}. Returns a description of the problem, or null. */
@@ -116,7 +116,7 @@ final class Ipv6Text {
         return bits;
     }
 
-    private static Parsed<Prefix> checked(String text, long hi, long lo) {
+    private static Parsed<Prefix> rejectIfMapped(String text, long hi, long lo) {
         if (hi == 0 && lo >>> 32 == 0xffff) {
             return Parsed.bad(
                     "%s is an IPv4-mapped IPv6 address; use the IPv4 address %s",
@@ -125,7 +125,7 @@ final class Ipv6Text {
         return Parsed.ok(new Prefix(Family.IPV6, hi, lo, 128));
     }
 
-    private static Parsed<Prefix> bad(String text, String why) {
-        return Parsed.bad("%s is not an IPv6 address: %s", Quoted.of(text), why);
+    private static Parsed<Prefix> invalid(String text, String reason) {
+        return Parsed.bad("%s is not an IPv6 address: %s", Quoted.of(text), reason);
     }
 }

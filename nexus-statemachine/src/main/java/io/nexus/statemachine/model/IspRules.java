@@ -27,12 +27,12 @@ public final class IspRules {
 
     public static List<FieldProblem> problems(IspSpec spec) {
         List<FieldProblem> problems = new ArrayList<>();
-        found(problems, "id", Ids.poolProblem(spec.id()));
-        found(problems, "name", Ids.attachmentProblem(spec.name(), NAME_BYTES_MAX));
-        found(problems, "realm", realmProblem(spec.realm()));
-        found(problems, "pools", poolsProblem(spec.pools()));
-        found(problems, "dns", dnsProblem(spec.dns()));
-        found(problems, "radius_attributes", attributesProblem(spec.attributes()));
+        addIfPresent(problems, "id", Ids.poolProblem(spec.id()));
+        addIfPresent(problems, "name", Ids.attachmentProblem(spec.name(), NAME_BYTES_MAX));
+        addIfPresent(problems, "realm", realmProblem(spec.realm()));
+        addIfPresent(problems, "pools", poolsProblem(spec.pools()));
+        addIfPresent(problems, "dns", dnsProblem(spec.dns()));
+        addIfPresent(problems, "radius_attributes", attributesProblem(spec.attributes()));
         return problems;
     }
 
@@ -78,7 +78,7 @@ public final class IspRules {
         return null;
     }
 
-    private static void found(List<FieldProblem> problems, String field, @Nullable String message) {
+    private static void addIfPresent(List<FieldProblem> problems, String field, @Nullable String message) {
         if (message != null) {
             problems.add(new FieldProblem(field, message));
         }

@@ -39,19 +39,20 @@ public final class PoolRules {
     }
 
     private void check() {
-        found("id", Ids.poolProblem(spec.id()));
-        found("prefix_length", spec.cidr().family() == Family.IPV4 ? unitProblemIpv4() : unitProblemIpv6());
-        found("gateway", gatewayProblem());
+        addIfPresent("id", Ids.poolProblem(spec.id()));
+        addIfPresent("prefix_length", spec.cidr().family() == Family.IPV4 ? unitProblemIpv4() : unitProblemIpv6());
+        addIfPresent("gateway", gatewayProblem());
         checkExclusions();
         checkDns();
-        found("space", Ids.spaceProblem(spec.space()));
-        found("default_ttl_seconds", ttlProblem());
+        addIfPresent("space", Ids.spaceProblem(spec.space()));
+        addIfPresent("default_ttl_seconds", ttlProblem());
         checkMetadata();
         checkTerms(spec.terms());
-        found("radius_attribute", radiusAttributeProblem());
-        boolean planIsPossible = problems.stream().noneMatch(problem -> isOfPlan(problem.field()));
-        if (planIsPossible && AddressPlan.of(spec).allocatable() == 0) {
-            found(spec.addressesField(), spec.addressesText() + " has no allocatable addresses: " + withheldText());
+        addIfPresent("radius_attribute", radiusAttributeProblem());
+        boolean canComputePlan = problems.stream().noneMatch(problem -> affectsAddressPlan(problem.field()));
+        if (canComputePlan && AddressPlan.of(spec).allocatable() == 0) {
+            addIfPresent(
+                    spec.addressesField(), spec.addressesText() + " has no allocatable addresses: " + withheldText());
         }
     }
 
@@ -68,7 +69,7 @@ public final class PoolRules {
         return attribute == null ? null : attribute.mismatch(spec.cidr().family(), spec.unitLength());
     }
 
-    private static boolean isOfPlan(String field) {
+    private static boolean affectsAddressPlan(String field) {
         return field.equals("prefix_length") || field.equals("gateway") || field.equals("exclusions");
     }
 
@@ -77,34 +78,34 @@ public final class PoolRules {
     }
 
     private @Nullable String unitProblemIpv6() {
-        int unit = spec.unitLength();
-        int whole = spec.cidr().length();
-        if (unit == 0) {
+        int unitLength = spec.unitLength();
+        int cidrLength = spec.cidr().length();
+        if (unitLength == 0) {
             return "is required for an IPv6 pool; give the length of each allocation, such as 56 or 128";
         }
-        if (unit < whole || unit > 128) {
-            return "must be between " + whole + " (the length of " + spec.cidr() + ") and 128, not " + unit;
+        if (unitLength < cidrLength || unitLength > 128) {
+            return "must be between " + cidrLength + " (the length of " + spec.cidr() + ") and 128, not " + unitLength;
         }
-        if (unit - whole > 32 && spec.range() != null) {
+        if (unitLength - cidrLength > 32 && spec.range() != null) {
             return String.format(
                     Locale.ROOT,
                     "%s covers the range and has 2^%d prefixes of /%d, but the limit is 2^32; choose a length"
                             + " up to %d, or split the range so that each part lies inside one /%d",
                     spec.cidr(),
-                    unit - whole,
-                    unit,
-                    whole + 32,
-                    unit - 32);
+                    unitLength - cidrLength,
+                    unitLength,
+                    cidrLength + 32,
+                    unitLength - 32);
         }
-        if (unit - whole > 32) {
+        if (unitLength - cidrLength > 32) {
             return String.format(
                     Locale.ROOT,
                     "%s has 2^%d prefixes of /%d, but the limit is 2^32; choose a length up to %d or a CIDR of /%d",
                     spec.cidr(),
-                    unit - whole,
-                    unit,
-                    whole + 32,
-                    unit - 32);
+                    unitLength - cidrLength,
+                    unitLength,
+                    cidrLength + 32,
+                    unitLength - 32);
         }
         return null;
     }
@@ -128,22 +129,22 @@ public final class PoolRules {
     }
 
     private void checkExclusions() {
-        if (tooMany("exclusions", spec.exclusions().size(), EXCLUSIONS_MAX)) {
+        if (reportIfTooMany("exclusions", spec.exclusions().size(), EXCLUSIONS_MAX)) {
             return;
         }
         for (AddressRange exclusion : spec.exclusions()) {
-            found(
+            addIfPresent(
                     "exclusions",
                     spec.addresses().contains(exclusion) ? null : exclusion + " is not inside " + spec.addressesText());
         }
     }
 
     private void checkDns() {
-        if (tooMany("dns", spec.dns().size(), DNS_MAX)) {
+        if (reportIfTooMany("dns", spec.dns().size(), DNS_MAX)) {
             return;
         }
         for (Prefix server : spec.dns()) {
-            found("dns", server.isAddress() ? null : server + " is not an address");
+            addIfPresent("dns", server.isAddress() ? null : server + " is not an address");
         }
     }
 
@@ -155,21 +156,21 @@ public final class PoolRules {
     }
 
     private void checkTerms(PoolTerms terms) {
-        found("hold_seconds", timeProblem(terms.holdSeconds()));
-        found("quarantine_seconds", timeProblem(terms.quarantineSeconds()));
-        found("decline_seconds", timeProblem(terms.declineSeconds()));
-        found("offer_seconds", timeProblem(terms.offerSeconds()));
-        found("history_seconds", timeProblem(terms.historySeconds()));
+        addIfPresent("hold_seconds", timeProblem(terms.holdSeconds()));
+        addIfPresent("quarantine_seconds", timeProblem(terms.quarantineSeconds()));
+        addIfPresent("decline_seconds", timeProblem(terms.declineSeconds()));
+        addIfPresent("offer_seconds", timeProblem(terms.offerSeconds()));
+        addIfPresent("history_seconds", timeProblem(terms.historySeconds()));
         checkThresholds(terms.thresholds());
     }
 
     private void checkThresholds(Thresholds thresholds) {
-        if (tooMany("thresholds", thresholds.percents().size(), THRESHOLDS_MAX)) {
+        if (reportIfTooMany("thresholds", thresholds.percents().size(), THRESHOLDS_MAX)) {
             return;
         }
         int lowest = thresholds.percents().stream().findFirst().orElse(Integer.MAX_VALUE);
         if (thresholds.hysteresis() >= lowest) {
-            found(
+            addIfPresent(
                     "threshold_hysteresis",
                     "must be below the lowest threshold (" + lowest + "), not " + thresholds.hysteresis());
         }
@@ -182,37 +183,37 @@ public final class PoolRules {
     }
 
     private void checkMetadata() {
-        if (tooMany("metadata", spec.metadata().size(), METADATA_ENTRIES_MAX)) {
+        if (reportIfTooMany("metadata", spec.metadata().size(), METADATA_ENTRIES_MAX)) {
             return;
         }
         for (Map.Entry<String, String> entry : spec.metadata().entrySet()) {
             String key = Quoted.of(entry.getKey());
-            found("metadata", entry.getKey().isEmpty() ? "has an empty key" : null);
-            found("metadata", textProblem("key " + key, entry.getKey(), METADATA_KEY_BYTES_MAX));
-            found("metadata", textProblem("value of " + key, entry.getValue(), METADATA_VALUE_BYTES_MAX));
+            addIfPresent("metadata", entry.getKey().isEmpty() ? "has an empty key" : null);
+            addIfPresent("metadata", textProblem("key " + key, entry.getKey(), METADATA_KEY_BYTES_MAX));
+            addIfPresent("metadata", textProblem("value of " + key, entry.getValue(), METADATA_VALUE_BYTES_MAX));
         }
     }
 
-    private static @Nullable String textProblem(String what, String text, int bytesMax) {
+    private static @Nullable String textProblem(String subject, String text, int bytesMax) {
         if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
-            return what + " is not valid Unicode: it has an unpaired surrogate";
+            return subject + " is not valid Unicode: it has an unpaired surrogate";
         }
         if (text.chars().anyMatch(Character::isISOControl)) {
-            return what + " has control characters";
+            return subject + " has control characters";
         }
         int bytes = text.getBytes(StandardCharsets.UTF_8).length;
-        return bytes <= bytesMax ? null : what + " has " + bytes + " bytes, but the limit is " + bytesMax;
+        return bytes <= bytesMax ? null : subject + " has " + bytes + " bytes, but the limit is " + bytesMax;
     }
 
-    private boolean tooMany(String field, int count, int max) {
+    private boolean reportIfTooMany(String field, int count, int max) {
         if (count <= max) {
             return false;
         }
-        found(field, "has " + count + " entries, but the limit is " + max);
+        addIfPresent(field, "has " + count + " entries, but the limit is " + max);
         return true;
     }
 
-    private void found(String field, @Nullable String message) {
+    private void addIfPresent(String field, @Nullable String message) {
         if (message != null) {
             problems.add(new FieldProblem(field, message));
         }

@@ -206,9 +206,9 @@ public record PoolSpec(
 
     /** Returns this pool with the address added to its exclusions. */
     public PoolSpec excluding(Prefix address) {
-        List<AddressRange> more = new ArrayList<>(exclusions);
-        more.add(new AddressRange(address, address));
-        return with(cidr, more, origin, replicas, extent);
+        List<AddressRange> extended = new ArrayList<>(exclusions);
+        extended.add(new AddressRange(address, address));
+        return with(cidr, extended, origin, replicas, extent);
     }
 
     /**

@@ -54,11 +54,11 @@ public record Prefix(Family family, long hi, long lo, int length) implements Com
 
     /** Returns the longest prefix that contains this prefix and another of the same family. */
     public Prefix commonPrefix(Prefix other) {
-        int unused = 128 - family.bits(); // an IPv4 address is the low half of lo
-        int equal = hi != other.hi
+        int paddingBits = 128 - family.bits(); // an IPv4 address is the low half of lo
+        int commonBits = hi != other.hi
                 ? Long.numberOfLeadingZeros(hi ^ other.hi)
                 : 64 + Long.numberOfLeadingZeros(lo ^ other.lo);
-        return masked(family, hi, lo, Math.min(equal - unused, Math.min(length, other.length)));
+        return masked(family, hi, lo, Math.min(commonBits - paddingBits, Math.min(length, other.length)));
     }
 
     public Prefix firstAddress() {

@@ -13,18 +13,18 @@ public record Thresholds(List<Integer> percents, int hysteresis) {
     public static final int HYSTERESIS_DEFAULT = 5;
     public static final Thresholds NONE = new Thresholds(List.of(), HYSTERESIS_DEFAULT);
 
-    private static final int ALL = 100;
+    private static final int PERCENT_MAX = 100;
 
     public Thresholds {
         percents = List.copyOf(percents);
         int last = 0;
         for (int percent : percents) {
-            if (percent <= last || percent > ALL) {
+            if (percent <= last || percent > PERCENT_MAX) {
                 throw new IllegalArgumentException("Thresholds must be ascending percentages from 1 to 100");
             }
             last = percent;
         }
-        if (hysteresis < 0 || hysteresis >= ALL) {
+        if (hysteresis < 0 || hysteresis >= PERCENT_MAX) {
             throw new IllegalArgumentException("The hysteresis must be between 0 and 99, not " + hysteresis);
         }
     }
@@ -40,8 +40,8 @@ public record Thresholds(List<Integer> percents, int hysteresis) {
     public int crossed(int crossed, long allocated, long size) {
         int highest = 0;
         for (int percent : percents) {
-            int falls = percent <= crossed ? Math.max(percent - hysteresis, 0) : percent;
-            if (size > 0 && allocated > 0 && allocated * ALL >= size * falls) {
+            int effectivePercent = percent <= crossed ? Math.max(percent - hysteresis, 0) : percent;
+            if (size > 0 && allocated > 0 && allocated * PERCENT_MAX >= size * effectivePercent) {
                 highest = percent;
             }
         }

@@ -179,7 +179,7 @@ final class CatalogueBooksTest {
     @Test
     void deletion_whoseNodeStopped_bindsNobody_onceItIsKnownThatThePoolIsAlive() {
         catalogue.applyAt(1_000, List.of(new BeginRemoval(poolA, 7)));
-        catalogue.applyAt(1_000 + Removals.ABANDONED_MILLIS, List.of(new GiveUpRemoval(poolA, 8, false)));
+        catalogue.applyAt(1_000 + PendingRemovals.ABANDONED_MILLIS, List.of(new GiveUpRemoval(poolA, 8, false)));
         assertRejected(catalogue.apply(new PutIsp(isp("acme", "", "a"), -1)), Reason.POOL_SEALED, "pools");
         catalogue.apply(new GiveUpRemoval(poolA, 9, true));
         assertThat(catalogue.apply(new PutIsp(isp("acme", "", "a"), -1))).isInstanceOf(IspAccepted.class);
@@ -196,7 +196,7 @@ final class CatalogueBooksTest {
     void deletions_thatWereGivenUp_areForgotten() {
         catalogue.applyAt(1_000, List.of(new GiveUpRemoval(poolA, 7, false), new GiveUpRemoval(poolA, 8, false)));
         int before = catalogue.rows.size();
-        catalogue.applyAt(1_000 + Removals.ABANDONED_MILLIS, List.of(new GiveUpRemoval(poolA, 9, false)));
+        catalogue.applyAt(1_000 + PendingRemovals.ABANDONED_MILLIS, List.of(new GiveUpRemoval(poolA, 9, false)));
         assertThat(catalogue.rows.size()).isEqualTo(before - 1);
         catalogue.apply(new Command.RemovePool(poolA));
         assertThat(catalogue.apply(new GiveUpRemoval(poolA, 9, false))).isEqualTo(Accepted.UNCHANGED);

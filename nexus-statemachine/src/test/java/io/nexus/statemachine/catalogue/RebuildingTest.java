@@ -225,7 +225,7 @@ class RebuildingTest {
         assertThat(pool(new Command.FindPool("instead"))).isEqualTo(instead);
         assertThat(pool(new Command.FindPool("wide")).spec().cidr()).isEqualTo(prefix("10.0.0.0/24"));
         assertThat(reason(new Command.FindPool("gone"))).isEqualTo(Reason.NO_SUCH_POOL);
-        assertThat(catalogue.rows.get(CatalogueKeys.told(1))).isNull();
+        assertThat(catalogue.rows.get(CatalogueKeys.poolsPage(1))).isNull();
         assertThat(catalogue.apply(page(2, 2, 2, shrunk))).isEqualTo(Accepted.UNCHANGED);
     }
 

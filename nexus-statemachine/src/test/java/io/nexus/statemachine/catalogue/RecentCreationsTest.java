@@ -57,7 +57,7 @@ class RecentCreationsTest {
             catalogue.apply(create(i));
         }
         int before = catalogue.rows.size();
-        long later = START + RecentCreations.KEEP_MILLIS;
+        long later = START + RecentCreations.RETENTION_MILLIS;
         for (int i = 20; i < 30; i++) {
             catalogue.applyAt(later, List.of(create(i)));
         }

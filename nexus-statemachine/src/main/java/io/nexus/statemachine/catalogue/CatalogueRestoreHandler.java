@@ -24,56 +24,56 @@ import org.jspecify.annotations.Nullable;
  * {@link PoolEntry#returning}, so its segment allocates nothing in it until the backup's allocations are loaded,
  * whichever command reaches the segment first. Single-threaded, like the engine.
  */
-final class CatalogueRestoring {
+final class CatalogueRestoreHandler {
     private static final byte[] DONE = {1};
 
     private final PoolIndex pools;
-    private final CatalogueBooks books;
-    private final Rebuilding rebuilding;
+    private final PoolReferences references;
+    private final CatalogueRecovery recovery;
     private final PoolCheck check;
-    private final PoolNumbers numbers;
-    private final LonePlacing lonePlacing;
+    private final PoolInstanceCounter instances;
+    private final SingleReplicaPlacer singleReplicaPlacer;
 
     /** Returns the reason why a pool with a new id cannot be added now, or null if it can. */
     @FunctionalInterface
     interface PoolCheck {
         @Nullable
-        Outcome refusal(PoolSpec spec);
+        Outcome checkNewPool(PoolSpec spec);
     }
 
     /** Chooses the node and segment for a single-replica pool. */
     @FunctionalInterface
-    interface LonePlacing {
+    interface SingleReplicaPlacer {
         /**
          * @param nodes the ids of the candidate nodes; empty for all nodes
          */
-        LonePlace choose(List<String> nodes, ClusterPlan plan, PendingRows pending);
+        SingleReplicaPlacement choose(List<String> nodes, ClusterPlan plan, PendingRows pending);
     }
 
-    CatalogueRestoring(
+    CatalogueRestoreHandler(
             PoolIndex pools,
-            CatalogueBooks books,
-            Rebuilding rebuilding,
+            PoolReferences references,
+            CatalogueRecovery recovery,
             PoolCheck check,
-            PoolNumbers numbers,
-            LonePlacing lonePlacing) {
+            PoolInstanceCounter instances,
+            SingleReplicaPlacer singleReplicaPlacer) {
         this.pools = pools;
-        this.books = books;
-        this.rebuilding = rebuilding;
+        this.references = references;
+        this.recovery = recovery;
         this.check = check;
-        this.numbers = numbers;
-        this.lonePlacing = lonePlacing;
+        this.instances = instances;
+        this.singleReplicaPlacer = singleReplicaPlacer;
     }
 
     Outcome decide(RestoreCommand command, ClusterPlan plan, PendingRows pending) {
         if (command instanceof PlacePool place) {
             return place(place, plan, pending);
         } else if (command instanceof RestoreGroup restore) {
-            return books.restore(restore.group(), plan.segmentCount(), pending);
+            return references.restore(restore.group(), plan.segmentCount(), pending);
         } else if (command instanceof RestoreIsp restore) {
-            return books.restore(restore.isp(), pending);
+            return references.restore(restore.isp(), pending);
         } else if (command instanceof NoteRecords note) {
-            return note(note, pending);
+            return noteRecords(note, pending);
         }
         return Rejected.because(
                 Reason.INVARIANT_BROKEN, "The meta group cannot restore the rows of a pool; only its segment can.");
@@ -90,24 +90,26 @@ final class CatalogueRestoring {
         if (existing != null) {
             return Accepted.of(false, existing);
         }
-        byte[] key = CatalogueKeys.past(place.origin(), place.pool().instance());
-        byte[] known = place.ended() ? pending.get(key) : null;
-        if (known != null) {
-            return Accepted.of(false, PoolEntryCodec.decode(ByteBuffer.wrap(known)));
+        byte[] key = CatalogueKeys.deletedPool(place.origin(), place.pool().instance());
+        byte[] stored = place.ended() ? pending.get(key) : null;
+        if (stored != null) {
+            return Accepted.of(false, PoolEntryCodec.decode(ByteBuffer.wrap(stored)));
         }
-        Outcome refusal = rebuilding.isUnsettled() ? Rebuilding.UNSETTLED : refusal(spec, place.ended());
+        Outcome refusal = recovery.isReconciliationPending()
+                ? CatalogueRecovery.RECONCILIATION_PENDING
+                : checkNewPool(spec, place.ended());
         if (refusal != null) {
             return refusal;
         }
         int segment = segment(place.pool(), plan);
         if (spec.isLone() && !place.ended()) {
-            LonePlace lone = lonePlace(place, plan, pending);
-            if (lone.refusal() != null) {
-                return lone.refusal();
+            SingleReplicaPlacement placement = placeSingleReplica(place, plan, pending);
+            if (placement.refusal() != null) {
+                return placement.refusal();
             }
-            segment = lone.segment();
+            segment = placement.segment();
         }
-        int instance = numbers.take(place.pool().instance(), pending);
+        int instance = instances.issue(place.pool().instance(), pending);
         PoolEntry entry = new PoolEntry(spec, instance, segment, place.pool().revision(), true);
         if (!place.ended()) {
             pools.add(entry);
@@ -120,34 +122,34 @@ final class CatalogueRestoring {
      * Places single-replica pools that shared a segment in the backup in one segment again, so that a pool group with
      * several of them finds a subscriber's allocation in any of them.
      */
-    private LonePlace lonePlace(PlacePool place, ClusterPlan plan, PendingRows pending) {
-        byte[] key = CatalogueKeys.loneHome(place.origin(), place.pool().segment());
-        byte[] known = pending.get(key);
-        int segment = known == null ? 0 : new ByteReader(known).u16();
+    private SingleReplicaPlacement placeSingleReplica(PlacePool place, ClusterPlan plan, PendingRows pending) {
+        byte[] key = CatalogueKeys.segmentMap(place.origin(), place.pool().segment());
+        byte[] stored = pending.get(key);
+        int segment = stored == null ? 0 : new ByteReader(stored).u16();
         if (plan.has(segment) && plan.isLone(segment)) {
-            return LonePlace.known(plan, segment);
+            return SingleReplicaPlacement.existing(plan, segment);
         }
-        LonePlace chosen = lonePlacing.choose(place.nodes(), plan, pending);
+        SingleReplicaPlacement chosen = singleReplicaPlacer.choose(place.nodes(), plan, pending);
         if (chosen.refusal() == null) {
             pending.put(key, new ByteWriter(2).u16(chosen.segment()).toByteArray());
         }
         return chosen;
     }
 
-    private static int segment(PoolEntry there, ClusterPlan plan) {
-        return there.segment() >= 1 && there.segment() <= plan.segmentCount()
-                ? there.segment()
-                : PoolPlacement.segment(plan.hashSeed(), there.spec().id(), plan.segmentCount());
+    private static int segment(PoolEntry backupEntry, ClusterPlan plan) {
+        return backupEntry.segment() >= 1 && backupEntry.segment() <= plan.segmentCount()
+                ? backupEntry.segment()
+                : PoolPlacement.segment(plan.hashSeed(), backupEntry.spec().id(), plan.segmentCount());
     }
 
-    private @Nullable Outcome refusal(PoolSpec spec, boolean ended) {
+    private @Nullable Outcome checkNewPool(PoolSpec spec, boolean ended) {
         if (ended) {
-            return CatalogueEngine.unworkable(spec);
+            return CatalogueEngine.checkAddressPlan(spec);
         }
-        return books.isGroup(spec.id()) ? GroupBook.taken(spec.id(), "group") : check.refusal(spec);
+        return references.isGroup(spec.id()) ? PoolGroupRegistry.idTaken(spec.id(), "group") : check.checkNewPool(spec);
     }
 
-    private static Outcome note(NoteRecords note, PendingRows pending) {
+    private static Outcome noteRecords(NoteRecords note, PendingRows pending) {
         byte[] key = CatalogueKeys.records(note.backup());
         if (pending.get(key) != null) {
             return Accepted.UNCHANGED;

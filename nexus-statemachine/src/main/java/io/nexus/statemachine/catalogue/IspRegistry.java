@@ -29,20 +29,20 @@ import org.jspecify.annotations.Nullable;
  * Stores and validates the ISP configurations of the catalogue. The pools and groups that an ISP lists must exist, and
  * cannot be deleted while it lists them. Single-threaded, like the engine.
  */
-final class IspBook {
+final class IspRegistry {
     /** The maximum number of ISPs. Every node keeps them all in memory. */
     static final int ISPS_MAX = 10_000;
 
-    private static final int ANY = -1;
+    private static final int ANY_REVISION = -1;
 
     private final PoolIndex pools;
-    private final GroupBook groups;
-    private final Removals removals;
+    private final PoolGroupRegistry groups;
+    private final PendingRemovals removals;
     private final Map<String, IspEntry> isps = new TreeMap<>();
-    private final Map<String, String> ispOfRealm = new HashMap<>(); // never iterated
+    private final Map<String, String> ispByRealm = new HashMap<>(); // never iterated
     private int lastRevision;
 
-    IspBook(PoolIndex pools, GroupBook groups, Removals removals) {
+    IspRegistry(PoolIndex pools, PoolGroupRegistry groups, PendingRemovals removals) {
         this.pools = pools;
         this.groups = groups;
         this.removals = removals;
@@ -50,7 +50,7 @@ final class IspBook {
 
     void load(Rows rows) {
         isps.clear();
-        ispOfRealm.clear();
+        ispByRealm.clear();
         byte[] last = rows.get(CatalogueKeys.lastIspRevision());
         lastRevision = last == null ? 0 : (int) new ByteReader(last).u32();
         rows.scan(
@@ -60,7 +60,7 @@ final class IspBook {
 
     /** Returns a rejection if an ISP lists the pool or group, or null. */
     @Nullable
-    Rejected inUse(String poolOrGroup) {
+    Rejected rejectIfInUse(String poolOrGroup) {
         for (IspEntry isp : isps.values()) {
             if (isp.spec().pools().contains(poolOrGroup)) {
                 return Rejected.because(
@@ -92,18 +92,18 @@ final class IspBook {
             return new IspAccepted(false, before);
         }
         int revision = before == null ? 0 : before.revision();
-        if (command.revision() != ANY && command.revision() != revision) {
+        if (command.revision() != ANY_REVISION && command.revision() != revision) {
             return mismatch(spec.id(), revision, command.revision());
         }
         if (before == null && isps.size() >= ISPS_MAX) {
             return Rejected.because(Reason.POOL_EXHAUSTED, "The catalogue is full: it has %d ISPs.", isps.size());
         }
-        Rejected problem = problem(spec);
+        Rejected problem = validate(spec);
         if (problem != null) {
             return problem;
         }
         if (before != null) {
-            ispOfRealm.remove(before.spec().realm(), spec.id());
+            ispByRealm.remove(before.spec().realm(), spec.id());
         }
         lastRevision = Math.max(lastRevision + 1, revisionMin);
         IspEntry entry = new IspEntry(spec, lastRevision);
@@ -126,7 +126,7 @@ final class IspBook {
         return put(new PutIsp(spec.withLoginPolicy(merged), command.put().revision()), 1, pending);
     }
 
-    private @Nullable Rejected problem(IspSpec spec) {
+    private @Nullable Rejected validate(IspSpec spec) {
         List<FieldProblem> problems = IspRules.problems(spec);
         if (!problems.isEmpty()) {
             return invalid(problems.get(0).field(), problems.get(0).message());
@@ -136,12 +136,12 @@ final class IspBook {
                 return new Rejected(Reason.NO_SUCH_POOL, "pools", "Pool or group '" + id + "' does not exist.");
             }
             PoolEntry pool = pools.byId(id);
-            Rejected ending = pool == null ? null : removals.refusal(pool);
-            if (ending != null) {
-                return ending;
+            Rejected beingDeleted = pool == null ? null : removals.rejectIfBeingDeleted(pool);
+            if (beingDeleted != null) {
+                return beingDeleted;
             }
         }
-        String other = spec.realm().isEmpty() ? null : ispOfRealm.get(spec.realm());
+        String other = spec.realm().isEmpty() ? null : ispByRealm.get(spec.realm());
         return other == null || other.equals(spec.id())
                 ? null
                 : new Rejected(
@@ -155,22 +155,22 @@ final class IspBook {
         if (entry == null) {
             return Accepted.UNCHANGED;
         }
-        if (command.revision() != ANY && command.revision() != entry.revision()) {
+        if (command.revision() != ANY_REVISION && command.revision() != entry.revision()) {
             return mismatch(command.id(), entry.revision(), command.revision());
         }
         isps.remove(command.id());
-        ispOfRealm.remove(entry.spec().realm(), command.id());
+        ispByRealm.remove(entry.spec().realm(), command.id());
         pending.delete(CatalogueKeys.isp(command.id()));
         return new IspAccepted(true, entry);
     }
 
     /** Drops references to deleted pools and groups, which a catalogue rebuilt from a stale replica may still have. */
-    void catchUp(PendingRows pending) {
+    void reconcile(PendingRows pending) {
         for (IspEntry isp : List.copyOf(isps.values())) {
             IspSpec spec = isp.spec();
-            List<String> left = spec.pools().stream().filter(this::exists).toList();
-            if (!left.equals(spec.pools())) {
-                put(new PutIsp(spec.withPools(left), ANY), 1, pending);
+            List<String> remaining = spec.pools().stream().filter(this::exists).toList();
+            if (!remaining.equals(spec.pools())) {
+                put(new PutIsp(spec.withPools(remaining), ANY_REVISION), 1, pending);
             }
         }
     }
@@ -182,17 +182,17 @@ final class IspBook {
     private void add(IspEntry entry) {
         isps.put(entry.spec().id(), entry);
         if (!entry.spec().realm().isEmpty()) {
-            ispOfRealm.put(entry.spec().realm(), entry.spec().id());
+            ispByRealm.put(entry.spec().realm(), entry.spec().id());
         }
     }
 
-    private static Rejected mismatch(String id, int revision, int wanted) {
+    private static Rejected mismatch(String id, int revision, int expected) {
         return Rejected.because(
                 Reason.VERSION_MISMATCH,
                 revision == 0 ? "ISP '%s' does not exist." : "ISP '%s' has revision %d, not %d.",
                 id,
                 revision,
-                wanted);
+                expected);
     }
 
     private static Rejected invalid(String field, String detail) {

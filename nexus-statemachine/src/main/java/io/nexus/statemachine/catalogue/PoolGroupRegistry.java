@@ -28,22 +28,22 @@ import org.jspecify.annotations.Nullable;
  * Stores and validates the pool groups of the catalogue. A pool cannot be deleted while a group lists it, so a group
  * never has a dangling reference. Pools and groups share one namespace. Single-threaded, like the engine.
  */
-final class GroupBook {
+final class PoolGroupRegistry {
     /** The maximum number of pool groups. Every node keeps them all in memory. */
     static final int GROUPS_MAX = 10_000;
 
-    static final int ANY = -1;
+    static final int ANY_REVISION = -1;
 
     /** The number of group instances, and of revisions per group, that a rebuilt catalogue assumes it may have lost. */
-    private static final int LOST_MAX = 1_024;
+    private static final int LOST_CHANGES_MAX = 1_024;
 
     private final PoolIndex pools;
-    private final Removals removals;
+    private final PendingRemovals removals;
     private final Map<String, GroupEntry> groups = new TreeMap<>();
     private final Map<Integer, GroupEntry> byInstance = new HashMap<>(); // never iterated
-    private int nextGroup = 1;
+    private int nextInstance = 1;
 
-    GroupBook(PoolIndex pools, Removals removals) {
+    PoolGroupRegistry(PoolIndex pools, PendingRemovals removals) {
         this.pools = pools;
         this.removals = removals;
     }
@@ -52,11 +52,11 @@ final class GroupBook {
         groups.clear();
         byInstance.clear();
         byte[] next = rows.get(CatalogueKeys.nextGroup());
-        nextGroup = next == null ? 1 : (int) new ByteReader(next).u32();
+        nextInstance = next == null ? 1 : (int) new ByteReader(next).u32();
         rows.scan(CatalogueKeys.prefix(CatalogueKeys.GROUP), (key, value) -> {
             GroupEntry group = GroupEntryCodec.decode(ByteBuffer.wrap(value));
             Invariant.check(
-                    group.instance() < nextGroup,
+                    group.instance() < nextInstance,
                     "pool group %s has an instance number that was never issued",
                     group.id());
             add(group);
@@ -70,7 +70,7 @@ final class GroupBook {
 
     /** Returns a rejection if a group lists the pool, or null. */
     @Nullable
-    Rejected inUse(String poolId) {
+    Rejected rejectIfInUse(String poolId) {
         for (GroupEntry group : groups.values()) {
             if (group.pools().contains(poolId)) {
                 return Rejected.because(
@@ -91,41 +91,42 @@ final class GroupBook {
     /**
      * Creates a pool group. A repeat with the same list of pools is accepted without a change.
      *
-     * @param backed the group's entry in a backup, whose home segment must exist; null for a new group
+     * @param fromBackup the group's entry in a backup, whose home segment must exist; null for a new group
      */
-    Outcome create(String id, List<String> members, @Nullable GroupEntry backed, PendingRows pending) {
+    Outcome create(String id, List<String> poolIds, @Nullable GroupEntry fromBackup, PendingRows pending) {
         GroupEntry existing = groups.get(id);
         if (existing != null) {
-            return existing.pools().equals(members) ? new GroupAccepted(false, existing) : taken(id, "group");
+            return existing.pools().equals(poolIds) ? new GroupAccepted(false, existing) : idTaken(id, "group");
         }
         if (pools.byId(id) != null) {
-            return taken(id, "pool");
+            return idTaken(id, "pool");
         }
-        if (groups.size() >= GROUPS_MAX || nextGroup == Integer.MAX_VALUE) {
+        if (groups.size() >= GROUPS_MAX || nextInstance == Integer.MAX_VALUE) {
             return Rejected.because(
                     Reason.POOL_EXHAUSTED, "The catalogue is full: it has %d pool groups.", groups.size());
         }
-        Rejected problem = problem(members);
+        Rejected problem = validatePools(poolIds);
         if (problem != null) {
             return problem;
         }
         PoolEntry first =
-                Invariant.present(pools.byId(members.get(0)), "the first pool of pool group %s is missing", id);
+                Invariant.present(pools.byId(poolIds.get(0)), "the first pool of pool group %s is missing", id);
         GroupEntry group = new GroupEntry(
                 id,
                 first.spec().space(),
                 first.spec().cidr().family(),
-                members,
-                backed == null ? nextGroup : Math.max(nextGroup, backed.instance()),
-                backed == null ? first.segment() : backed.home(),
-                backed == null ? 0 : backed.revision());
-        number(group.instance() + 1, pending);
+                poolIds,
+                fromBackup == null ? nextInstance : Math.max(nextInstance, fromBackup.instance()),
+                fromBackup == null ? first.segment() : fromBackup.home(),
+                fromBackup == null ? 0 : fromBackup.revision());
+        setNextInstance(group.instance() + 1, pending);
         return store(group, pending);
     }
 
-    private void number(int next, PendingRows pending) {
-        nextGroup = next;
-        pending.put(CatalogueKeys.nextGroup(), new ByteWriter().u32(nextGroup).toByteArray());
+    private void setNextInstance(int next, PendingRows pending) {
+        nextInstance = next;
+        pending.put(
+                CatalogueKeys.nextGroup(), new ByteWriter().u32(nextInstance).toByteArray());
     }
 
     /**
@@ -136,20 +137,20 @@ final class GroupBook {
      * whose id now belongs to a pool, was deleted or is lost. Instance numbers and revisions skip ahead, because home
      * segments store bindings by group instance and reject revisions older than the last one they saw.
      */
-    void catchUp(PendingRows pending) {
-        number((int) Math.min((long) nextGroup + LOST_MAX, Integer.MAX_VALUE), pending);
+    void reconcile(PendingRows pending) {
+        setNextInstance((int) Math.min((long) nextInstance + LOST_CHANGES_MAX, Integer.MAX_VALUE), pending);
         for (GroupEntry group : List.copyOf(groups.values())) {
-            List<String> left =
-                    group.pools().stream().filter(id -> isFor(group, id)).toList();
-            if (left.isEmpty() || pools.byId(group.id()) != null) {
+            List<String> remaining =
+                    group.pools().stream().filter(id -> isCompatible(group, id)).toList();
+            if (remaining.isEmpty() || pools.byId(group.id()) != null) {
                 remove(group.instance(), pending);
             } else {
-                store(group.after(left, group.revision() + LOST_MAX), pending);
+                store(group.after(remaining, group.revision() + LOST_CHANGES_MAX), pending);
             }
         }
     }
 
-    private boolean isFor(GroupEntry group, String poolId) {
+    private boolean isCompatible(GroupEntry group, String poolId) {
         PoolEntry pool = pools.byId(poolId);
         return pool != null
                 && pool.spec().space().equals(group.space())
@@ -164,7 +165,7 @@ final class GroupBook {
         if (group.pools().equals(command.pools())) {
             return new GroupAccepted(false, group);
         }
-        if (command.revision() != ANY && command.revision() != group.revision()) {
+        if (command.revision() != ANY_REVISION && command.revision() != group.revision()) {
             return Rejected.because(
                     Reason.VERSION_MISMATCH,
                     "Pool group '%s' has revision %d, not %d.",
@@ -172,13 +173,13 @@ final class GroupBook {
                     group.revision(),
                     command.revision());
         }
-        Rejected problem = problem(command.pools());
+        Rejected problem = validatePools(command.pools());
         if (problem != null) {
             return problem;
         }
         PoolEntry first = Invariant.present(
                 pools.byId(command.pools().get(0)), "the first pool of pool group %s is missing", group.id());
-        return isFor(group, first.spec().id())
+        return isCompatible(group, first.spec().id())
                 ? store(group.with(command.pools()), pending)
                 : invalid(
                         "pools",
@@ -186,7 +187,7 @@ final class GroupBook {
                                 + ".");
     }
 
-    private @Nullable Rejected problem(List<String> ids) {
+    private @Nullable Rejected validatePools(List<String> ids) {
         if (ids.isEmpty()) {
             return invalid("pools", "A pool group needs at least one pool.");
         }
@@ -206,9 +207,9 @@ final class GroupBook {
                         ? invalid("pools", "'" + id + "' is a pool group, and a group can contain only pools.")
                         : new Rejected(Reason.NO_SUCH_POOL, "pools", "Pool '" + id + "' does not exist.");
             }
-            Rejected ending = removals.refusal(pool);
-            if (ending != null) {
-                return ending;
+            Rejected beingDeleted = removals.rejectIfBeingDeleted(pool);
+            if (beingDeleted != null) {
+                return beingDeleted;
             }
             first = first == null ? pool : first;
             if (!pool.spec().space().equals(first.spec().space())) {
@@ -246,8 +247,8 @@ final class GroupBook {
     }
 
     /** Pools that all use the default for their length may differ, as in a group of /56 and /64 pools. */
-    private static @Nullable String attributeConflict(List<PoolSpec> members) {
-        PoolSpec named = members.stream()
+    private static @Nullable String attributeConflict(List<PoolSpec> poolIds) {
+        PoolSpec named = poolIds.stream()
                 .filter(pool -> pool.radiusAttribute() != null)
                 .findFirst()
                 .orElse(null);
@@ -255,7 +256,7 @@ final class GroupBook {
             return null;
         }
         RadiusAttribute attribute = RadiusAttribute.of(named);
-        for (PoolSpec pool : members) {
+        for (PoolSpec pool : poolIds) {
             if (RadiusAttribute.of(pool) != attribute) {
                 return "Pool '" + named.id() + "' uses " + attribute.text() + " and pool '" + pool.id() + "' uses "
                         + RadiusAttribute.of(pool).text()
@@ -297,11 +298,11 @@ final class GroupBook {
         return new GroupAccepted(true, group);
     }
 
-    static Rejected taken(String id, String what) {
+    static Rejected idTaken(String id, String kind) {
         return new Rejected(
                 Reason.POOL_EXISTS,
                 "id",
-                "'" + id + "' is already the id of a " + what + ". Choose another id, or delete the " + what
+                "'" + id + "' is already the id of a " + kind + ". Choose another id, or delete the " + kind
                         + " first.");
     }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param isNew whether the node must create the segment's Raft group
  * @param refusal the reason why the pool cannot be placed; null on success
  */
-record LonePlace(
+record SingleReplicaPlacement(
         ClusterPlan plan,
         int segment,
         String node,
@@ -30,28 +30,30 @@ record LonePlace(
         @Nullable Rejected refusal) {
 
     /** Returns the placement in an existing single-replica segment. */
-    static LonePlace known(ClusterPlan plan, int segment) {
-        return new LonePlace(plan, segment, plan.seats().get(segment).get(0), false, null);
+    static SingleReplicaPlacement existing(ClusterPlan plan, int segment) {
+        return new SingleReplicaPlacement(
+                plan, segment, plan.seats().get(segment).get(0), false, null);
     }
 
     /**
      * Chooses the node and segment for a new pool.
      *
-     * @param wanted the ids of the candidate nodes; empty for all nodes
+     * @param candidates the ids of the candidate nodes; empty for all nodes
      */
-    static LonePlace choose(List<String> wanted, RosterState roster, ClusterPlan plan, PoolIndex pools) {
-        List<String> serving = plan.nodes().stream()
+    static SingleReplicaPlacement choose(
+            List<String> candidates, ClusterState membership, ClusterPlan plan, PoolIndex pools) {
+        List<String> eligible = plan.nodes().stream()
                 .map(NodeEntry::nodeId)
-                .filter(node -> roster.changes().standing(node) == NodeStanding.ACTIVE)
-                .filter(node -> wanted.isEmpty() || wanted.contains(node))
+                .filter(node -> membership.changes().standing(node) == NodeStanding.ACTIVE)
+                .filter(node -> candidates.isEmpty() || candidates.contains(node))
                 .toList();
-        if (serving.isEmpty()) {
+        if (eligible.isEmpty()) {
             return refused(
                     plan, "The node cannot take new pools: it is joining, draining, leaving or not in the cluster.");
         }
-        Optional<String> chosen = serving.stream()
-                .filter(node -> mayGrow(plan) || lowest(plan, node) > 0)
-                .min(Comparator.comparing((String node) -> load(plan, node, pools))
+        Optional<String> chosen = eligible.stream()
+                .filter(node -> canAddSegment(plan) || firstSegmentOn(plan, node) > 0)
+                .min(Comparator.comparing((String node) -> poolCount(plan, node, pools))
                         .thenComparing(Comparator.naturalOrder()));
         if (chosen.isEmpty()) {
             return refused(
@@ -60,10 +62,10 @@ record LonePlace(
                             + ClusterPlan.LONE_MAX + ". Choose a node that already has a single-replica pool.");
         }
         String node = chosen.get();
-        int known = lowest(plan, node);
-        return known > 0
-                ? new LonePlace(plan, known, node, false, null)
-                : new LonePlace(grown(plan, node), plan.groupCount(), node, true, null);
+        int existingSegment = firstSegmentOn(plan, node);
+        return existingSegment > 0
+                ? new SingleReplicaPlacement(plan, existingSegment, node, false, null)
+                : new SingleReplicaPlacement(addSegment(plan, node), plan.groupCount(), node, true, null);
     }
 
     /**
@@ -71,8 +73,8 @@ record LonePlace(
      * surviving node. If the segment's Raft group still has a leader, the leader hands the group over to that node;
      * otherwise the segment is rebuilt like any other.
      */
-    static RosterState seated(RosterState roster, List<PoolEntry> pools) {
-        ClusterPlan plan = roster.plan();
+    static ClusterState addMissingSegments(ClusterState membership, List<PoolEntry> pools) {
+        ClusterPlan plan = membership.plan();
         int end = plan == null ? 0 : ClusterPlan.streamsMax(plan.segmentCount());
         int last = pools.stream()
                 .mapToInt(PoolEntry::segment)
@@ -80,41 +82,41 @@ record LonePlace(
                 .max()
                 .orElse(0);
         while (plan != null && !plan.has(last)) {
-            plan = grown(plan, plan.seats().get(META_SEGMENT).get(0));
+            plan = addSegment(plan, plan.seats().get(META_SEGMENT).get(0));
         }
-        return plan == null || plan.equals(roster.plan()) ? roster : roster.with(plan);
+        return plan == null || plan.equals(membership.plan()) ? membership : membership.with(plan);
     }
 
-    private static boolean mayGrow(ClusterPlan plan) {
+    private static boolean canAddSegment(ClusterPlan plan) {
         return plan.groupCount() < ClusterPlan.streamsMax(plan.segmentCount());
     }
 
-    private static ClusterPlan grown(ClusterPlan plan, String node) {
-        List<List<String>> seats = new ArrayList<>(plan.seats());
-        seats.add(List.of(node));
-        return plan.next(plan.nodes(), seats);
+    private static ClusterPlan addSegment(ClusterPlan plan, String node) {
+        List<List<String>> assignments = new ArrayList<>(plan.seats());
+        assignments.add(List.of(node));
+        return plan.next(plan.nodes(), assignments);
     }
 
     /** Returns the node's lowest single-replica segment, or 0 if it has none. */
-    private static int lowest(ClusterPlan plan, String node) {
+    private static int firstSegmentOn(ClusterPlan plan, String node) {
         return plan.segments()
-                .filter(segment -> isOn(plan, segment, node))
+                .filter(segment -> isSingleReplicaOn(plan, segment, node))
                 .findFirst()
                 .orElse(0);
     }
 
-    private static int load(ClusterPlan plan, String node, PoolIndex pools) {
+    private static int poolCount(ClusterPlan plan, String node, PoolIndex pools) {
         return plan.segments()
-                .filter(segment -> isOn(plan, segment, node))
+                .filter(segment -> isSingleReplicaOn(plan, segment, node))
                 .map(pools::countOf)
                 .sum();
     }
 
-    private static boolean isOn(ClusterPlan plan, int segment, String node) {
+    private static boolean isSingleReplicaOn(ClusterPlan plan, int segment, String node) {
         return plan.isLone(segment) && plan.seats().get(segment).contains(node);
     }
 
-    private static LonePlace refused(ClusterPlan plan, String why) {
-        return new LonePlace(plan, 0, "", false, new Rejected(Reason.INVALID_FIELD, "node", why));
+    private static SingleReplicaPlacement refused(ClusterPlan plan, String detail) {
+        return new SingleReplicaPlacement(plan, 0, "", false, new Rejected(Reason.INVALID_FIELD, "node", detail));
     }
 }

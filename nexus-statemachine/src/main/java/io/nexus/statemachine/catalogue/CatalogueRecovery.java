@@ -18,40 +18,40 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Decides and records the new incarnations of Raft groups that have lost their quorum. Single-threaded. */
-final class Rebuilding {
-    static final Rejected UNSETTLED = Rejected.because(
+final class CatalogueRecovery {
+    static final Rejected RECONCILIATION_PENDING = Rejected.because(
             Reason.SEGMENT_RECOVERING,
             "The catalogue was rebuilt and has not yet been reconciled with the segments. Try again.");
 
     /** A rebuilt catalogue's topology version starts at its incarnation shifted by this, above all earlier versions. */
     private static final int VERSION_BITS = 32;
 
-    private boolean unsettled;
+    private boolean reconciliationPending;
 
     void load(Rows rows) {
-        unsettled = rows.get(CatalogueKeys.unsettled()) != null;
+        reconciliationPending = rows.get(CatalogueKeys.unsettled()) != null;
     }
 
     /**
      * Returns whether the catalogue was rebuilt and does not know yet which instance numbers the segments use. No pool
      * or pool group can be created in that state.
      */
-    boolean isUnsettled() {
-        return unsettled;
+    boolean isReconciliationPending() {
+        return reconciliationPending;
     }
 
     /** Records a segment's new incarnation. A repeat of the same decision is accepted without a change. */
-    Outcome recover(Incarnation next, ClusterPlan plan, PendingRows pending, PlanStore store) {
+    Outcome recoverSegment(Incarnation next, ClusterPlan plan, PendingRows pending, PlanStore store) {
         byte[] stored = pending.get(CatalogueKeys.incarnation(next.segment()));
-        Incarnation known = stored == null ? null : IncarnationCodec.decode(ByteBuffer.wrap(stored));
-        if (next.equals(known)) {
+        Incarnation current = stored == null ? null : IncarnationCodec.decode(ByteBuffer.wrap(stored));
+        if (next.equals(current)) {
             return Accepted.UNCHANGED;
         }
-        Rejected refusal = refusal(next, known, plan);
+        Rejected refusal = validate(next, current, plan);
         if (refusal != null) {
             return refusal;
         }
-        enter(next, plan, plan.version() + 1, pending, store);
+        recordIncarnation(next, plan, plan.version() + 1, pending, store);
         return Accepted.CHANGED;
     }
 
@@ -59,14 +59,15 @@ final class Rebuilding {
      * Starts a new incarnation of the meta group itself, with the replicas that the survivors agreed on. The topology
      * version jumps, because nodes accept only higher versions and some may have one from the lost branch.
      */
-    Outcome begin(Incarnation next, ClusterPlan plan, PendingRows pending, PlanStore store) {
+    Outcome recoverMetaGroup(Incarnation next, ClusterPlan plan, PendingRows pending, PlanStore store) {
         byte[] stored = pending.get(CatalogueKeys.incarnation(next.segment()));
         if (stored != null && IncarnationCodec.decode(ByteBuffer.wrap(stored)).number() >= next.number()) {
             return Accepted.UNCHANGED; // a duplicate, proposed before the first was applied
         }
-        enter(next, plan, Math.max(plan.version() + 1, (long) next.number() << VERSION_BITS), pending, store);
+        recordIncarnation(
+                next, plan, Math.max(plan.version() + 1, (long) next.number() << VERSION_BITS), pending, store);
         if (next.holding()) {
-            unsettled = true;
+            reconciliationPending = true;
             pending.put(
                     CatalogueKeys.unsettled(),
                     new ByteWriter().u32(next.number()).toByteArray());
@@ -74,15 +75,16 @@ final class Rebuilding {
         return Accepted.CHANGED;
     }
 
-    void settled(PendingRows pending) {
-        unsettled = false;
+    void markReconciled(PendingRows pending) {
+        reconciliationPending = false;
         pending.delete(CatalogueKeys.unsettled());
     }
 
-    private static void enter(Incarnation next, ClusterPlan plan, long version, PendingRows pending, PlanStore store) {
+    private static void recordIncarnation(
+            Incarnation next, ClusterPlan plan, long version, PendingRows pending, PlanStore store) {
         pending.put(CatalogueKeys.incarnation(next.segment()), IncarnationCodec.encode(next));
-        List<List<String>> seats = new ArrayList<>(plan.seats());
-        seats.set(next.segment(), next.members());
+        List<List<String>> assignments = new ArrayList<>(plan.seats());
+        assignments.set(next.segment(), next.members());
         store.store(
                 next.segment(),
                 new ClusterPlan(
@@ -93,12 +95,12 @@ final class Rebuilding {
                         plan.hashSeed(),
                         plan.formatVersion(),
                         plan.virtualNodes(),
-                        seats),
+                        assignments),
                 pending);
     }
 
-    private static @Nullable Rejected refusal(Incarnation next, @Nullable Incarnation known, ClusterPlan plan) {
-        int last = known == null ? 1 : known.number();
+    private static @Nullable Rejected validate(Incarnation next, @Nullable Incarnation current, ClusterPlan plan) {
+        int last = current == null ? 1 : current.number();
         if (next.segment() < 1 || !plan.has(next.segment()) || next.number() <= last) {
             return Rejected.because(
                     Reason.INVALID_FIELD,
@@ -107,8 +109,8 @@ final class Rebuilding {
                     last,
                     next.number());
         }
-        Set<String> roster = plan.nodes().stream().map(NodeEntry::nodeId).collect(Collectors.toSet());
-        return roster.containsAll(next.members())
+        Set<String> nodeIds = plan.nodes().stream().map(NodeEntry::nodeId).collect(Collectors.toSet());
+        return nodeIds.containsAll(next.members())
                 ? null
                 : Rejected.because(
                         Reason.INVALID_FIELD, "At least one of the nodes %s is not in the cluster.", next.members());

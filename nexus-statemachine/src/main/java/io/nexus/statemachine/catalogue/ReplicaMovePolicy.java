@@ -1,8 +1,8 @@
 package io.nexus.statemachine.catalogue;
 
-import static io.nexus.statemachine.catalogue.RosterDecision.changed;
-import static io.nexus.statemachine.catalogue.RosterDecision.refused;
-import static io.nexus.statemachine.catalogue.RosterDecision.unchanged;
+import static io.nexus.statemachine.catalogue.MembershipDecision.changed;
+import static io.nexus.statemachine.catalogue.MembershipDecision.refused;
+import static io.nexus.statemachine.catalogue.MembershipDecision.unchanged;
 
 import io.nexus.statemachine.command.Command.AdvanceMove;
 import io.nexus.statemachine.command.Command.BeginMove;
@@ -21,25 +21,27 @@ import org.jspecify.annotations.Nullable;
  * states its preconditions and has no effect if they do not hold. These rules affect only placement, not safety: a Raft
  * group changes its configuration through its own log alone. Pure.
  */
-record MoveRules(RosterState state, ClusterPlan plan, long clockMillis) {
+record ReplicaMovePolicy(ClusterState state, ClusterPlan plan, long clockMillis) {
 
-    RosterDecision begin(BeginMove command) {
-        SeatMove known = changes().moveOf(command.segment());
-        if (known != null && known.from().equals(command.from()) && known.to().equals(command.to())) {
+    MembershipDecision begin(BeginMove command) {
+        SeatMove existing = changes().moveOf(command.segment());
+        if (existing != null
+                && existing.from().equals(command.from())
+                && existing.to().equals(command.to())) {
             return unchanged(state);
         }
-        String problem = problem(command, known);
+        String problem = problem(command, existing);
         if (!problem.isEmpty()) {
             return refused(state, "segment", "%s", problem);
         }
         boolean shrinks = command.to().isEmpty();
         Phase first = shrinks ? Phase.SWITCH : Phase.PREPARE;
-        RosterState next =
+        ClusterState next =
                 state.with(changes().begin(command.segment(), command.from(), command.to(), first, clockMillis));
-        return changed(shrinks ? reseated(next, command.segment(), command.from(), "") : next);
+        return changed(shrinks ? reassign(next, command.segment(), command.from(), "") : next);
     }
 
-    private String problem(BeginMove command, @Nullable SeatMove known) {
+    private String problem(BeginMove command, @Nullable SeatMove existing) {
         int segment = command.segment();
         if (command.planVersion() != plan.version()) {
             return "The topology has changed since the move was proposed.";
@@ -47,39 +49,39 @@ record MoveRules(RosterState state, ClusterPlan plan, long clockMillis) {
         if (!plan.has(segment)) {
             return "Segment " + segment + " does not exist.";
         }
-        if (known != null) {
+        if (existing != null) {
             return "A replica of segment " + segment + " is already moving.";
         }
         if (changes().moves().size() >= ClusterChanges.MOVES_MAX) {
             return "The cluster is already moving " + ClusterChanges.MOVES_MAX + " replicas, which is the limit.";
         }
-        List<String> seats = plan.seats().get(segment);
-        if (!command.from().isEmpty() && !seats.contains(command.from())) {
+        List<String> replicas = plan.seats().get(segment);
+        if (!command.from().isEmpty() && !replicas.contains(command.from())) {
             return "Node " + command.from() + " has no voting replica of segment " + segment + ".";
         }
         if (command.to().isEmpty()) {
-            return seats.size() > 1 && !command.from().isEmpty()
+            return replicas.size() > 1 && !command.from().isEmpty()
                     ? ""
                     : "Segment " + segment + " must keep its last voting replica.";
         }
-        boolean may = plan.names(command.to())
+        boolean isEligible = plan.names(command.to())
                 && changes().standing(command.to()) == NodeStanding.ACTIVE
-                && !seats.contains(command.to());
-        return may
+                && !replicas.contains(command.to());
+        return isEligible
                 ? ""
                 : "Node " + command.to() + " cannot take a voting replica of segment " + segment
                         + ": it is not an active member, or already has one.";
     }
 
-    RosterDecision advance(AdvanceMove command) {
+    MembershipDecision advance(AdvanceMove command) {
         SeatMove move = changes().move(command.moveId());
         if (move == null || move.phase() != command.done()) {
             return unchanged(state);
         }
         if (command.giveUp()) {
-            RosterState without = state.with(changes().ended(move.id()));
+            ClusterState aborted = state.with(changes().ended(move.id()));
             if (move.phase() == Phase.PREPARE) {
-                return changed(without);
+                return changed(aborted);
             }
             // The target failed before it joined the Raft group, so revert the topology to the actual replicas.
             return move.shrinks()
@@ -88,11 +90,11 @@ record MoveRules(RosterState state, ClusterPlan plan, long clockMillis) {
                             "move",
                             "The move cannot be aborted: segment %d has already dropped the replica.",
                             move.segment())
-                    : changed(reseated(without, move.segment(), move.to(), move.from()));
+                    : changed(reassign(aborted, move.segment(), move.to(), move.from()));
         }
         return switch (move.phase()) {
             case PREPARE ->
-                changed(reseated(
+                changed(reassign(
                         state.with(changes().advanced(move.at(Phase.SWITCH))), move.segment(), move.from(), move.to()));
             case SWITCH ->
                 changed(state.with(
@@ -101,7 +103,7 @@ record MoveRules(RosterState state, ClusterPlan plan, long clockMillis) {
         };
     }
 
-    RosterDecision prefer(PreferOwner command) {
+    MembershipDecision preferLeader(PreferOwner command) {
         if (command.planVersion() != plan.version()
                 || !plan.has(command.segment())
                 || !plan.seats().get(command.segment()).contains(command.nodeId())) {
@@ -110,8 +112,8 @@ record MoveRules(RosterState state, ClusterPlan plan, long clockMillis) {
         if (plan.seats().get(command.segment()).get(0).equals(command.nodeId())) {
             return unchanged(state);
         }
-        return changed(state.with(plan.reseated(command.segment(), seats -> {
-            List<String> next = new ArrayList<>(seats);
+        return changed(state.with(plan.reseated(command.segment(), replicas -> {
+            List<String> next = new ArrayList<>(replicas);
             next.remove(command.nodeId());
             next.add(0, command.nodeId());
             return next;
@@ -119,9 +121,9 @@ record MoveRules(RosterState state, ClusterPlan plan, long clockMillis) {
     }
 
     /** Updates the segment's replica assignments. The target takes the source's position in the leader preference. */
-    private RosterState reseated(RosterState before, int segment, String from, String to) {
-        return before.with(plan.reseated(segment, seats -> {
-            List<String> next = new ArrayList<>(seats);
+    private ClusterState reassign(ClusterState before, int segment, String from, String to) {
+        return before.with(plan.reseated(segment, replicas -> {
+            List<String> next = new ArrayList<>(replicas);
             if (from.isEmpty()) {
                 next.add(to);
             } else if (to.isEmpty()) {

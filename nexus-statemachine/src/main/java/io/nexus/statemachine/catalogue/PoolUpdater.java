@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  * Applies updates to the pools of the catalogue. A shrinking pool keeps its whole CIDR until its segment reports that
  * the part being given up is unused. Single-threaded, like the engine.
  */
-final class PoolChanges {
+final class PoolUpdater {
     private final PoolIndex pools;
-    private final CatalogueBooks books;
+    private final PoolReferences references;
 
-    PoolChanges(PoolIndex pools, CatalogueBooks books) {
+    PoolUpdater(PoolIndex pools, PoolReferences references) {
         this.pools = pools;
-        this.books = books;
+        this.references = references;
     }
 
     Outcome update(UpdatePool command, PendingRows pending) {
@@ -34,18 +34,18 @@ final class PoolChanges {
         if (entry == null) {
             return CatalogueEngine.noSuchPool(command.spec().id());
         }
-        PoolSpec wanted = command.spec().after(entry.spec());
-        if (wanted.equals(entry.spec())) {
+        PoolSpec requested = command.spec().after(entry.spec());
+        if (requested.equals(entry.spec())) {
             return Accepted.of(false, entry);
         }
         if (entry.revision() != command.revision()) {
-            return changed(entry);
+            return concurrentChange(entry);
         }
-        Rejected problem = PoolAmendment.problem(entry.spec(), wanted);
-        if (problem == null && wanted.radiusAttribute() != entry.spec().radiusAttribute()) {
-            problem = books.groupConflict(wanted);
+        Rejected problem = PoolUpdateValidator.validate(entry.spec(), requested);
+        if (problem == null && requested.radiusAttribute() != entry.spec().radiusAttribute()) {
+            problem = references.groupConflict(requested);
         }
-        return problem == null ? revise(entry, entry.changed(wanted), pending) : problem;
+        return problem == null ? revise(entry, entry.changed(requested), pending) : problem;
     }
 
     /** Completes a shrink after the segment has reported that the part being given up is unused. */
@@ -55,7 +55,7 @@ final class PoolChanges {
             return Rejected.because(Reason.NO_SUCH_POOL, "Pool instance %d does not exist.", command.instance());
         }
         if (entry.revision() != command.revision() || entry.spec().extent().shrinksTo() == null) {
-            return changed(entry);
+            return concurrentChange(entry);
         }
         return revise(entry, entry.changed(entry.spec().shrunk()), pending);
     }
@@ -68,23 +68,24 @@ final class PoolChanges {
      * catalogue's state predates the reported pool's claim. Then the entry must have been deleted, and before that
      * removed from any group or ISP that still lists it here.
      *
-     * @param known the pools that the segments report
+     * @param reportedPools the pools that the segments report
      */
-    void forgetReplaced(List<PoolEntry> known, PendingRows pending) {
-        Set<Integer> alive = known.stream().map(PoolEntry::instance).collect(Collectors.toSet());
-        for (PoolEntry entry : known) {
-            List<PoolEntry> replaced = inPlaceOf(entry)
-                    .filter(other -> !alive.contains(other.instance()) && isBefore(other, entry))
+    void removeSuperseded(List<PoolEntry> reportedPools, PendingRows pending) {
+        Set<Integer> reportedInstances =
+                reportedPools.stream().map(PoolEntry::instance).collect(Collectors.toSet());
+        for (PoolEntry entry : reportedPools) {
+            List<PoolEntry> replaced = conflictingPools(entry)
+                    .filter(other -> !reportedInstances.contains(other.instance()) && isBefore(other, entry))
                     .toList();
-            for (PoolEntry gone : replaced) {
-                pools.remove(gone);
-                pending.delete(CatalogueKeys.entry(gone.instance()));
+            for (PoolEntry deleted : replaced) {
+                pools.remove(deleted);
+                pending.delete(CatalogueKeys.entry(deleted.instance()));
             }
         }
     }
 
     /** Returns the catalogue's pools that share the entry's id or any of its addresses, including the pool itself. */
-    private Stream<PoolEntry> inPlaceOf(PoolEntry entry) {
+    private Stream<PoolEntry> conflictingPools(PoolEntry entry) {
         PoolSpec spec = entry.spec();
         return Stream.concat(
                         Stream.ofNullable(pools.byId(spec.id())), pools.allOverlapping(spec.space(), spec.addresses()))
@@ -95,42 +96,42 @@ final class PoolChanges {
      * Returns whether the catalogue's entry {@code other} predates the state in which a segment reports {@code entry}.
      */
     private boolean isBefore(PoolEntry other, PoolEntry entry) {
-        PoolEntry here = pools.byInstance(entry.instance());
-        return here == null ? other.instance() < entry.instance() : here.revision() < entry.revision();
+        PoolEntry stored = pools.byInstance(entry.instance());
+        return stored == null ? other.instance() < entry.instance() : stored.revision() < entry.revision();
     }
 
     /**
      * Applies the pool revisions that the segments report and that a rebuilt catalogue has missed. One pool may need
      * addresses that another has given up, so the loop repeats until nothing changes.
      */
-    void catchUp(List<PoolEntry> known, PendingRows pending) {
-        List<PoolEntry> later = new ArrayList<>(known);
-        boolean changes = true;
-        while (changes) {
-            changes = later.removeIf(entry -> catchUp(entry, pending));
+    void applyMissedRevisions(List<PoolEntry> reportedPools, PendingRows pending) {
+        List<PoolEntry> unapplied = new ArrayList<>(reportedPools);
+        boolean madeProgress = true;
+        while (madeProgress) {
+            madeProgress = unapplied.removeIf(entry -> applyMissedRevisions(entry, pending));
         }
     }
 
     /** Applies one reported revision, and returns whether the catalogue changed. */
-    private boolean catchUp(PoolEntry there, PendingRows pending) {
-        PoolEntry here = pools.byInstance(there.instance());
-        if (here == null
-                || there.equals(here)
-                || !here.spec().id().equals(there.spec().id())) {
+    private boolean applyMissedRevisions(PoolEntry reported, PendingRows pending) {
+        PoolEntry stored = pools.byInstance(reported.instance());
+        if (stored == null
+                || reported.equals(stored)
+                || !stored.spec().id().equals(reported.spec().id())) {
             return false;
         }
         // A segment completes a shrink without raising the revision, and then expects the catalogue's next one.
-        boolean hasShrunk = there.spec().extent().shrinksTo() == null
-                && !there.spec().everOwned().equals(there.spec().addresses());
-        PoolEntry next = hasShrunk ? there.changed(there.spec()) : there;
-        return next.revision() > here.revision() && revise(here, next, pending) instanceof Accepted;
+        boolean hasShrunk = reported.spec().extent().shrinksTo() == null
+                && !reported.spec().everOwned().equals(reported.spec().addresses());
+        PoolEntry next = hasShrunk ? reported.changed(reported.spec()) : reported;
+        return next.revision() > stored.revision() && revise(stored, next, pending) instanceof Accepted;
     }
 
     private Outcome revise(PoolEntry entry, PoolEntry next, PendingRows pending) {
-        PoolSpec wanted = next.spec();
+        PoolSpec requested = next.spec();
         pools.remove(entry);
-        Outcome overlap = overlap(wanted);
-        Outcome refusal = overlap == null ? CatalogueEngine.unworkable(wanted) : overlap;
+        Outcome overlap = checkOverlap(requested);
+        Outcome refusal = overlap == null ? CatalogueEngine.checkAddressPlan(requested) : overlap;
         pools.add(refusal == null ? next : entry);
         if (refusal != null) {
             return refusal;
@@ -139,7 +140,7 @@ final class PoolChanges {
         return Accepted.of(true, next);
     }
 
-    private static Rejected changed(PoolEntry entry) {
+    private static Rejected concurrentChange(PoolEntry entry) {
         return Rejected.because(
                 Reason.POOL_CHANGED,
                 "Pool %s was changed by another request. Try again.",
@@ -148,7 +149,7 @@ final class PoolChanges {
 
     /** Returns a rejection if the pool overlaps another pool in its space, or null. */
     @Nullable
-    Outcome overlap(PoolSpec spec) {
+    Outcome checkOverlap(PoolSpec spec) {
         PoolEntry other = pools.overlapping(spec.space(), spec.addresses());
         if (other == null) {
             return null;

@@ -7,17 +7,17 @@ import io.nexus.statemachine.model.Reason;
 import java.util.Locale;
 
 /** The outcome of a membership command, and the resulting state. */
-record RosterDecision(Outcome outcome, RosterState state) {
-    static RosterDecision changed(RosterState state) {
-        return new RosterDecision(Accepted.CHANGED, state);
+record MembershipDecision(Outcome outcome, ClusterState state) {
+    static MembershipDecision changed(ClusterState state) {
+        return new MembershipDecision(Accepted.CHANGED, state);
     }
 
-    static RosterDecision unchanged(RosterState state) {
-        return new RosterDecision(Accepted.UNCHANGED, state);
+    static MembershipDecision unchanged(ClusterState state) {
+        return new MembershipDecision(Accepted.UNCHANGED, state);
     }
 
-    static RosterDecision refused(RosterState state, String field, String format, Object... args) {
-        return new RosterDecision(
+    static MembershipDecision refused(ClusterState state, String field, String format, Object... args) {
+        return new MembershipDecision(
                 new Rejected(Reason.MEMBERSHIP_REFUSED, field, String.format(Locale.ROOT, format, args)), state);
     }
 }

@@ -15,17 +15,17 @@ import io.nexus.statemachine.model.SeatMove;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes the commands for membership, replica moves and the feature level, for {@link CommandCodec}. */
-final class RosterCommandCodec {
+final class MembershipCommandCodec {
     private static final int ISSUE_TOKEN = 38;
     private static final int ADMIT_NODE = 39;
     private static final int MARK_NODE = 40;
     private static final int BEGIN_MOVE = 41;
     private static final int ADVANCE_MOVE = 42;
-    private static final int PREFER_OWNER = 43;
+    private static final int PREFER_LEADER = 43;
     private static final int RAISE_FEATURE_LEVEL = 64;
     private static final int CHANGE_NODE_ADDRESSES = 80;
 
-    private RosterCommandCodec() {}
+    private MembershipCommandCodec() {}
 
     static void write(ByteWriter writer, RosterCommand command) {
         if (command instanceof IssueToken issue) {
@@ -43,7 +43,7 @@ final class RosterCommandCodec {
             writer.u8(ADVANCE_MOVE).vint(advance.moveId());
             writer.u8(advance.done().code()).bool(advance.giveUp());
         } else if (command instanceof PreferOwner prefer) {
-            writer.u8(PREFER_OWNER).vint(prefer.planVersion()).vint31(prefer.segment());
+            writer.u8(PREFER_LEADER).vint(prefer.planVersion()).vint31(prefer.segment());
             writer.string(prefer.nodeId());
         } else if (command instanceof ChangeNodeAddresses change) {
             PlanCodec.writeNode(writer.u8(CHANGE_NODE_ADDRESSES).vint(change.planVersion()), change.node());
@@ -57,10 +57,10 @@ final class RosterCommandCodec {
         return switch (type) {
             case ISSUE_TOKEN -> new IssueToken(reader.string(), reader.vint());
             case ADMIT_NODE -> new AdmitNode(PlanCodec.readNode(reader), reader.string());
-            case MARK_NODE -> new MarkNode(reader.string(), standing(reader.u8()), standing(reader.u8()));
+            case MARK_NODE -> new MarkNode(reader.string(), stateOf(reader.u8()), stateOf(reader.u8()));
             case BEGIN_MOVE -> new BeginMove(reader.vint(), reader.vint31(), reader.string(), reader.string());
             case ADVANCE_MOVE -> new AdvanceMove(reader.vint(), SeatMove.Phase.ofCode(reader.u8()), reader.bool());
-            case PREFER_OWNER -> new PreferOwner(reader.vint(), reader.vint31(), reader.string());
+            case PREFER_LEADER -> new PreferOwner(reader.vint(), reader.vint31(), reader.string());
             case CHANGE_NODE_ADDRESSES -> new ChangeNodeAddresses(reader.vint(), PlanCodec.readNode(reader));
             case RAISE_FEATURE_LEVEL ->
                 new RaiseFeatureLevel(reader.vint31(), ListCodec.read(reader, 1, ByteReader::string));
@@ -68,11 +68,11 @@ final class RosterCommandCodec {
         };
     }
 
-    private static int code(@Nullable NodeStanding standing) {
-        return standing == null ? 0 : standing.code();
+    private static int code(@Nullable NodeStanding state) {
+        return state == null ? 0 : state.code();
     }
 
-    private static @Nullable NodeStanding standing(int code) {
+    private static @Nullable NodeStanding stateOf(int code) {
         return code == 0 ? null : NodeStanding.ofCode(code);
     }
 }

@@ -5,7 +5,7 @@ import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.storage.Rows;
 
 /** Issues pool instance numbers, starting at 1 and never repeating one. Single-threaded, like the engine. */
-final class PoolNumbers {
+final class PoolInstanceCounter {
     private static final int SKIPPED_MAX = 1 << 20;
 
     private int next = 1;
@@ -15,29 +15,29 @@ final class PoolNumbers {
         next = row == null ? 1 : (int) new ByteReader(row).u32();
     }
 
-    boolean isGiven(int instance) {
+    boolean isIssued(int instance) {
         return instance < next;
     }
 
-    boolean areUsedUp() {
+    boolean isExhausted() {
         return next == Integer.MAX_VALUE;
     }
 
-    int take(PendingRows pending) {
-        return take(0, pending);
+    int issue(PendingRows pending) {
+        return issue(0, pending);
     }
 
     /**
      * Issues an instance number.
      *
-     * @param wanted the preferred number, which is used if it is at or after the next one and skips fewer than
+     * @param preferred the preferred number, which is used if it is at or after the next one and skips fewer than
      *     {@link #SKIPPED_MAX}
      */
-    int take(int wanted, PendingRows pending) {
-        boolean isNear = wanted > next && wanted - next < SKIPPED_MAX;
-        int taken = isNear ? wanted : next;
-        skipTo(taken + 1, pending);
-        return taken;
+    int issue(int preferred, PendingRows pending) {
+        boolean isNear = preferred > next && preferred - next < SKIPPED_MAX;
+        int issued = isNear ? preferred : next;
+        skipTo(issued + 1, pending);
+        return issued;
     }
 
     /** Marks all numbers below {@code first} as issued. */

@@ -17,53 +17,53 @@ import org.jspecify.annotations.Nullable;
  * If a group or ISP could start to refer to the pool in between, the pool could neither serve nor be removed.
  * Single-threaded, like the engine.
  */
-final class Removals {
+final class PendingRemovals {
     /** A deletion that began this long ago counts as abandoned by a node that stopped. */
     static final long ABANDONED_MILLIS = 600_000;
 
     /** The deletion requests by pool instance and request id. */
-    private final Map<Integer, Map<Long, Stage>> requests = new HashMap<>(); // never iterated
+    private final Map<Integer, Map<Long, RequestState>> requests = new HashMap<>(); // never iterated
 
     /**
      * The state of one deletion request.
      *
      * @param sinceMillis the time when it began or was aborted, in the replicated state's clock
-     * @param isGivenUp whether it was aborted; a late or duplicate {@code BeginRemoval} is then ignored
+     * @param isAborted whether it was aborted; a late or duplicate {@code BeginRemoval} is then ignored
      */
-    private record Stage(long sinceMillis, boolean isGivenUp) {
+    private record RequestState(long sinceMillis, boolean isAborted) {
         boolean isOld(long clockMillis) {
             return clockMillis - sinceMillis >= ABANDONED_MILLIS;
         }
 
         byte[] encode() {
             ByteWriter out = new ByteWriter().vint(sinceMillis);
-            return (isGivenUp ? out.u8(1) : out).toByteArray();
+            return (isAborted ? out.u8(1) : out).toByteArray();
         }
 
-        static Stage decode(byte[] value) {
+        static RequestState decode(byte[] value) {
             ByteReader in = new ByteReader(value);
-            return new Stage(in.vint(), in.remaining() > 0);
+            return new RequestState(in.vint(), in.remaining() > 0);
         }
     }
 
     void load(Rows rows) {
         requests.clear();
         rows.scan(CatalogueKeys.prefix(CatalogueKeys.REMOVAL), (key, value) -> {
-            ByteReader name = new ByteReader(key);
-            name.u8();
-            of((int) name.u32()).put(name.u64(), Stage.decode(value));
+            ByteReader keyReader = new ByteReader(key);
+            keyReader.u8();
+            requestsOf((int) keyReader.u32()).put(keyReader.u64(), RequestState.decode(value));
         });
     }
 
-    private Map<Long, Stage> of(int instance) {
+    private Map<Long, RequestState> requestsOf(int instance) {
         return requests.computeIfAbsent(instance, first -> new TreeMap<>());
     }
 
     /** Returns a rejection if the pool is being deleted and so must not be referenced, or null. */
     @Nullable
-    Rejected refusal(PoolEntry pool) {
+    Rejected rejectIfBeingDeleted(PoolEntry pool) {
         boolean isBeingDeleted = requests.getOrDefault(pool.instance(), Map.of()).values().stream()
-                .anyMatch(stage -> !stage.isGivenUp);
+                .anyMatch(state -> !state.isAborted);
         return isBeingDeleted
                 ? new Rejected(
                         Reason.POOL_SEALED,
@@ -74,37 +74,37 @@ final class Removals {
     }
 
     void begin(int instance, long request, long clockMillis, PendingRows pending) {
-        Stage before = of(instance).get(request);
-        if (before == null || !before.isGivenUp) {
-            put(instance, request, new Stage(clockMillis, false), pending);
+        RequestState before = requestsOf(instance).get(request);
+        if (before == null || !before.isAborted) {
+            put(instance, request, new RequestState(clockMillis, false), pending);
         }
     }
 
-    private void put(int instance, long request, Stage stage, PendingRows pending) {
-        of(instance).put(request, stage);
-        pending.put(CatalogueKeys.removal(instance, request), stage.encode());
+    private void put(int instance, long request, RequestState state, PendingRows pending) {
+        requestsOf(instance).put(request, state);
+        pending.put(CatalogueKeys.removal(instance, request), state.encode());
     }
 
     /**
      * Aborts one request and drops old ones. Other requests may still be running, or may have stopped after the segment
      * sealed the pool, so an old request that was not aborted is dropped only if the pool is known to be unsealed.
      */
-    void giveUp(GiveUpRemoval command, long clockMillis, PendingRows pending) {
+    void abort(GiveUpRemoval command, long clockMillis, PendingRows pending) {
         int instance = command.instance();
-        of(instance).entrySet().removeIf(each -> {
-            Stage stage = each.getValue();
-            boolean isOver = stage.isOld(clockMillis) && (stage.isGivenUp || command.isAlive());
-            if (isOver) {
-                pending.delete(CatalogueKeys.removal(instance, each.getKey()));
+        requestsOf(instance).entrySet().removeIf(entry -> {
+            RequestState state = entry.getValue();
+            boolean isExpired = state.isOld(clockMillis) && (state.isAborted || command.isAlive());
+            if (isExpired) {
+                pending.delete(CatalogueKeys.removal(instance, entry.getKey()));
             }
-            return isOver;
+            return isExpired;
         });
-        put(instance, command.request(), new Stage(clockMillis, true), pending);
+        put(instance, command.request(), new RequestState(clockMillis, true), pending);
     }
 
     /** Drops all requests of a pool that has been removed. */
     void end(int instance, PendingRows pending) {
-        Map<Long, Stage> ended = requests.remove(instance);
+        Map<Long, RequestState> ended = requests.remove(instance);
         if (ended != null) {
             ended.keySet().forEach(request -> pending.delete(CatalogueKeys.removal(instance, request)));
         }

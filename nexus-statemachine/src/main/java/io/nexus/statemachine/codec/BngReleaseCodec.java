@@ -3,16 +3,16 @@ package io.nexus.statemachine.codec;
 import io.nexus.statemachine.command.Command.ReleaseGateway;
 
 /** Encodes {@link ReleaseGateway}, which releases the allocations of a BNG, for {@link CommandCodec}. */
-final class GatewayReleaseCodec {
+final class BngReleaseCodec {
     static final int EVERYTHING = 15;
     /** Appends the idle-since time. It has its own type, so that existing log entries keep their encoding. */
     static final int IDLE = 22;
     /** Appends the idle-since time and the first unit. */
     static final int IDLE_PART = 23;
     /** Occurs only in older logs: like {@link #IDLE}, followed by a second time that is ignored. */
-    static final int IDLE_ENDING = 28;
+    static final int IDLE_LEGACY = 28;
 
-    private GatewayReleaseCodec() {}
+    private BngReleaseCodec() {}
 
     static void write(ByteWriter writer, ReleaseGateway release) {
         int idle = release.isPart() ? IDLE_PART : IDLE;
@@ -29,18 +29,18 @@ final class GatewayReleaseCodec {
 
     static ReleaseGateway read(int type, ByteReader reader) {
         int instance = reader.vint31();
-        String gateway = reader.string();
+        String bngId = reader.string();
         if (type == EVERYTHING) {
-            return new ReleaseGateway(instance, gateway);
+            return new ReleaseGateway(instance, bngId);
         }
         long idleSince = reader.vint();
-        if (type == IDLE_ENDING) {
+        if (type == IDLE_LEGACY) {
             reader.vint();
         }
         if (idleSince == 0) {
             throw reader.malformed("The command type requires an idle time other than 0");
         }
         long fromUnit = type == IDLE_PART ? reader.vint() : ReleaseGateway.UNDIVIDED;
-        return new ReleaseGateway(instance, gateway, idleSince, fromUnit);
+        return new ReleaseGateway(instance, bngId, idleSince, fromUnit);
     }
 }

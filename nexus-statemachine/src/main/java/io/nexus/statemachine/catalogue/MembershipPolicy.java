@@ -1,8 +1,8 @@
 package io.nexus.statemachine.catalogue;
 
-import static io.nexus.statemachine.catalogue.RosterDecision.changed;
-import static io.nexus.statemachine.catalogue.RosterDecision.refused;
-import static io.nexus.statemachine.catalogue.RosterDecision.unchanged;
+import static io.nexus.statemachine.catalogue.MembershipDecision.changed;
+import static io.nexus.statemachine.catalogue.MembershipDecision.refused;
+import static io.nexus.statemachine.catalogue.MembershipDecision.unchanged;
 
 import io.nexus.statemachine.command.Command.AdmitNode;
 import io.nexus.statemachine.command.Command.AdvanceMove;
@@ -24,42 +24,42 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides the commands that admit, change and remove cluster members. Replica moves are delegated to {@link MoveRules}.
+ * Decides the commands that admit, change and remove cluster members. Replica moves are delegated to {@link ReplicaMovePolicy}.
  * Pure.
  *
  * @param plan the topology in {@code state}
  * @param clockMillis the replicated state's clock
  */
-record RosterRules(RosterState state, ClusterPlan plan, long clockMillis) {
+record MembershipPolicy(ClusterState state, ClusterPlan plan, long clockMillis) {
 
-    RosterDecision decide(RosterCommand command) {
+    MembershipDecision decide(RosterCommand command) {
         if (command instanceof IssueToken issue) {
-            return issue(issue);
+            return issueToken(issue);
         }
         if (command instanceof AdmitNode admit) {
             return admit(admit);
         }
         if (command instanceof MarkNode mark) {
-            return mark(mark);
+            return changeState(mark);
         }
         if (command instanceof RaiseFeatureLevel raise) {
-            return raise(raise);
+            return raiseFeatureLevel(raise);
         }
         if (command instanceof ChangeNodeAddresses change) {
             return changeAddresses(change);
         }
-        MoveRules moves = new MoveRules(state, plan, clockMillis);
+        ReplicaMovePolicy moves = new ReplicaMovePolicy(state, plan, clockMillis);
         if (command instanceof BeginMove begin) {
             return moves.begin(begin);
         }
         if (command instanceof AdvanceMove advance) {
             return moves.advance(advance);
         }
-        return moves.prefer((PreferOwner) command);
+        return moves.preferLeader((PreferOwner) command);
     }
 
     /** The decision does not depend on the level that this build supports: all replicas must decide alike. */
-    private RosterDecision raise(RaiseFeatureLevel command) {
+    private MembershipDecision raiseFeatureLevel(RaiseFeatureLevel command) {
         if (command.level() <= plan.featureLevel()) {
             return unchanged(state);
         }
@@ -77,7 +77,7 @@ record RosterRules(RosterState state, ClusterPlan plan, long clockMillis) {
         return changed(state.with(plan.next(plan.nodes(), plan.seats()).withFeatureLevel(command.level())));
     }
 
-    private RosterDecision changeAddresses(ChangeNodeAddresses command) {
+    private MembershipDecision changeAddresses(ChangeNodeAddresses command) {
         NodeEntry node = command.node();
         if (plan.nodes().contains(node)) {
             return unchanged(state);
@@ -100,7 +100,7 @@ record RosterRules(RosterState state, ClusterPlan plan, long clockMillis) {
 
     /* Joining */
 
-    private RosterDecision issue(IssueToken command) {
+    private MembershipDecision issueToken(IssueToken command) {
         if (token(command.hash()).isPresent()) {
             return unchanged(state);
         }
@@ -121,7 +121,7 @@ record RosterRules(RosterState state, ClusterPlan plan, long clockMillis) {
         return changed(state.with(kept));
     }
 
-    private RosterDecision admit(AdmitNode command) {
+    private MembershipDecision admit(AdmitNode command) {
         NodeEntry node = command.node();
         if (plan.nodes().contains(node)) {
             return unchanged(state);
@@ -144,23 +144,23 @@ record RosterRules(RosterState state, ClusterPlan plan, long clockMillis) {
             return refused(
                     state, "node_id", "The cluster already has %d nodes, which is the limit.", ClusterPlan.NODES_MAX);
         }
-        String clash = clash(node);
-        if (!clash.isEmpty()) {
-            return refused(state, "node_id", "%s", clash);
+        String conflict = findConflict(node);
+        if (!conflict.isEmpty()) {
+            return refused(state, "node_id", "%s", conflict);
         }
         List<NodeEntry> nodes = new ArrayList<>(plan.nodes());
         nodes.add(node);
         List<JoinToken> tokens = new ArrayList<>(state.tokens());
         tokens.replaceAll(
                 each -> each.equals(token) ? new JoinToken(token.hash(), token.expiresMillis(), node.nodeId()) : each);
-        return changed(new RosterState(
+        return changed(new ClusterState(
                 plan.next(nodes, plan.seats()), state.changes().with(node.nodeId(), NodeStanding.JOINING), tokens));
     }
 
     /**
      * Describes a conflict with an existing member's id, addresses or name. Returns the empty string if there is none.
      */
-    private String clash(NodeEntry node) {
+    private String findConflict(NodeEntry node) {
         for (NodeEntry other : plan.nodes()) {
             if (other.nodeId().equals(node.nodeId())) {
                 return "Node " + node.nodeId() + " is already in the cluster with other addresses.";
@@ -186,56 +186,59 @@ record RosterRules(RosterState state, ClusterPlan plan, long clockMillis) {
 
     /* Membership states */
 
-    private RosterDecision mark(MarkNode command) {
+    private MembershipDecision changeState(MarkNode command) {
         String nodeId = command.nodeId();
-        NodeStanding wanted = command.wanted();
+        NodeStanding targetState = command.wanted();
         if (!plan.names(nodeId)) {
-            return wanted == null ? unchanged(state) : refused(state, "node", "Node %s is not in the cluster.", nodeId);
+            return targetState == null
+                    ? unchanged(state)
+                    : refused(state, "node", "Node %s is not in the cluster.", nodeId);
         }
-        NodeStanding standing = changes().standing(nodeId);
-        if (standing == wanted) {
+        NodeStanding currentState = changes().standing(nodeId);
+        if (currentState == targetState) {
             return unchanged(state);
         }
-        if (command.expected() != null && command.expected() != standing) {
-            return refused(state, "node", "Node %s is %s, not %s.", name(nodeId), standing, command.expected());
+        if (command.expected() != null && command.expected() != currentState) {
+            return refused(state, "node", "Node %s is %s, not %s.", name(nodeId), currentState, command.expected());
         }
-        if (wanted == null) {
-            return drop(nodeId, standing);
+        if (targetState == null) {
+            return drop(nodeId, currentState);
         }
-        if (standing == NodeStanding.REMOVED || wanted == NodeStanding.JOINING) {
-            return refused(state, "node", "Node %s is %s and cannot become %s.", name(nodeId), standing, wanted);
+        if (currentState == NodeStanding.REMOVED || targetState == NodeStanding.JOINING) {
+            return refused(
+                    state, "node", "Node %s is %s and cannot become %s.", name(nodeId), currentState, targetState);
         }
-        if (standing == NodeStanding.JOINING && wanted == NodeStanding.DRAINING) {
+        if (currentState == NodeStanding.JOINING && targetState == NodeStanding.DRAINING) {
             return refused(state, "node", "Node %s is still joining and has nothing to drain.", name(nodeId));
         }
-        if (wanted.departs() && !otherStays(nodeId)) {
+        if (targetState.departs() && !hasOtherRemainingNode(nodeId)) {
             return refused(
                     state,
                     "node",
                     "Node %s cannot leave: it is the last node that can keep voting replicas.",
                     name(nodeId));
         }
-        return changed(state.with(changes().with(nodeId, wanted)));
+        return changed(state.with(changes().with(nodeId, targetState)));
     }
 
-    private boolean otherStays(String nodeId) {
+    private boolean hasOtherRemainingNode(String nodeId) {
         return plan.nodes().stream()
                 .map(NodeEntry::nodeId)
                 .anyMatch(other ->
                         !other.equals(nodeId) && changes().standing(other).keepsSeats());
     }
 
-    private RosterDecision drop(String nodeId, NodeStanding standing) {
-        boolean seated = plan.seats().stream().anyMatch(members -> members.contains(nodeId));
-        boolean moving = changes().moves().stream().anyMatch(move -> move.concerns(nodeId));
-        if (!standing.departs() || seated || moving) {
+    private MembershipDecision drop(String nodeId, NodeStanding currentState) {
+        boolean hasReplica = plan.seats().stream().anyMatch(members -> members.contains(nodeId));
+        boolean hasMove = changes().moves().stream().anyMatch(move -> move.concerns(nodeId));
+        if (!currentState.departs() || hasReplica || hasMove) {
             return refused(
                     state,
                     "node",
                     "Node %s (%s) cannot be dropped until it is leaving or removed and has no replica"
                             + " assignments or moves.",
                     name(nodeId),
-                    standing);
+                    currentState);
         }
         List<NodeEntry> nodes = plan.nodes().stream()
                 .filter(node -> !node.nodeId().equals(nodeId))

@@ -25,16 +25,16 @@ import org.jspecify.annotations.Nullable;
  * Manages the catalogue entries that refer to pools (pool groups and ISPs), and prevents the deletion of a pool or
  * group that is still referenced. Single-threaded, like the engine.
  */
-final class CatalogueBooks {
+final class PoolReferences {
     private final PoolIndex pools;
-    private final Removals removals = new Removals();
-    private final GroupBook groups;
-    private final IspBook isps;
+    private final PendingRemovals removals = new PendingRemovals();
+    private final PoolGroupRegistry groups;
+    private final IspRegistry isps;
 
-    CatalogueBooks(PoolIndex pools) {
+    PoolReferences(PoolIndex pools) {
         this.pools = pools;
-        groups = new GroupBook(pools, removals);
-        isps = new IspBook(pools, groups, removals);
+        groups = new PoolGroupRegistry(pools, removals);
+        isps = new IspRegistry(pools, groups, removals);
     }
 
     void load(Rows rows) {
@@ -59,7 +59,7 @@ final class CatalogueBooks {
         if (pool == null) {
             return Accepted.UNCHANGED;
         }
-        Rejected inUse = inUse(pool.spec().id());
+        Rejected inUse = rejectIfInUse(pool.spec().id());
         if (inUse != null) {
             return inUse;
         }
@@ -69,9 +69,9 @@ final class CatalogueBooks {
         return Accepted.of(true, pool);
     }
 
-    private Outcome begin(BeginRemoval command, long clockMillis, PendingRows pending) {
+    private Outcome beginRemoval(BeginRemoval command, long clockMillis, PendingRows pending) {
         PoolEntry pool = pools.byInstance(command.instance());
-        Rejected inUse = pool == null ? null : inUse(pool.spec().id());
+        Rejected inUse = pool == null ? null : rejectIfInUse(pool.spec().id());
         if (pool == null || inUse != null) {
             return inUse == null ? Accepted.UNCHANGED : inUse;
         }
@@ -79,26 +79,26 @@ final class CatalogueBooks {
         return Accepted.CHANGED;
     }
 
-    private Outcome giveUp(GiveUpRemoval command, long clockMillis, PendingRows pending) {
+    private Outcome abortRemoval(GiveUpRemoval command, long clockMillis, PendingRows pending) {
         if (pools.byInstance(command.instance()) == null) {
             return Accepted.UNCHANGED;
         }
-        removals.giveUp(command, clockMillis, pending);
+        removals.abort(command, clockMillis, pending);
         return Accepted.CHANGED;
     }
 
-    private @Nullable Rejected inUse(String poolId) {
-        Rejected inGroup = groups.inUse(poolId);
-        return inGroup == null ? isps.inUse(poolId) : inGroup;
+    private @Nullable Rejected rejectIfInUse(String poolId) {
+        Rejected inGroup = groups.rejectIfInUse(poolId);
+        return inGroup == null ? isps.rejectIfInUse(poolId) : inGroup;
     }
 
     /**
      * Drops references to pools and groups that no longer exist. Called once a rebuilt catalogue, which may come from a
      * stale replica, has reconciled its pools with the segments.
      */
-    void catchUp(PendingRows pending) {
-        groups.catchUp(pending);
-        isps.catchUp(pending);
+    void reconcile(PendingRows pending) {
+        groups.reconcile(pending);
+        isps.reconcile(pending);
     }
 
     /** Restores a pool group from a backup. It keeps its instance, revision and home segment if that segment exists. */
@@ -114,16 +114,16 @@ final class CatalogueBooks {
 
     Outcome decide(CatalogueCommand command, long clockMillis, PendingRows pending) {
         if (command instanceof BeginRemoval begin) {
-            return begin(begin, clockMillis, pending);
+            return beginRemoval(begin, clockMillis, pending);
         } else if (command instanceof GiveUpRemoval giveUp) {
-            return giveUp(giveUp, clockMillis, pending);
+            return abortRemoval(giveUp, clockMillis, pending);
         } else if (command instanceof CreateGroup create) {
             return groups.create(create.id(), create.pools(), null, pending);
         } else if (command instanceof UpdateGroup update) {
             return groups.update(update, pending);
         } else if (command instanceof RemoveGroup remove) {
             GroupEntry group = groups.byInstance(remove.instance());
-            Rejected inUse = group == null ? null : isps.inUse(group.id());
+            Rejected inUse = group == null ? null : isps.rejectIfInUse(group.id());
             return inUse == null ? groups.remove(remove.instance(), pending) : inUse;
         } else if (command instanceof FindGroup find) {
             return groups.find(find.id());

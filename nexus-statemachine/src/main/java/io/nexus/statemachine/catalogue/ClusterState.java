@@ -16,28 +16,28 @@ import org.jspecify.annotations.Nullable;
  *
  * @param plan null until the cluster is bootstrapped
  */
-record RosterState(@Nullable ClusterPlan plan, ClusterChanges changes, List<JoinToken> tokens) {
-    static final RosterState UNFOUNDED = new RosterState(null, ClusterChanges.NONE, List.of());
+record ClusterState(@Nullable ClusterPlan plan, ClusterChanges changes, List<JoinToken> tokens) {
+    static final ClusterState NOT_BOOTSTRAPPED = new ClusterState(null, ClusterChanges.NONE, List.of());
 
-    RosterState {
+    ClusterState {
         tokens = List.copyOf(tokens);
     }
 
-    static RosterState read(Rows rows) {
+    static ClusterState read(Rows rows) {
         byte[] plan = rows.get(CatalogueKeys.plan());
         byte[] changes = rows.get(CatalogueKeys.changes());
         byte[] tokens = rows.get(CatalogueKeys.tokens());
-        return new RosterState(
+        return new ClusterState(
                 plan == null ? null : PlanCodec.decode(ByteBuffer.wrap(plan)),
                 changes == null ? ClusterChanges.NONE : ChangesCodec.decode(ByteBuffer.wrap(changes)),
                 tokens == null ? List.of() : TokenCodec.decode(ByteBuffer.wrap(tokens)));
     }
 
     /** Writes the rows that differ from the previous state. */
-    void write(RosterState before, PendingRows pending) {
-        ClusterPlan now = plan;
-        if (now != null && !now.equals(before.plan)) {
-            pending.put(CatalogueKeys.plan(), PlanCodec.encode(now));
+    void write(ClusterState before, PendingRows pending) {
+        ClusterPlan current = plan;
+        if (current != null && !current.equals(before.plan)) {
+            pending.put(CatalogueKeys.plan(), PlanCodec.encode(current));
         }
         if (!changes.equals(before.changes)) {
             pending.put(CatalogueKeys.changes(), ChangesCodec.encode(changes));
@@ -51,15 +51,15 @@ record RosterState(@Nullable ClusterPlan plan, ClusterChanges changes, List<Join
         return plan != null && plan.has(segment);
     }
 
-    RosterState with(ClusterPlan newPlan) {
-        return new RosterState(newPlan, changes, tokens);
+    ClusterState with(ClusterPlan newPlan) {
+        return new ClusterState(newPlan, changes, tokens);
     }
 
-    RosterState with(ClusterChanges newChanges) {
-        return new RosterState(plan, newChanges, tokens);
+    ClusterState with(ClusterChanges newChanges) {
+        return new ClusterState(plan, newChanges, tokens);
     }
 
-    RosterState with(List<JoinToken> newTokens) {
-        return new RosterState(plan, changes, newTokens);
+    ClusterState with(List<JoinToken> newTokens) {
+        return new ClusterState(plan, changes, newTokens);
     }
 }
