@@ -83,13 +83,13 @@ final class RecoveryReport {
     void recordOutcomes(
             List<OrphanSearch.Candidate> batch, List<Allocation> allocations, Consumer<RecoverEvent> events) {
         for (OrphanSearch.Candidate candidate : batch) {
-            RecoveredAddress recovered = recordOutcomes(candidate, allocations);
+            RecoveredAddress recovered = outcomeOf(candidate, allocations);
             addresses.add(recovered);
             events.accept(RecoverEvent.newBuilder().setAddress(recovered).build());
         }
     }
 
-    private RecoveredAddress recordOutcomes(OrphanSearch.Candidate candidate, List<Allocation> allocations) {
+    private RecoveredAddress outcomeOf(OrphanSearch.Candidate candidate, List<Allocation> allocations) {
         Orphan orphan = candidate.orphan();
         String foundOn = name(candidate);
         Allocation current = allocations.stream()

@@ -34,15 +34,15 @@ record TailPlan(@Nullable Tail replayed, List<Tail> conflicting, List<String> lo
     /** The entries of one node's log, from an index to its end. */
     record Tail(ReplicaReport node, LogSummary log, long firstIndex) {}
 
-    static TailPlan of(Position rows, List<ReplicaReport> copies) {
+    static TailPlan of(Position rows, List<ReplicaReport> replicas) {
         List<Tail> candidates = new ArrayList<>();
         List<String> losses = new ArrayList<>();
-        for (ReplicaReport copy : copies) {
-            List<LogSummary> logs = copy.logs();
+        for (ReplicaReport replica : replicas) {
+            List<LogSummary> logs = replica.logs();
             if (logs == null) {
-                addUnreadLoss(copy, rows, losses);
-            } else if (!isOfAnotherHistory(copy, rows)) {
-                logs.forEach(log -> classify(copy, log, rows, candidates, losses));
+                addUnreadLoss(replica, rows, losses);
+            } else if (!isOfAnotherHistory(replica, rows)) {
+                logs.forEach(log -> classify(replica, log, rows, candidates, losses));
             }
         }
         candidates.sort(UP_TO_DATE.reversed());
@@ -65,32 +65,32 @@ record TailPlan(@Nullable Tail replayed, List<Tail> conflicting, List<String> lo
     }
 
     /** Two recoveries that did not know of each other can have used one incarnation number. */
-    private static boolean isOfAnotherHistory(ReplicaReport copy, Position rows) {
-        Position own = copy.position();
+    private static boolean isOfAnotherHistory(ReplicaReport replica, Position rows) {
+        Position own = replica.position();
         return own != null && own.incarnation() == rows.incarnation() && own.nonce() != rows.nonce();
     }
 
     private static void classify(
-            ReplicaReport copy, LogSummary log, Position rows, List<Tail> candidates, List<String> losses) {
+            ReplicaReport replica, LogSummary log, Position rows, List<Tail> candidates, List<String> losses) {
         if (log.continues(rows)) {
-            candidates.add(new Tail(copy, log, log.indexAfter(rows)));
-            if (log.incarnation() == copy.hostedIncarnation() && log.lastIndex() < copy.logEnd()) {
-                losses.add("the log of " + copy.name() + " cannot be read after entry " + log.lastIndex());
+            candidates.add(new Tail(replica, log, log.indexAfter(rows)));
+            if (log.incarnation() == replica.hostedIncarnation() && log.lastIndex() < replica.logEnd()) {
+                losses.add("the log of " + replica.name() + " cannot be read after entry " + log.lastIndex());
             }
             return;
         }
         boolean startsLater = log.incarnation() == rows.incarnation() && log.firstIndex() > rows.index();
         if ((startsLater || log.incarnation() > rows.incarnation()) && log.lastCommand() >= 0) {
-            losses.add("entries " + log.firstIndex() + " to " + log.lastIndex() + " in the log of " + copy.name()
+            losses.add("entries " + log.firstIndex() + " to " + log.lastIndex() + " in the log of " + replica.name()
                     + " cannot be replayed: no survivor has the rows that precede them");
         }
     }
 
-    private static void addUnreadLoss(ReplicaReport copy, Position rows, List<String> losses) {
-        Position own = Objects.requireNonNullElse(copy.position(), Position.start(rows.stream(), 1, 0));
-        long applied = own.incarnation() < copy.hostedIncarnation() ? -1 : own.index();
-        if (copy.reachable() && copy.logEnd() > applied) {
-            losses.add("the log of " + copy.name() + " goes on to entry " + copy.logEnd() + ", its rows end at "
+    private static void addUnreadLoss(ReplicaReport replica, Position rows, List<String> losses) {
+        Position own = Objects.requireNonNullElse(replica.position(), Position.start(rows.stream(), 1, 0));
+        long applied = own.incarnation() < replica.hostedIncarnation() ? -1 : own.index();
+        if (replica.reachable() && replica.logEnd() > applied) {
+            losses.add("the log of " + replica.name() + " goes on to entry " + replica.logEnd() + ", its rows end at "
                     + applied + ", and its version cannot send the log: restart it with this version first");
         }
     }
