@@ -4,10 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The fork table of one stream: the incarnations that followed its first one, oldest first, each with the last seq of
- * the older history that it kept. Immutable. What an incarnation wrote is valid up to the smallest fork point of all
- * later ones; validity is asked of positions and tokens, never of single rows, because taking the larger version first
- * and filtering afterwards is not associative (read-side design, 2.3).
+ * The fork table of one stream. It lists every incarnation after the first, oldest first, with the last seq of the
+ * older history that the incarnation kept. Immutable.
+ *
+ * <p>An incarnation's writes are valid up to the smallest fork point of all later incarnations. Validity is checked for
+ * positions and tokens, never for single rows, because taking the larger version first and filtering afterwards is not
+ * associative.
  */
 public record Branches(List<Branch> forks) {
     /** A stream that never forked. */
@@ -17,10 +19,10 @@ public record Branches(List<Branch> forks) {
     private static final int FIRST_INCARNATION = 1;
 
     /**
-     * One incarnation that began with a fork.
+     * An incarnation that began with a fork.
      *
-     * @param nonce random; the same incarnation with another nonce is an undetected fork
-     * @param forkSeq the last seq of the older history that this one kept: its own first step is the one after it
+     * @param nonce a random value; the same incarnation with a different nonce indicates an undetected fork
+     * @param forkSeq the last seq kept from the older history; the incarnation's first change set has the next seq
      */
     public record Branch(int incarnation, long nonce, long forkSeq) {
         public Branch {
@@ -30,13 +32,13 @@ public record Branches(List<Branch> forks) {
         }
     }
 
-    /** What a store says to "have you seen this write?". */
+    /** Whether a store contains the write that a consistency token identifies. */
     public enum Coverage {
         /** The write is in the store. */
         SATISFIED,
-        /** The store is behind it, or does not know enough to tell. */
+        /** The store is behind the write, or its fork table cannot decide yet. */
         NOT_YET,
-        /** The write was on a branch that the stream left: no store will ever have it again. */
+        /** The write was on an abandoned branch and is permanently lost. */
         LOST
     }
 
@@ -61,10 +63,7 @@ public record Branches(List<Branch> forks) {
         return forks.isEmpty() ? 0 : forks.get(forks.size() - 1).incarnation;
     }
 
-    /**
-     * The last seq of this incarnation that is part of the stream's history; {@link Long#MAX_VALUE} for the newest, -1 for
-     * one that the stream went on without.
-     */
+    /** Returns the last valid seq of an incarnation: {@link Long#MAX_VALUE} for the newest, -1 for an abandoned one. */
     public long validUpTo(int incarnation) {
         boolean isAbandoned = incarnation > FIRST_INCARNATION
                 && incarnation < newest()
@@ -85,7 +84,7 @@ public record Branches(List<Branch> forks) {
         return seq <= validUpTo(incarnation);
     }
 
-    /** True if a copy there has nothing that the stream went on without, as far as this table knows. */
+    /** Returns true if, according to this table, a replica at the cursor contains no abandoned writes. */
     public boolean keeps(Cursor replica) {
         return (replica.incarnation() > newest() || isOnKnownBranch(replica))
                 && valid(replica.incarnation(), replica.seq());
@@ -96,8 +95,8 @@ public record Branches(List<Branch> forks) {
     }
 
     /**
-     * True if a copy at {@code older} is a prefix of what a copy at {@code newer} has gone through, as far as this table
-     * knows: then it may go on with the steps after its position.
+     * Returns true if, according to this table, the history at {@code older} is a prefix of the history at
+     * {@code newer}. The older replica can then catch up by applying change sets.
      */
     public boolean leads(Cursor older, Cursor newer) {
         boolean onPath = older.incarnation() == newer.incarnation()
@@ -106,11 +105,11 @@ public record Branches(List<Branch> forks) {
         return older.stream() == newer.stream() && onPath && older.seq() <= newer.seq();
     }
 
-    /** Whether a store at {@code current}, with this table, reflects the write that the token names. */
+    /** Checks whether a store at {@code current} with this table contains the token's write. */
     public Coverage covers(Token token, Position current) {
         if (token.stream() != current.stream()) {
             throw new IllegalArgumentException(
-                    "a token of stream " + token.stream() + ", asked of " + current.stream());
+                    "token of stream " + token.stream() + " was checked against stream " + current.stream());
         }
         if (!valid(token.incarnation(), token.seq())) {
             return Coverage.LOST;

@@ -1,6 +1,6 @@
 package io.nexus.crdt;
 
-/** Bytes from the wire or the disk that are not what was written. Whoever sent them is asked again, or not at all. */
+/** Thrown when bytes from the network or the disk cannot be decoded or fail a consistency check. */
 public final class CorruptBytes extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -1,8 +1,8 @@
 package io.nexus.crdt;
 
 /**
- * From where a reader of a stream wants to go on: after {@code seq} of this branch. Where to read from, and no more: it
- * says nothing about what a store contains, only a {@link Position} does.
+ * The point from which a reader resumes a stream: after {@code seq} on this branch. Unlike a {@link Position}, a cursor
+ * makes no claim about a store's contents.
  */
 public record Cursor(int stream, int incarnation, long nonce, long seq) {
     public static Cursor at(Position position) {

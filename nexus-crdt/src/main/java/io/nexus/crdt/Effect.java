@@ -2,61 +2,61 @@ package io.nexus.crdt;
 
 import java.util.List;
 
-/** What a {@link StreamReceiver} wants done, in the order given, before the next event. */
+/**
+ * An action requested by a {@link StreamReceiver}. The caller performs the actions in order, before the next event. A
+ * {@code session} identifies one repair or full transfer (catch-up).
+ */
 public sealed interface Effect {
 
-    /** Commit the step to the store; report {@link StreamReceiver#digestMismatch} if it does not add up there. */
+    /** Commit the change set; call {@link StreamReceiver#digestMismatch} if the resulting digest is wrong. */
     record Apply(Step step) implements Effect {}
 
-    /** Ask the peer for the tail after the cursor. */
+    /** Subscribe to the peer's change sets after the cursor. */
     record Subscribe(String peer, Cursor from) implements Effect {}
 
-    /** Tell the peer to stop, if it can still be told. */
+    /** Cancel the subscription, if the peer is still reachable. */
     record Unsubscribe(String peer) implements Effect {}
 
-    /** Begin to install the whole segment from the peer, beside what is there. */
+    /** Start a full transfer of the segment from the peer, keeping the current rows readable. */
     record StartCatchUp(long session, String peer) implements Effect {}
 
-    /** Rows for the install under way. */
+    /** Add rows to the install in progress. */
     record PutRows(long session, List<RowChange> rows) implements Effect {}
 
     /** Make the installed rows the segment; report {@link StreamReceiver#installed} or catchUpFailed. */
     record FinishCatchUp(long session, Position position) implements Effect {}
 
-    /**
-     * Begin to find out in which rows this copy differs from the peer's: recount both, report {@link
-     * StreamReceiver#repairOffered}.
-     */
+    /** Start a repair: recount this replica and the peer's, then call {@link StreamReceiver#repairOffered}. */
     record StartRepair(long session, String peer) implements Effect {}
 
-    /** The peer's snapshot will do: go on, and report repairFound or repairFailed. */
+    /** The peer's snapshot is acceptable: continue, then call repairFound or repairFailed. */
     record ContinueRepair(long session) implements Effect {}
 
     /**
-     * Make the changes in one batch, recount the rows, and report {@link StreamReceiver#installed} if they are those of
-     * the position, else repairFailed.
+     * Apply the corrections in one batch and recount the rows. Call {@link StreamReceiver#installed} if they match the
+     * position, otherwise repairFailed.
      */
     record Correct(long session, Position position, List<RowChange> changes) implements Effect {}
 
     /** Abandon the install or the repair, and the call that feeds it. */
     record AbandonCatchUp(long session) implements Effect {}
 
-    /** Something was dropped on purpose. */
+    /** An event was deliberately ignored. */
     record Discard(Why why) implements Effect {}
 
     /** Choose an upstream now: the receiver has none. */
     record ChooseUpstream(Why why) implements Effect {}
 
-    /** The copy is in step with an upstream. */
+    /** The replica is following an upstream without gaps. */
     record MarkLive() implements Effect {}
 
-    /** The stream left the copy's branch before its position; it still answers, and is reconciled. */
+    /** The replica has writes on an abandoned branch. It keeps serving reads while it is reconciled. */
     record MarkSuperseded() implements Effect {}
 
-    /** The copy is not what the log made; it still answers, and is repaired as soon as a source is found. */
+    /** The replica differs from the log. It keeps serving reads and is repaired once a source is found. */
     record MarkSuspect(Why why) implements Effect {}
 
-    /** Why a receiver did something; for logs and counters. */
+    /** The reason for an effect, for logs and metrics. */
     enum Why {
         DUPLICATE,
         GAP,

@@ -5,14 +5,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The recent steps of one stream, bounded by bytes and number, for any number of readers that each keep a cursor: a
- * slow or dead reader costs nothing here. Steps are kept encoded, once for all readers: as objects, of which each row has
- * several, they would be most of what a young collection finds alive.
+ * A ring buffer of one stream's recent change sets ({@link Step}), bounded by bytes and count. Readers keep their own
+ * cursors, so a slow reader costs nothing here. Change sets are stored encoded, once for all readers: as objects they
+ * would dominate the survivors of a young GC.
  *
- * <p>Whoever copies the whole stream needs the steps after its copy when it is done: those are kept beyond the bounds, as
- * long as there are {@link SpareBytes}.
+ * <p>A full transfer needs the change sets that follow its snapshot. The ring retains these beyond its bounds while the
+ * {@link SpareBytes} budget lasts.
  *
- * <p>Threads: one writer appends, any thread reads; the lock is held for the copying of references only.
+ * <p>One writer appends and any thread may read. The lock is held only to copy references.
  */
 public final class FeedRing {
     public static final long DEFAULT_BYTES = 8L << 20;
@@ -24,7 +24,7 @@ public final class FeedRing {
     private final long bytesMax;
     private final int stepsMax;
     private final SpareBytes spare;
-    /** The steps after these are to be kept; one number for each copy that is being made. */
+    /** Change sets after these seqs are retained; one entry per running transfer. */
     private final List<Long> pinnedSeqs = new ArrayList<>();
 
     private Slot[] slots;
@@ -43,9 +43,11 @@ public final class FeedRing {
     }
 
     /**
-     * @param bytesMax of encoded steps; the newest step is kept whatever its size
-     * @param stepsMax number of steps
-     * @param spare shared with other rings
+     * Creates an empty ring.
+     *
+     * @param bytesMax the limit on encoded bytes; the newest change set is retained whatever its size
+     * @param stepsMax the limit on the number of change sets
+     * @param spare the overflow budget shared with other rings
      */
     public FeedRing(long bytesMax, int stepsMax, SpareBytes spare) {
         this.bytesMax = bytesMax;
@@ -64,7 +66,7 @@ public final class FeedRing {
         return bytes;
     }
 
-    /** The store jumped here without steps: nothing before it can be read any more. */
+    /** Empties the ring after the store has jumped to a new position without applying change sets. */
     public synchronized void reset(Cursor newHead) {
         while (count > 0) {
             evictOldest();
@@ -73,19 +75,19 @@ public final class FeedRing {
         head = newHead;
     }
 
-    /** Where the store is when the node starts; does nothing if the ring has a head already. */
+    /** Sets the head to the store's position at startup, unless the ring already has a head. */
     public synchronized void open(Cursor at) {
         if (head == null) {
             head = at;
         }
     }
 
-    /** The stream's fork table, as the store has it: who is on an older branch may be on the way to this one. */
+    /** Sets the fork table, which decides whether a reader on an older branch can continue on this one. */
     public synchronized void forked(Branches table) {
         branches = table;
     }
 
-    /** Somebody copies the stream as it is at this step or later: what follows stays, until {@link #letGo} of the same. */
+    /** Retains the change sets after {@code seq} for a transfer, until {@link #letGo} is called with the same seq. */
     public synchronized void keepAfter(long seq) {
         pinnedSeqs.add(seq);
     }
@@ -114,7 +116,7 @@ public final class FeedRing {
         bytes += encoded.length;
     }
 
-    /** What follows the cursor: at least one step if there is any, then as many as fit in {@code bytesLimit}. */
+    /** Reads the change sets after the cursor: at least one if any exists, then as many as fit in the limit. */
     public Window read(Cursor after, int bytesLimit) {
         List<Slot> picked = new ArrayList<>();
         synchronized (this) {
@@ -161,7 +163,7 @@ public final class FeedRing {
         }
     }
 
-    /** Also true if what is too much is lent, because somebody will ask for the oldest step. */
+    /** Also returns true if the oldest change set is pinned and the excess can be borrowed. */
     private boolean hasRoom(int steps, long size) {
         long excessBytes = count == 0
                 ? 0
@@ -197,10 +199,10 @@ public final class FeedRing {
     }
 
     /**
-     * What a reader got.
+     * The result of a read.
      *
-     * @param steps encoded by {@link StepCodec}, shared between readers: not to be modified
-     * @param next cursor for the next read
+     * @param steps change sets encoded by {@link StepCodec}; shared between readers and not to be modified
+     * @param next the cursor for the next read
      */
     public record Window(Verdict verdict, List<byte[]> steps, Cursor next) {}
 

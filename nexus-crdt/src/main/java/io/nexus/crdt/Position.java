@@ -1,18 +1,18 @@
 package io.nexus.crdt;
 
 /**
- * Up to where a store is complete in one stream. Everything the log decided up to {@code seq} is in the store, nothing
- * beyond it.
+ * The point up to which a store is complete in one stream. The store contains every committed change up to {@code seq}
+ * and none after it.
  *
  * @param stream the segment number; 0 is the meta group
- * @param incarnation generation of the stream, raised when the segment is rebuilt without its majority
- * @param nonce random per incarnation: the same incarnation with another nonce is an undetected fork
- * @param seq dense: one more for each applied batch that changed at least one row; 0 before the first
- * @param term Raft term of the last applied entry
- * @param index Raft index of the last applied entry; entries at or below it are skipped after a restart
- * @param clockMillis the state's clock: time stamped by leaders, never going back; milliseconds since the epoch
- * @param digest sum over all rows, see {@link Digest}
- * @param live number of allocations
+ * @param incarnation the stream's epoch, raised when the segment is rebuilt without its quorum
+ * @param nonce random per incarnation; the same incarnation with a different nonce indicates an undetected fork
+ * @param seq increases by one for each applied batch that changed a row; 0 before the first
+ * @param term the Raft term of the last applied entry
+ * @param index the Raft index of the last applied entry; entries up to it are skipped after a restart
+ * @param clockMillis the state machine's clock in epoch milliseconds, stamped by leaders and never decreasing
+ * @param digest the {@link Digest} of all rows
+ * @param live the number of allocations
  */
 public record Position(
         int stream,

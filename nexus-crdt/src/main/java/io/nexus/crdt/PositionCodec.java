@@ -17,7 +17,7 @@ public final class PositionCodec {
     /** The inverse of encode. Throws {@link CorruptBytes} if the length is wrong. */
     public static Position decode(byte[] bytes) {
         if (bytes.length != BYTES) {
-            throw new CorruptBytes("position of " + bytes.length + " bytes");
+            throw new CorruptBytes("encoded position has the wrong length: " + bytes.length + " bytes");
         }
         return read(ByteBuffer.wrap(bytes));
     }

@@ -6,7 +6,7 @@ enum ReceiverRule {
     BRANCH_CHECK,
     /** A newer incarnation is followed only from its fork point. */
     FORK_POINT,
-    /** Nothing is taken from a copy that is behind. */
+    /** Rows are never taken from a replica that is behind. */
     NEVER_BEHIND,
     /** What belongs to an earlier transfer is dropped. */
     ONE_SNAPSHOT

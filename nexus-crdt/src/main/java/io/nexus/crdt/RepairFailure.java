@@ -1,13 +1,13 @@
 package io.nexus.crdt;
 
-/** Why a repair came to nothing. */
+/** The reason why a repair failed. */
 public enum RepairFailure {
-    /** More differs than is worth repairing. */
+    /** Too many rows differ; a full transfer is cheaper. */
     TOO_MUCH,
-    /** The source found that its own copy is not what its position says. */
+    /** The source's rows do not match its own position. */
     SOURCE_WRONG,
-    /** The corrections did not make the copy what the source said it has. */
+    /** The corrected rows do not match the source's digest. */
     MISFIT,
-    /** The call broke, was refused, or took too long. */
+    /** The call failed, was refused or timed out. */
     BROKEN
 }

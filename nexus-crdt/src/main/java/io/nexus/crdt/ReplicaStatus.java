@@ -4,7 +4,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What a receiver knows of the copy that it keeps, and which positions may follow its own. Not thread-safe. */
+/** Tracks the position and health of a receiver's replica and decides which positions may follow. Not thread-safe. */
 final class ReplicaStatus {
     private static final int MAX_FAILED_REPAIRS = 3;
 
@@ -13,11 +13,11 @@ final class ReplicaStatus {
     private int repairsFailed;
 
     Position position;
-    /** In step with an upstream, as far as is known. */
+    /** The replica is following an upstream without known gaps. */
     boolean live;
-    /** Not what the log made. */
+    /** The rows differ from what the log produced. */
     boolean suspect;
-    /** Beyond the point where the stream left its branch. */
+    /** The replica is past the fork point of an abandoned branch. */
     boolean superseded;
 
     ReplicaStatus(Position position, Function<Step, @Nullable Branches> forkTableOf, Set<ReceiverRule> rules) {
@@ -30,12 +30,11 @@ final class ReplicaStatus {
         return Cursor.at(position);
     }
 
-    /** Its rows cannot be gone on from. */
     boolean needsRepair() {
         return suspect || superseded;
     }
 
-    /** It was made the rows of this position. */
+    /** Records that a repair or full transfer brought the rows to this position. */
     void replaced(Position newPosition) {
         position = newPosition;
         suspect = false;
@@ -47,12 +46,12 @@ final class ReplicaStatus {
         repairsFailed++;
     }
 
-    /** Repairs broke off so often that the whole segment is the better way. */
+    /** Returns true if so many repairs have failed that a full transfer is preferable. */
     boolean repairAttemptsExhausted() {
         return repairsFailed >= MAX_FAILED_REPAIRS;
     }
 
-    /** The first step of a newer incarnation, for a copy that is at its fork point. */
+    /** Returns true if the change set starts a newer incarnation and the replica is at its fork point. */
     boolean startsNewIncarnation(Step step) {
         Position after = step.after();
         if (after.incarnation() <= position.incarnation() || after.seq() != position.seq() + 1) {
@@ -64,9 +63,9 @@ final class ReplicaStatus {
     }
 
     /**
-     * The rows of this position may take the place of the copy's.
+     * Returns true if the rows of the candidate position may replace the replica's rows.
      *
-     * @param fromVoter they are a member's
+     * @param fromVoter whether the rows come from a voting replica
      */
     boolean mayBeReplacedBy(Position candidate, boolean fromVoter) {
         if (candidate.sameBranch(position)) {

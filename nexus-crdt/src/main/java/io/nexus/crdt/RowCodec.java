@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Rows as they travel, one after the other: length of the key, key, length of the value plus one (0: the row was
- * deleted), value. Keys and values are the bytes of the store, copied and never parsed. Stateless.
+ * Encodes a sequence of rows. Each row is: key length, key, value length plus one (0 for a deleted row), value. Lengths
+ * are {@link Vint}. Keys and values are copied without being parsed. Stateless.
  */
 public final class RowCodec {
     private RowCodec() {}

@@ -1,8 +1,7 @@
 package io.nexus.crdt;
 
 /**
- * What the rings of a node may hold beyond their own bounds, all together, while somebody copies what their steps follow.
- * Thread-safe.
+ * A memory budget that a node's {@link FeedRing}s share to exceed their own bounds during full transfers. Thread-safe.
  */
 public final class SpareBytes {
     private final long bytesMax;
@@ -12,7 +11,7 @@ public final class SpareBytes {
         this.bytesMax = bytesMax;
     }
 
-    /** One ring needs {@code now} bytes instead of {@code before}; false if there are not so many: then nothing changes. */
+    /** Changes a ring's share from {@code before} to {@code now}; returns false, unchanged, if over budget. */
     synchronized boolean tryResize(long before, long now) {
         long wanted = borrowedBytes - before + now;
         if (now > before && wanted > bytesMax) {

@@ -3,8 +3,8 @@ package io.nexus.crdt;
 import java.util.List;
 
 /**
- * What one applied batch did to a stream: the position after it and the rows it changed, in order. The step with
- * {@code after.seq() == n} applies only to a store whose position has {@code seq() == n - 1} on the same branch.
+ * A change set: the rows that one applied batch changed, in order, and the resulting position. The change set with seq
+ * {@code n} applies only to a store at seq {@code n - 1} on the same branch.
  */
 public record Step(Position after, List<RowChange> changes) {
     public Step {

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * A step as it travels: version, position ({@link PositionCodec}), rows ({@link RowCodec}), CRC-32C of all before it.
- * A relay passes on the bytes it could have made itself: the encoding of a step is unique. Stateless.
+ * Encodes a change set as: version, position ({@link PositionCodec}), rows ({@link RowCodec}), CRC-32C of all preceding
+ * bytes. The encoding is unique, so a relay forwards the same bytes that it would produce. Stateless.
  */
 public final class StepCodec {
     static final byte VERSION = 1;
@@ -32,16 +32,16 @@ public final class StepCodec {
     /** The inverse of encode. Throws {@link CorruptBytes} if the bytes are cut short, changed, or of another version. */
     public static Step decode(byte[] bytes) {
         if (bytes.length < HEADER_BYTES + CRC_BYTES) {
-            throw new CorruptBytes("step of " + bytes.length + " bytes");
+            throw new CorruptBytes("change set is truncated at " + bytes.length + " bytes");
         }
         ByteBuffer in = ByteBuffer.wrap(bytes);
         if (in.getInt(bytes.length - CRC_BYTES) != crc(bytes)) {
-            throw new CorruptBytes("step with a wrong checksum");
+            throw new CorruptBytes("change set has a wrong checksum");
         }
         in.limit(bytes.length - CRC_BYTES);
         byte version = in.get();
         if (version != VERSION) {
-            throw new CorruptBytes("step of version " + version + ", known is " + VERSION);
+            throw new CorruptBytes("change set has unknown version " + version + ", expected " + VERSION);
         }
         Position after = PositionCodec.read(in);
         List<RowChange> changes = RowCodec.read(in);

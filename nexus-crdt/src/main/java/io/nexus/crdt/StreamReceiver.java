@@ -9,19 +9,19 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A follower's side of one stream. Driven by events, answers with {@link Effect}s that the caller performs in order
- * before the next event; no clock, no thread, no I/O. Not thread-safe.
+ * The protocol state machine of a read replica for one stream. Each event returns {@link Effect}s, which the caller
+ * performs in order before the next event. It uses no clock, thread or I/O. Not thread-safe.
  *
- * <p>The rules: a step applies only right after the position and on its branch; what is at or before the position is a
- * duplicate. A gap is asked for again from the position, which only applied steps, corrections and finished installs
- * move. While the copy is repaired or fetched whole, the tail is ignored. Nothing is ever repaired from a node that is
+ * <p>A change set ({@link Step}) applies only directly after the position and on its branch; earlier ones are
+ * duplicates. After a gap the receiver resubscribes from its position, which only applied change sets, corrections and
+ * finished installs move. It ignores the feed during a repair or full transfer, and never repairs from a node that is
  * behind.
  *
- * <p>A newer incarnation is followed without a break if the copy has nothing beyond its fork point; else the copy is
- * superseded: it still answers, is reconciled with a node of the new branch, and then live again. Another branch is
- * taken from a newer incarnation, or from a member of the segment's group, and never else.
+ * <p>The receiver follows a newer incarnation directly if the replica has nothing beyond the fork point. Otherwise the
+ * replica is superseded: it keeps serving reads while it is reconciled with a node on the new branch. A different
+ * branch is accepted only from a newer incarnation or from a voting replica.
  *
- * <p>A copy that is not what the log made is repaired by ranges first, and fetched whole if that does not do.
+ * <p>A corrupt replica is first repaired by key ranges, and transferred in full if that fails.
  */
 public final class StreamReceiver {
     private final Set<ReceiverRule> rules;
@@ -32,8 +32,10 @@ public final class StreamReceiver {
     private boolean subscriptionPending;
 
     /**
-     * @param position of the store, or the start of the stream if the store is empty
-     * @param forkTableOf tells the fork table that a step writes; null if it writes none
+     * Creates a receiver without an upstream.
+     *
+     * @param position the store's position, or the start of the stream if the store is empty
+     * @param forkTableOf returns the fork table that a change set writes, or null if it writes none
      */
     public StreamReceiver(Position position, Function<Step, @Nullable Branches> forkTableOf) {
         this(position, forkTableOf, EnumSet.allOf(ReceiverRule.class));
@@ -49,7 +51,7 @@ public final class StreamReceiver {
         return replica.position;
     }
 
-    /** In step with an upstream as far as is known, and not suspect. */
+    /** Returns true if the replica is following an upstream and needs no repair. */
     public boolean live() {
         return replica.live && !replica.needsRepair() && !transfer.active();
     }
@@ -58,12 +60,12 @@ public final class StreamReceiver {
         return replica.suspect;
     }
 
-    /** True while the copy is of an incarnation that the stream left, beyond the point where it left it. */
+    /** Returns true while the replica is past the fork point of an abandoned incarnation. */
     public boolean superseded() {
         return replica.superseded;
     }
 
-    /** The copy is being repaired or fetched whole. */
+    /** Returns true during a repair or full transfer. */
     public boolean catchingUp() {
         return transfer.active();
     }
@@ -73,12 +75,12 @@ public final class StreamReceiver {
         return upstream == null ? null : upstream.peer();
     }
 
-    /** True if the peer said that it no longer has the steps after the position: others are better first. */
+    /** Returns true if the peer no longer has the change sets after the position, so other peers are preferable. */
     public boolean tooOldAt(String peer) {
         return tooOld.contains(peer);
     }
 
-    /** Leaves the upstream there was. A peer known to be behind is not taken. */
+    /** Switches to a new upstream. A peer that is known to be behind is rejected. */
     public List<Effect> upstreamChosen(Upstream chosen) {
         List<Effect> effects = new ArrayList<>(dropUpstream());
         Cursor head = chosen.head();
@@ -148,7 +150,7 @@ public final class StreamReceiver {
         };
     }
 
-    /** The connection broke, or the peer was silent for too long. */
+    /** Reports that the connection failed or timed out. */
     public List<Effect> disconnected(String peer) {
         if (upstream == null || !upstream.peer().equals(peer)) {
             return List.of();
@@ -156,7 +158,7 @@ public final class StreamReceiver {
         return detach(Effect.Why.DISCONNECTED);
     }
 
-    /** Rows of the catch-up under way, in ascending order of keys. */
+    /** Delivers rows of the running full transfer, in ascending key order. */
     public List<Effect> chunk(long transferId, List<RowChange> rows) {
         if (transfer.stale(transferId, Transfer.Kind.FETCH)) {
             return discard(Effect.Why.OLD_SESSION);
@@ -167,7 +169,7 @@ public final class StreamReceiver {
         return List.of(new Effect.PutRows(transferId, rows));
     }
 
-    /** All rows were sent; they are those of this position. */
+    /** Reports that all rows have arrived and which position they belong to. */
     public List<Effect> lastChunk(long transferId, Position sourcePosition) {
         if (transfer.stale(transferId, Transfer.Kind.FETCH)) {
             return discard(Effect.Why.OLD_SESSION);
@@ -177,7 +179,7 @@ public final class StreamReceiver {
                 : refuse(Effect.Why.PEER_BEHIND);
     }
 
-    /** The install became the segment, or the corrections were made and verified: the tail goes on from here. */
+    /** Reports a finished install or verified repair. The feed resumes from the given position. */
     public List<Effect> installed(long transferId, Position installed) {
         if (transfer.stale(transferId)) {
             return discard(Effect.Why.OLD_SESSION);
@@ -188,12 +190,12 @@ public final class StreamReceiver {
         return upstream == null ? List.of(new Effect.ChooseUpstream(Effect.Why.DISCONNECTED)) : subscribe(upstream);
     }
 
-    /** The call broke, was refused, or the rows did not match their digest. */
+    /** Reports that the full transfer failed, was refused or did not match its digest. */
     public List<Effect> catchUpFailed(long transferId) {
         return transfer.stale(transferId, Transfer.Kind.FETCH) ? List.of() : detach(Effect.Why.CATCH_UP_FAILED);
     }
 
-    /** The source of the repair told where its snapshot is. */
+    /** Reports the position of the repair source's snapshot. */
     public List<Effect> repairOffered(long transferId, Position sourcePosition) {
         if (transfer.stale(transferId, Transfer.Kind.REPAIR)) {
             return discard(Effect.Why.OLD_SESSION);
@@ -204,11 +206,11 @@ public final class StreamReceiver {
     }
 
     /**
-     * What differs is known.
+     * Delivers the corrections that a repair has found.
      *
-     * @param sourcePosition position that the copy has after the changes
-     * @param ownIntact this copy's rows are what its own position says: then only a member's word, or a newer
-     *     incarnation, is better than its own
+     * @param sourcePosition the replica's position after the corrections
+     * @param ownIntact whether the local rows match the local position; if so, only a voting replica or a newer
+     *     incarnation may override them
      */
     public List<Effect> repairFound(
             long transferId, Position sourcePosition, boolean ownIntact, List<RowChange> changes) {
@@ -225,7 +227,11 @@ public final class StreamReceiver {
                 : refuse(Effect.Why.UNDECIDED);
     }
 
-    /** @param ownIntact this copy's rows are what its position says */
+    /**
+     * Reports a failed repair.
+     *
+     * @param ownIntact whether the local rows match the local position
+     */
     public List<Effect> repairFailed(long transferId, RepairFailure failure, boolean ownIntact) {
         Upstream from = upstream;
         if (transfer.stale(transferId, Transfer.Kind.REPAIR) || from == null) {
@@ -234,7 +240,7 @@ public final class StreamReceiver {
         return switch (failure) {
             case TOO_MUCH, MISFIT -> fetch(from);
             case SOURCE_WRONG -> {
-                replica.suspect &= !ownIntact; // the step that did not add up was the source's fault
+                replica.suspect &= !ownIntact; // the source caused the digest mismatch
                 yield detach(Effect.Why.PEER_WRONG);
             }
             case BROKEN -> {
@@ -244,15 +250,15 @@ public final class StreamReceiver {
         };
     }
 
-    /** A recount of the rows, or a member with equal position, says that this copy is wrong. */
+    /** Reports that a recount, or a voting replica at the same position, shows this replica to be corrupt. */
     public List<Effect> foundWrong() {
         return replica.suspect || transfer.active() ? List.of() : markSuspect(Effect.Why.DIGEST);
     }
 
     /**
-     * The step of the last {@link Effect.Apply} does not add up to its digest on this store, which did not take it.
+     * Reports that the store rejected the last {@link Effect.Apply} because of a digest mismatch.
      *
-     * @param stored where the store still is
+     * @param stored the store's unchanged position
      */
     public List<Effect> digestMismatch(Position stored) {
         replica.position = stored;
@@ -264,10 +270,10 @@ public final class StreamReceiver {
             return detach(Effect.Why.OLD_BRANCH);
         }
         if (remote.incarnation() > replica.position.incarnation()) {
-            // Further on: perhaps only the step between was lost. The sender knows whether we are on its way.
+            // A later seq may only mean a lost change set. On resubscription the sender checks the branch.
             return remote.seq() > replica.position.seq() + 1 ? gap(from) : supersede(from);
         }
-        // One incarnation, two histories: somebody's store is not of this log.
+        // One incarnation has two histories, so one of the two stores does not belong to this log.
         return from.member() ? markSuspect(Effect.Why.OTHER_BRANCH) : detach(Effect.Why.OTHER_BRANCH);
     }
 
@@ -286,7 +292,7 @@ public final class StreamReceiver {
 
     private List<Effect> gap(Upstream from) {
         if (subscriptionPending) {
-            return discard(Effect.Why.GAP); // sent before the peer heard of the new cursor
+            return discard(Effect.Why.GAP); // sent before the peer received the new cursor
         }
         return prepend(new Effect.Discard(Effect.Why.GAP), subscribe(from));
     }

@@ -5,11 +5,11 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * Names one write, for "read at least this": given out with every answer to a write, handed back with a lookup.
+ * A consistency token. Every write returns one, and a lookup that passes it sees at least that write.
  *
- * @param stream segment number, 0 to 65535
- * @param incarnation generation of the stream, not negative
- * @param seq position in the stream, not negative
+ * @param stream the segment number, 0 to 65535
+ * @param incarnation the stream's epoch, not negative
+ * @param seq the sequence number in the stream, not negative
  */
 public record Token(int stream, int incarnation, long seq) {
     private static final int BYTES = 2 + 4 + 8;

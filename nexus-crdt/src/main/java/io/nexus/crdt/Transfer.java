@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The repair or the catch-up that a receiver has under way, at most one; what belongs to an earlier one is stale. */
+/** Tracks a receiver's single running repair or full transfer, and detects stale events from earlier ones. */
 final class Transfer {
     private final boolean checkId;
     private @Nullable Kind kind;

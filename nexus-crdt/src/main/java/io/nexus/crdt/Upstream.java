@@ -3,9 +3,9 @@ package io.nexus.crdt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A peer that a stream may be followed from.
+ * A peer from which a stream can be followed.
  *
- * @param head where the peer's store was last heard to be; null if not known
- * @param member of the segment's Raft group: its branch is the right one
+ * @param head the peer's last reported position, or null if unknown
+ * @param member whether the peer is a voting replica of the segment, which makes its branch authoritative
  */
 public record Upstream(String peer, @Nullable Cursor head, boolean member) {}

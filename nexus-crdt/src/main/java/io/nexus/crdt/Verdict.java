@@ -1,17 +1,17 @@
 package io.nexus.crdt;
 
-/** What a sender says to a reader's cursor. Anything but STEPS ends the subscription. */
+/** A sender's response to a reader's cursor. Any value but STEPS ends the subscription. */
 public enum Verdict {
-    /** Here is what follows; nothing, if there is nothing yet. */
+    /** The change sets after the cursor follow; there may be none yet. */
     STEPS,
-    /** The steps after the cursor are no longer in the window: fetch the segment, or ask another node. */
+    /** The change sets after the cursor were evicted. Transfer the segment or try another node. */
     TOO_OLD,
     /** The cursor is on another branch of the stream than the sender's store. */
     FORK,
-    /** The sender has no store of the stream that it would vouch for. */
+    /** The sender has no trustworthy replica of the stream. */
     NOT_HERE,
     /** The sender's store is behind the cursor. */
     BEHIND,
-    /** So many follow the sender that it takes no more; those that do can be followed instead. */
+    /** The sender has reached its subscriber limit. Follow one of its subscribers instead. */
     FULL
 }

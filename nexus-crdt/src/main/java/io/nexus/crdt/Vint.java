@@ -20,12 +20,12 @@ public final class Vint {
         out.put((byte) rest);
     }
 
-    /** Never negative. */
+    /** Reads a non-negative value, or throws {@link CorruptBytes}. */
     public static int get(ByteBuffer in) {
         long value = 0;
         for (int shift = 0; shift < 35; shift += 7) {
             if (!in.hasRemaining()) {
-                throw new CorruptBytes("ends within a length");
+                throw new CorruptBytes("input ends inside a varint");
             }
             byte b = in.get();
             value |= (b & 0x7fL) << shift;
@@ -33,7 +33,7 @@ public final class Vint {
                 return inRange(value);
             }
         }
-        throw new CorruptBytes("length of more than five bytes");
+        throw new CorruptBytes("varint is longer than five bytes");
     }
 
     private static int inRange(long value) {

@@ -1,6 +1,7 @@
 /**
- * The algebra of the CLSet: positions in a stream, tokens, digests and the steps that carry rows from the log to every
- * node. Pure values: no threads, clocks, sockets or logging; any thread may use them.
+ * Replication primitives of the causal-length set (CLSet): positions, consistency tokens, digests and change sets
+ * ({@code Step}). A stream is the sequence of one segment's change sets. The package uses no threads, clocks, sockets
+ * or logging, and any thread may use its value types.
  */
 @NullMarked
 package io.nexus.crdt;

@@ -1,14 +1,14 @@
 package io.nexus.crdt.records;
 
 /**
- * Up to where somebody has seen the changes of one replica: any other that has as much can tell him what he lacks.
+ * A reader's progress through the record changes. The reader can resume on any replica that has at least these writes.
  *
- * @param seen all of these writes, or what replaced them
- * @param perhaps contains {@code seen}, and every other write of which he may have seen something
+ * @param seen the reader has seen all of these writes or their replacements
+ * @param perhaps {@code seen} plus every other write that the reader may have seen
  */
 public record Bookmark(VersionVector seen, VersionVector perhaps) {
 
-    /** Of who has exactly what such a replica has. */
+    /** Returns the bookmark of a reader that has seen exactly this state. */
     static Bookmark of(RecordState state) {
         return new Bookmark(state.vector(), state.vector().join(state.ahead()));
     }

@@ -6,8 +6,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes another replica's revisions, from one of its snapshots. What arrives is merged at once, but counts only at the
- * end, for all origins together: a revision that was replaced at the source is not among those of its own origin.
+ * Receives a bulk transfer of revisions from another replica's snapshot. Revisions are merged on arrival, but the
+ * version vector advances only at the end and for all origins together, because a revision that was replaced at the
+ * source is missing from its own origin's writes.
  */
 public final class CatchUp {
     private static final int PAGE_SIZE = 256;
@@ -19,15 +20,15 @@ public final class CatchUp {
     private final RecordCorrector correction;
     private String lastKey = "";
 
-    /** What the source sends. */
+    /** The kind of transfer. */
     public enum Kind {
         /** The revisions whose write the receiver does not have. */
         NEWS,
-        /** All in the order of keys; what is absent, and was known to the source, was deleted. */
+        /** All revisions in key order. An absent record whose write the source knew was deleted. */
         ABSENCE,
-        /** All, and nothing is deleted: the two were found to differ, and it is not known who is wrong. */
+        /** All revisions, without deletions. Used when two replicas differ and either may be wrong. */
         UNION,
-        /** All in the order of keys, from one whose rows are right to one whose rows are not. */
+        /** All revisions in key order, from an intact replica to a corrupt one. */
         CORRECTION
     }
 
@@ -39,7 +40,7 @@ public final class CatchUp {
         this.correction = new RecordCorrector(replica, source.vector());
     }
 
-    /** False if one is stamped too far in the future: give up, and come back later. */
+    /** Merges a chunk. Returns false if a timestamp is too far in the future; abort and retry later. */
     public boolean chunk(List<Revision> revisions, long nowMillis) {
         boolean accepted = true;
         replica.pendingBatch().ahead(source.vector().join(source.ahead()));
@@ -65,10 +66,10 @@ public final class CatchUp {
     }
 
     /**
-     * The source has sent all.
+     * Completes the transfer after the last chunk.
      *
-     * @return what this node wrote again, durably. Writes of a node that was away for too long, or lost part of its disk,
-     *     may be older than tombstones that the others dropped meanwhile: as new writes everybody takes them alike.
+     * @return the revisions that this node durably rewrote. After a long absence or disk loss, its writes may be older
+     *     than tombstones that the others have dropped. Rewriting them makes all replicas treat them alike.
      */
     public List<Revision> finish(long nowMillis) {
         List<Revision> rewritten = new ArrayList<>();
@@ -100,7 +101,7 @@ public final class CatchUp {
         }
     }
 
-    /** @param before null: all that is left */
+    /** Deletes absent records between the last key and {@code before}; null means no upper bound. */
     private void deleteAbsent(@Nullable String before) {
         List<Revision> page;
         String from = lastKey;

@@ -1,9 +1,9 @@
 package io.nexus.crdt.records;
 
 /**
- * Two writes of a record of which neither writer had seen the other.
+ * Two concurrent writes of one record.
  *
- * @param detectedMillis when this replica met both, by its clock; milliseconds since the epoch
- * @param loser whole, so that what was overwritten can be read
+ * @param detectedMillis when this replica detected the conflict, in epoch milliseconds by its own clock
+ * @param loser the complete losing revision, so that the overwritten value can be read
  */
 public record Conflict(long detectedMillis, long winnerHlc, Dot winner, Revision loser) {}

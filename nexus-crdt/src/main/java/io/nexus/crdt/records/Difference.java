@@ -3,8 +3,8 @@ package io.nexus.crdt.records;
 import java.util.List;
 
 /**
- * What a reader lacks to have what a replica had at one moment: for each record that differs, how it was then. One thread
- * at a time; holds the store's snapshot until it is closed.
+ * The revisions that a reader needs to catch up with a snapshot of a replica. Holds the snapshot until closed. Not
+ * thread-safe.
  */
 public final class Difference implements AutoCloseable {
     private final RecordSnapshot snapshot;
@@ -21,7 +21,7 @@ public final class Difference implements AutoCloseable {
         this.droppedTombstones = droppedTombstones;
     }
 
-    /** The next ones, tombstones among them: at least one, then about as many as fit in so many bytes; empty at the end. */
+    /** Returns the next page of about {@code bytesMax} bytes, tombstones included; empty only at the end. */
     public List<Revision> next(int bytesMax) {
         if (!droppedTombstones.isEmpty()) {
             List<Revision> first = droppedTombstones;
@@ -31,12 +31,12 @@ public final class Difference implements AutoCloseable {
         return remaining.next(bytesMax);
     }
 
-    /** Of who was told a part of it. */
+    /** Returns the bookmark of a reader that has received only some pages. */
     public Bookmark during() {
         return during;
     }
 
-    /** Of who was told all of it. */
+    /** Returns the place of a reader that has received all pages. */
     public RecentChanges.Place end() {
         return end;
     }

@@ -1,9 +1,9 @@
 package io.nexus.crdt.records;
 
 /**
- * Names one write for ever.
+ * The permanent, unique id of one write.
  *
- * @param seq dense in its origin, from 1
+ * @param seq consecutive within the origin, starting at 1
  */
 public record Dot(Origin origin, long seq) implements Comparable<Dot> {
     @Override

@@ -1,19 +1,21 @@
 package io.nexus.crdt.records;
 
 /**
- * A node's hybrid logical clock: its stamps are greater than all it gave and all it saw, and near the physical time that
- * it is told. Stamps too far in the future are not accepted, or one wrong clock would win every conflict for ever. When
- * the counter of a millisecond is used up, the next millisecond begins early.
+ * A node's hybrid logical clock. Each timestamp exceeds all that were issued or observed before and stays close to the
+ * supplied physical time. Timestamps too far in the future are rejected, or one wrong clock would win every conflict.
+ * When a millisecond's counter overflows, the next millisecond begins early.
  */
 public final class HybridClock {
     private final long offsetMaxMillis;
     private long last;
-    /** Milliseconds; {@link Long#MAX_VALUE}: nothing was forgotten. */
+    /** {@link Long#MAX_VALUE} if no timestamps were lost. */
     private long stateLostUntilMillis = Long.MAX_VALUE;
 
     /**
-     * @param offsetMaxMillis how far clocks of two nodes may be apart
-     * @param last the greatest stamp given or seen before; 0: none
+     * Creates a clock.
+     *
+     * @param offsetMaxMillis the maximum clock skew between two nodes
+     * @param last the greatest timestamp issued or observed so far, or 0
      */
     public HybridClock(long offsetMaxMillis, long last) {
         this.offsetMaxMillis = offsetMaxMillis;
@@ -39,30 +41,31 @@ public final class HybridClock {
         return dueInMillis(stamp, nowMillis) <= 0;
     }
 
-    /** So long until it is accepted; 0 or less: it is now. */
+    /** Returns the time until the timestamp becomes acceptable; 0 or less if it already is. */
     long dueInMillis(long stamp, long nowMillis) {
         return Hlc.millis(stamp) - nowMillis - offsetMaxMillis;
     }
 
-    /** What this node saw precedes what it writes from now on. */
+    /** Ensures that all later timestamps are greater than this one. */
     public void observe(long stamp) {
         last = Math.max(last, stamp);
     }
 
-    /** The clock of another node, which may be wrong: counts as far as a stamp of it would be accepted. */
+    /** Observes another node's clock, which may be wrong, capped at the maximum skew. */
     public void observe(long clock, long nowMillis) {
         observe(Math.min(clock, Hlc.ofMillis(nowMillis + offsetMaxMillis)));
     }
 
     /**
-     * This node may have forgotten stamps that it gave or saw: what it could accept until then lies before what it writes
-     * from now on. If its clock is earlier at its next write, it was wrong until then, and that moment counts.
+     * Records that timestamps issued or observed until the given time may have been lost. The next timestamp exceeds
+     * all that were acceptable then. If the physical time is earlier at the next write, the clock was wrong before, and
+     * the time of that write applies instead.
      */
     public void forgot(long untilMillis) {
         stateLostUntilMillis = untilMillis;
     }
 
-    /** It has given no stamp since it may have forgotten some. */
+    /** Returns true if no timestamp has been issued since {@link #forgot}. */
     public boolean forgetful() {
         return stateLostUntilMillis != Long.MAX_VALUE;
     }

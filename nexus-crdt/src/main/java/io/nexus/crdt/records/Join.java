@@ -4,11 +4,11 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Two revisions of one record brought together.
+ * The result of merging two revisions of one record.
  *
- * @param winner with all that either had seen
- * @param loser null if there was nothing before, or if both are the same write
- * @param concurrent neither writer had seen the other's write: a conflict, and the loser is worth keeping
+ * @param winner the winning revision, with the causal context of both
+ * @param loser null if there was no earlier revision or both are the same write
+ * @param concurrent whether neither writer had seen the other's write, which is a conflict
  */
 public record Join(Revision winner, @Nullable Revision loser, boolean concurrent) {
 

@@ -3,10 +3,10 @@ package io.nexus.crdt.records;
 import java.util.UUID;
 
 /**
- * Who writes a stream of records: a node in one of its incarnations. A node that may have lost writes it had sent goes on
- * in a new one, because its old sequence numbers are used up.
+ * A writer of records: one incarnation of a node. A node that may have lost writes it had already sent starts a new
+ * incarnation, so that it never reuses a sequence number.
  *
- * @param incarnation greater than all before it, and never drawn twice
+ * @param incarnation greater than all earlier ones of the node, and never reused
  */
 public record Origin(UUID node, long incarnation) implements Comparable<Origin> {
     @Override

@@ -18,8 +18,10 @@ public final class OwnTail {
     private long bytes;
 
     /**
-     * @param head of the last write before those that are appended
-     * @param bytesMax of encoded writes; the newest is kept whatever its size
+     * Creates an empty buffer.
+     *
+     * @param head the seq of the last write before the first append
+     * @param bytesMax the limit on encoded bytes; the newest write is retained whatever its size
      */
     public OwnTail(Origin origin, long head, long bytesMax) {
         this.origin = origin;
@@ -50,7 +52,7 @@ public final class OwnTail {
         }
     }
 
-    /** What follows: at least one write if there is any, then as many as fit; null if some are not held any more. */
+    /** Returns the writes after a seq: at least one if any exists, then as many as fit; null if some were evicted. */
     public synchronized @Nullable List<byte[]> read(long after, int bytesLimit) {
         if (after < head - writes.size()) {
             return null;

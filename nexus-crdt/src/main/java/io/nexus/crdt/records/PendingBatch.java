@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The next batch of a replica while it is made: reads see what it changes. One thread. */
+/** Collects a replica's next batch of changes. Reads see the uncommitted changes. Not thread-safe. */
 final class PendingBatch {
     private final RecordStore store;
     private final HybridClock clock;
@@ -47,14 +47,14 @@ final class PendingBatch {
         return change == null ? store.get(key) : change.after();
     }
 
-    /** @param current what {@link #get} answers */
+    /** Replaces a revision and updates digest and count. {@code current} must be the result of {@link #get}. */
     void replace(@Nullable Revision current, @Nullable Revision next) {
         overwrite(current, next);
         digest = digest.minus(digest(current)).plus(digest(next));
         live += count(next) - count(current);
     }
 
-    /** The same where the digest is of what comes, not of what was there. */
+    /** Replaces a revision without updating the digest, for repairs in which the digest already covers the new one. */
     void overwrite(@Nullable Revision current, @Nullable Revision next) {
         Change now = new Change(current, next);
         Change known = changes.get(now.key());
@@ -78,7 +78,7 @@ final class PendingBatch {
         ahead = ahead.join(incoming);
     }
 
-    /** There is nothing in the replica any more that the vector does not cover. */
+    /** Records that the version vector now covers everything in the replica. */
     void clearAhead() {
         ahead = VersionVector.EMPTY;
     }

@@ -12,20 +12,20 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last changes of a replica in the order in which it took them, bounded by number and bytes, for readers that each
- * keep a {@link Place}. Replicas take the same writes in different orders, so the number of a place is good here only. Who
- * comes from another replica, or fell out of the window, is told the {@link #difference}.
+ * A bounded buffer of a replica's recent changes in commit order. Each reader keeps a {@link Place}. Replicas apply the
+ * same writes in different orders, so a place's number is valid only here. A reader that comes from another replica or
+ * has fallen out of the buffer receives a {@link #difference}.
  *
- * <p>One writer, any reader.
+ * <p>One thread writes and any thread may read.
  */
 public final class RecentChanges {
     private static final int CHANGES_MAX = 8_192;
     private static final long BYTES_MAX = 8L << 20;
-    /** A place between two bookmarks is told a little again elsewhere. */
+    /** A reader that resumes elsewhere from between two bookmarks receives a few changes twice. */
     private static final int CHANGES_PER_BOOKMARK = 64;
 
     private static final int MAX_DROPPED_TOMBSTONES = 8_192;
-    /** Who lacks more writes had better read everything. */
+    /** A reader that lacks more writes than this must read everything again. */
     private static final long MAX_MISSING_WRITES = 100_000;
 
     private final Map<Long, Change> changes = new HashMap<>();
@@ -34,32 +34,38 @@ public final class RecentChanges {
     private final Map<String, Revision> dropped = new LinkedHashMap<>();
 
     private RecordState state;
-    /** What these deleted may be gone without a trace. */
+    /** Deletions in this vector may have left no tombstone. */
     private VersionVector forgotten;
 
     private long head;
     private long bytes;
 
-    /** @param number of the last change that was seen, of those that this object counts */
+    /**
+     * A reader's position.
+     *
+     * @param number the last change that the reader has seen, as numbered by this buffer
+     */
     public record Place(long number, Bookmark bookmark) {}
 
-    /** What follows a place, and the place after it. */
+    /** A page of changes and the place after it. */
     public record Part(List<Change> changes, Place next) {
         public Part {
             changes = List.copyOf(changes);
         }
     }
 
-    /** Whether somebody who comes with a bookmark can be told what he lacks. */
+    /** Whether a reader can resume from a bookmark on this replica. */
     public enum Reach {
         YES,
-        /** Something that he has seen is not here, or the replica is in the middle of a transfer. */
+        /** This replica lacks a write that the reader has seen, or is in the middle of a transfer. */
         NOT_YET,
-        /** He lacks too much, or deletions of which there is no trace any more. */
+        /** The reader lacks too many writes, or deletions whose tombstones are gone. */
         TOO_FAR
     }
 
-    /** @param now of the replica, before the first change that is added */
+    /**
+     * @param now the replica's state before the first added change
+     */
     public RecentChanges(RecordState now) {
         this.state = now;
         this.forgotten = now.collected();
@@ -68,7 +74,7 @@ public final class RecentChanges {
 
     /* --------------- writing --------------- */
 
-    /** What was committed after the batch before. */
+    /** Adds a committed batch. Batches must be added in commit order. */
     public synchronized void add(RecordBatch batch) {
         VersionVector traced = state.collected();
         for (Change change : batch.changes()) {
@@ -91,7 +97,7 @@ public final class RecentChanges {
         updateBookmarks();
     }
 
-    /** Readers do not see tombstones, and what only learnt what it knew is the same as before. */
+    /** Readers see neither tombstones nor changes that affect only the causal context. */
     private static boolean isVisibleToReaders(Change change) {
         Revision before = live(change.before());
         Revision after = live(change.after());
@@ -112,7 +118,7 @@ public final class RecentChanges {
         }
     }
 
-    /** The changes after this one are here. */
+    /** Returns the number after which all changes are buffered. */
     private long oldest() {
         return head - changes.size();
     }
@@ -148,12 +154,12 @@ public final class RecentChanges {
 
     /* --------------- reading --------------- */
 
-    /** Of the replica after the last change that was added. */
+    /** Returns the replica's state after the last added change. */
     public synchronized RecordState state() {
         return state;
     }
 
-    /** Of who has seen everything. */
+    /** Returns the place of a reader that has seen every change. */
     public synchronized Place last() {
         return place(head);
     }
@@ -165,11 +171,10 @@ public final class RecentChanges {
     }
 
     /**
-     * The changes after a number.
+     * Returns up to {@code max} changes after a number.
      *
-     * @param wanted which keys
-     * @param max at most so many
-     * @return null if some are not here any more, or never were
+     * @param wanted selects the keys
+     * @return null if the number is outside the buffer
      */
     public synchronized @Nullable Part after(long number, Predicate<String> wanted, int max) {
         if (number < oldest() || number > head) {
@@ -199,10 +204,10 @@ public final class RecentChanges {
     }
 
     /**
-     * What somebody lacks to have what the replica has now.
+     * Returns the revisions that a reader needs to catch up with the replica.
      *
-     * @param from within {@link Reach#YES}
-     * @param now the replica's store as the last change that was added left it; closed with what is returned
+     * @param from a bookmark for which {@link #reach} returns {@link Reach#YES}
+     * @param now a snapshot taken after the last added change; closed together with the result
      */
     public synchronized Difference difference(Bookmark from, RecordSnapshot now) {
         List<Revision> missedDeletions = dropped.values().stream()

@@ -3,7 +3,7 @@ package io.nexus.crdt.records;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What one step of a replica changes, each record once. */
+/** The changes of one atomic commit, with at most one change per record. */
 public record RecordBatch(List<Change> changes, List<Conflict> conflicts, RecordState after) {
     public RecordBatch {
         changes = List.copyOf(changes);
@@ -21,7 +21,7 @@ public record RecordBatch(List<Change> changes, List<Conflict> conflicts, Record
         public String key() {
             Revision any = after == null ? before : after;
             if (any == null) {
-                throw new IllegalStateException("a change of nothing");
+                throw new IllegalStateException("record change has neither an old nor a new revision");
             }
             return any.key();
         }

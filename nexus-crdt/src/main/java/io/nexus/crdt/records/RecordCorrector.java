@@ -4,14 +4,16 @@ import io.nexus.crdt.CorruptBytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts rows right that changed on this replica's disk, by one whose rows are what was written. Later writes stay. The
- * digest says what there should be, so it changes only with writes that are new here. One thread.
+ * Repairs records corrupted on disk from an intact replica, keeping newer writes. The stored digest already describes
+ * the correct contents, so only writes new to this replica change it. Not thread-safe.
  */
 final class RecordCorrector {
     private final RecordReplica replica;
     private final VersionVector source;
 
-    /** @param source the writes that the other has */
+    /**
+     * @param source the intact replica's version vector
+     */
     RecordCorrector(RecordReplica replica, VersionVector source) {
         this.replica = replica;
         this.source = source;
@@ -32,14 +34,14 @@ final class RecordCorrector {
         }
     }
 
-    /** The other has nothing of that name. */
+    /** Handles a local record that the source does not have. */
     void removeAbsent(Revision local) {
         if (!isNewerThanSource(local)) {
             replica.pendingBatch().overwrite(local, null);
         }
     }
 
-    /** A write that the other does not have, and no dot that the disk made up. */
+    /** Returns true for a genuine write that the source lacks, as opposed to a corrupted dot. */
     private boolean isNewerThanSource(Revision local) {
         RecordState localState = replica.state();
         boolean isWritten =
@@ -47,7 +49,7 @@ final class RecordCorrector {
         return isWritten && !source.covers(local.dot());
     }
 
-    /** Null also if what is there cannot be read. */
+    /** Returns null if the record is absent or cannot be decoded. */
     private @Nullable Revision readOrNull(String key) {
         try {
             return replica.pendingBatch().get(key);

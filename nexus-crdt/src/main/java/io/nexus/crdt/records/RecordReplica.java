@@ -13,13 +13,13 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's copy of all records: takes this node's writes and those of others, in whatever order they come.
+ * One node's replica of all records. It merges local and remote writes in any order.
  *
- * <p>The rules, each of which a test switches off to see that it is needed: the order of stamps decides and nothing
- * else; an origin's writes are taken without gaps; a bulk transfer counts when it is complete, for all origins at
- * once; a tombstone is dropped when every member has it and this replica has all that they had then (causal stability).
+ * <p>Convergence rests on four rules. Timestamp order alone decides conflicts. An origin's writes are applied without
+ * gaps. A bulk transfer advances the version vector only when complete, for all origins at once. A tombstone is dropped
+ * only when every member has it and this replica has all that they had then (causal stability).
  *
- * <p>One thread. Times are milliseconds since the epoch, of this node's clock.
+ * <p>Not thread-safe. Times are epoch milliseconds by this node's clock.
  */
 public final class RecordReplica {
     private static final Comparator<Revision> LENGTH_FIRST =
@@ -31,7 +31,7 @@ public final class RecordReplica {
     private final HybridClock clock;
     private final Set<Rule> rules;
     private final Map<UUID, Statement> statements = new TreeMap<>();
-    /** Who did since the last transfer began: others may have written what it brought after their last word. */
+    /** Nodes that reported since the last transfer began. Older reports may predate the writes that it brought. */
     private final Set<UUID> reportedSinceTransfer = new HashSet<>();
 
     private Origin self;
@@ -47,18 +47,20 @@ public final class RecordReplica {
         STABLE_TOMBSTONES
     }
 
-    /** What became of writes that another node sent. */
+    /** The result of applying another node's writes. */
     public enum Taken {
         APPLIED,
-        /** There is something missing before them. */
+        /** Earlier writes of the origin are missing. */
         GAP,
-        /** One is stamped too far in the future; those before it are taken. */
+        /** A timestamp is too far in the future; the writes before it were applied. */
         FUTURE
     }
 
     /**
-     * @param self under which this node writes; all its writes so far are in the store
-     * @param clock not used by others; knows the store's clock
+     * Creates a replica.
+     *
+     * @param self the origin of local writes, all of which must be in the store
+     * @param clock used only by this replica, and initialized from the store's clock
      */
     public RecordReplica(Origin self, RecordStore store, HybridClock clock) {
         this(self, store, clock, EnumSet.allOf(Rule.class));
@@ -85,9 +87,9 @@ public final class RecordReplica {
     }
 
     /**
-     * This node may have lost writes: it goes on under another name, later than all that it may have forgotten.
+     * Switches to a new origin after this node may have lost writes. New timestamps exceed all lost ones.
      *
-     * @param untilMillis nothing since then can be lost
+     * @param untilMillis the time after which nothing can have been lost
      */
     public void renew(Origin fresh, long untilMillis) {
         self = fresh;
@@ -95,7 +97,7 @@ public final class RecordReplica {
         clock.forgot(untilMillis);
     }
 
-    /** It has written nothing since then: whoever goes on from what is stored must renew it too. */
+    /** Returns true if nothing was written since {@link #renew}, so a restart from this store must renew again. */
     public boolean forgetful() {
         return clock.forgetful();
     }
@@ -109,20 +111,20 @@ public final class RecordReplica {
     }
 
     /**
-     * Writes a record, or deletes it. Nobody may hear of it before {@link #commit}.
+     * Writes or deletes a record. The result must not be published before {@link #commit}.
      *
-     * @param value null: delete
+     * @param value the new value, or null to delete
      */
     public Revision write(String key, byte @Nullable [] value, long nowMillis) {
         return write(pending.get(key), key, value, clock.next(nowMillis));
     }
 
     /**
-     * Writes a record as a backup has it, under its old stamp: whatever was written since wins, here and elsewhere. Where
-     * a later tombstone may have been here and is not any more, it is a new write.
+     * Restores a record from a backup with its original timestamp, so that any later write wins on every replica. If a
+     * later tombstone may have been dropped, the record gets a new timestamp instead.
      *
-     * @param stamp of the write that made it
-     * @return null if there is something as new or newer, be it a deletion: then nothing is written
+     * @param stamp the timestamp of the original write
+     * @return null, without writing, if an equally new or newer revision or tombstone exists
      */
     public @Nullable Revision restore(String key, byte[] value, long stamp, long nowMillis) {
         Revision before = pending.get(key);
@@ -151,7 +153,7 @@ public final class RecordReplica {
         return written;
     }
 
-    /** @param durable needed before an own write is answered or sent */
+    /** Commits pending changes. {@code durable} is required before a local write is acknowledged or sent. */
     public void commit(boolean durable) {
         RecordBatch batch = pending.batch();
         if (batch != null) {
@@ -163,9 +165,9 @@ public final class RecordReplica {
     /* --------------- writes of others --------------- */
 
     /**
-     * Writes of one origin as it made them, without gaps.
+     * Applies consecutive writes of one origin.
      *
-     * @param prev sequence number before the first of them
+     * @param prev the sequence number before the first of them
      */
     public Taken tail(Origin origin, long prev, List<Revision> revisions, long nowMillis) {
         Taken taken = Taken.APPLIED;
@@ -187,7 +189,7 @@ public final class RecordReplica {
         return taken;
     }
 
-    /** So long until the first of these that is stamped too far in the future can be taken; 0: none is. */
+    /** Returns the time until the first future-dated revision becomes acceptable, or 0 if there is none. */
     public long dueInMillis(List<Revision> revisions, long nowMillis) {
         return revisions.stream()
                 .mapToLong(revision -> clock.dueInMillis(revision.hlc(), nowMillis))
@@ -196,7 +198,7 @@ public final class RecordReplica {
                 .orElse(0);
     }
 
-    /** How this node should give its revisions to another that has these writes. */
+    /** Chooses the kind of transfer for a receiver with the given version vector. */
     public static CatchUp.Kind kindFor(RecordState source, VersionVector theirs, boolean everything) {
         if (everything) {
             return CatchUp.Kind.UNION;
@@ -204,13 +206,13 @@ public final class RecordReplica {
         return theirs.covers(source.collected()) ? CatchUp.Kind.NEWS : CatchUp.Kind.ABSENCE;
     }
 
-    /** Begins to take another replica's revisions. More than one may be under way. */
+    /** Starts to receive a bulk transfer. Several transfers may run at once. */
     public CatchUp catchUp(CatchUp.Kind kind, RecordState source) {
         reportedSinceTransfer.clear();
         return new CatchUp(this, kind, source);
     }
 
-    /** A write that is in the vector was taken before, and what is not here any more was replaced or deleted. */
+    /** Skips a write that the vector covers: it was applied before and may since have been replaced or deleted. */
     void merge(Revision incoming, long nowMillis) {
         if (!pending.vector().covers(incoming.dot())) {
             mergeAnyway(incoming, nowMillis);
@@ -229,7 +231,7 @@ public final class RecordReplica {
         }
     }
 
-    /** The rows are right, and came to so much more than the digest and the number that were kept: these follow. */
+    /** Adjusts the stored digest and count after a recount showed that they, and not the records, were wrong. */
     public void recounted(Digest digestDelta, long liveDelta) {
         pending.recounted(digestDelta, liveDelta);
         commit(true);
@@ -247,19 +249,19 @@ public final class RecordReplica {
         return clock;
     }
 
-    /* --------------- what others say --------------- */
+    /* --------------- peer reports --------------- */
 
     public void heard(Statement statement) {
         statements.put(statement.node(), statement);
         reportedSinceTransfer.add(statement.node());
     }
 
-    /** What another replica has and this one has not. */
+    /** Returns the origins for which the reporting replica is ahead of this one. */
     public VersionVector missing(Statement statement) {
         return statement.state().vector().beyond(pending.vector());
     }
 
-    /** The same writes made different content: one of the two is wrong. */
+    /** Returns true if the same writes produced different digests, so one replica is corrupt. */
     public boolean diverges(Statement statement) {
         RecordState mine = pending.state();
         RecordState theirs = statement.state();
@@ -269,7 +271,7 @@ public final class RecordReplica {
                 && !theirs.digest().equals(mine.digest());
     }
 
-    /** Others have writes of this node that it does not know: its disk was set back. */
+    /** Returns true if the peer has writes of this node that it lacks itself, so its disk was rolled back. */
     public boolean wasSetBack(Statement statement) {
         return statement.state().vector().seq(self) > pending.vector().seq(self);
     }
@@ -277,11 +279,11 @@ public final class RecordReplica {
     /* --------------- tombstones --------------- */
 
     /**
-     * Drops tombstones that nobody needs any more.
+     * Drops causally stable tombstones.
      *
-     * @param others all members but this node; one that is silent keeps every tombstone alive
-     * @param max looks at so many, and goes on there at the next call
-     * @return how many were dropped
+     * @param others all other members; a silent member keeps every tombstone alive
+     * @param max the number of tombstones to examine; the next call continues after them
+     * @return the number dropped
      */
     public int collect(Set<UUID> others, int max, long nowMillis) {
         boolean complete = updateStableFrontier(others);
@@ -302,11 +304,11 @@ public final class RecordReplica {
     }
 
     /**
-     * Takes over what transfers left here that ended early, once it shows that it is in nobody's vector: whoever wrote it
-     * and sent it lost it. Not while a transfer is under way.
+     * Rewrites revisions that aborted transfers left behind and that no member's vector covers, because their writer
+     * lost them. Must not be called during a transfer.
      *
-     * @param others all members but this node
-     * @return what this node wrote again, durably
+     * @param others all other members
+     * @return the revisions that this node durably rewrote
      */
     public List<Revision> adopt(Set<UUID> others, long nowMillis) {
         if (pending.state().exact() || !reportedSinceTransfer.containsAll(others) || !updateStableFrontier(others)) {
@@ -326,7 +328,7 @@ public final class RecordReplica {
         return adopted;
     }
 
-    /** True if this replica has all that the others had when they last spoke. */
+    /** Recomputes the writes that all members have. Returns true if this replica has all that they last reported. */
     private boolean updateStableFrontier(Set<UUID> others) {
         VersionVector common = pending.vector();
         boolean complete = true;

@@ -9,7 +9,7 @@ public interface RecordSnapshot extends AutoCloseable {
     /** All revisions in the order of their keys. */
     Cursor all();
 
-    /** Those whose write is not in this vector, also those that this store's own vector does not have yet. */
+    /** Returns the revisions not covered by {@code known}, including those ahead of this store's own vector. */
     Cursor beyond(VersionVector known);
 
     @Override
@@ -17,7 +17,7 @@ public interface RecordSnapshot extends AutoCloseable {
 
     /** Goes over revisions once; not to be used after its snapshot is closed. */
     interface Cursor {
-        /** The next ones: at least one, then as many as fit in so many bytes; empty at the end. */
+        /** Returns the next page of about {@code bytesMax} bytes; empty only at the end. */
         List<Revision> next(int bytesMax);
     }
 }

@@ -3,23 +3,23 @@ package io.nexus.crdt.records;
 import io.nexus.crdt.Digest;
 
 /**
- * What a replica is, apart from its revisions; changes with them in one step.
+ * A replica's metadata, committed atomically with its revisions.
  *
- * @param vector every write in it is in the replica, or what replaced it
- * @param collected tombstones of these writes may have been dropped: whoever does not have them all must compare key by
- *     key, what is absent was deleted
- * @param ahead writes of these may be in the replica too, or what they did: transfers that are under way, or ended early.
- *     Contents can be compared only when the vector has caught up with it.
- * @param digest sum over all live revisions, see {@link Revision#digest}
- * @param live number of records that exist
- * @param clock the greatest stamp given or seen
+ * @param vector the replica contains each of these writes or its replacement
+ * @param collected tombstones of these writes may have been dropped; a peer that lacks any of them must compare key by
+ *     key and treat absent records as deleted
+ * @param ahead writes that running or aborted transfers may have applied; contents are comparable only once the vector
+ *     covers them
+ * @param digest the sum of {@link Revision#digest} over all live revisions
+ * @param live the number of existing records
+ * @param clock the greatest timestamp issued or observed
  */
 public record RecordState(
         VersionVector vector, VersionVector collected, VersionVector ahead, Digest digest, long live, long clock) {
     public static final RecordState EMPTY =
             new RecordState(VersionVector.EMPTY, VersionVector.EMPTY, VersionVector.EMPTY, Digest.ZERO, 0, 0);
 
-    /** Exactly what the vector says, so that replicas with equal vectors must have equal digests. */
+    /** Returns true if the vector describes the contents exactly, so equal vectors imply equal digests. */
     public boolean exact() {
         return vector.covers(ahead);
     }

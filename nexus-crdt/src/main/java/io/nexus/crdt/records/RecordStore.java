@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Port: where a replica keeps its revisions. Reading from any thread, {@link #commit} from one. May block on disk;
- * failures are unchecked exceptions, after which the replica must not go on.
+ * Stores a replica's revisions. Any thread may read, and one thread calls {@link #commit}. Calls may block on disk.
+ * Failures are unchecked exceptions, after which the replica must stop.
  */
 public interface RecordStore {
     /** The order of keys: by their UTF-8 bytes. {@link String#compareTo} differs for supplementary characters. */
@@ -23,15 +23,14 @@ public interface RecordStore {
     Revision get(String key);
 
     /**
-     * Revisions in the order of their keys.
+     * Returns up to {@code max} revisions in key order.
      *
-     * @param after only keys greater than this one
-     * @param before only keys less than this one; null: no bound
-     * @param max at most so many
+     * @param after the exclusive lower bound
+     * @param before the exclusive upper bound, or null for none
      */
     List<Revision> range(String after, @Nullable String before, int max);
 
-    /** Some tombstones, at most so many, with keys greater than this one. */
+    /** Returns up to {@code max} tombstones with keys greater than {@code after}. */
     List<Revision> tombstones(String after, int max);
 
     /**
@@ -41,6 +40,6 @@ public interface RecordStore {
      */
     void commit(RecordBatch batch, boolean durable);
 
-    /** The present, unchanging. */
+    /** Returns a consistent snapshot of the current contents. */
     RecordSnapshot snapshot();
 }

@@ -8,16 +8,16 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one write made of a record.
+ * One version of a record, produced by one write.
  *
- * @param key of the record; any Unicode text
- * @param length causal length: odd while the record exists, even for a tombstone. It tells generations apart for
- *     readers and decides nothing.
- * @param hlc stamp of the write, see {@link Hlc}
- * @param dot of the write
- * @param context other writes of this record that the writer had seen, or that lost against this one since; differs
- *     between replicas
- * @param value null in a tombstone; owned by the revision, not to be modified
+ * @param key the record's key; any Unicode text
+ * @param length the causal length: odd while the record exists, even for a tombstone. It distinguishes generations for
+ *     readers and plays no part in conflict resolution.
+ * @param hlc the write's timestamp, see {@link Hlc}
+ * @param dot the write's id
+ * @param context other writes of this record that the writer had seen or that have since lost against this one; may
+ *     differ between replicas
+ * @param value null for a tombstone; must not be modified
  */
 @SuppressWarnings("ArrayRecordComponent") // the dot says which revision this is
 public record Revision(String key, int length, long hlc, Dot dot, VersionVector context, byte @Nullable [] value) {
@@ -28,7 +28,8 @@ public record Revision(String key, int length, long hlc, Dot dot, VersionVector 
 
     public Revision {
         if ((length & 1) == 1 != (value != null)) {
-            throw new IllegalArgumentException("record " + key + " of length " + length + " is half deleted");
+            throw new IllegalArgumentException(
+                    "record " + key + " has causal length " + length + ", which contradicts its value");
         }
     }
 

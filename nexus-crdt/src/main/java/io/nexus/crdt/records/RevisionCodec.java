@@ -67,7 +67,7 @@ public final class RevisionCodec {
         require(in, 1);
         byte version = in.get();
         if (version != VERSION) {
-            throw new CorruptBytes("revision of version " + version + ", known is " + VERSION);
+            throw new CorruptBytes("revision has unknown version " + version + ", expected " + VERSION);
         }
         String key = new String(read(in, Vint.get(in)), StandardCharsets.UTF_8);
         int length = Vint.get(in);

@@ -5,8 +5,8 @@ import io.nexus.crdt.Digest;
 import java.nio.ByteBuffer;
 
 /**
- * What a replica keeps and says beside its revisions. Vectors and revisions as {@link RevisionCodec} writes them. Part of
- * the durable format. Stateless; decoding fails with {@link CorruptBytes}.
+ * Encodes a replica's state and conflicts, using {@link RevisionCodec} for vectors and revisions. Part of the durable
+ * format. Stateless; decoding fails with {@link CorruptBytes}.
  */
 public final class StateCodec {
     static final byte VERSION = 1;
@@ -62,7 +62,7 @@ public final class StateCodec {
         RevisionCodec.require(in, minBytes);
         byte version = in.get();
         if (version != VERSION) {
-            throw new CorruptBytes("replica state of version " + version + ", known is " + VERSION);
+            throw new CorruptBytes("replica state has unknown version " + version + ", expected " + VERSION);
         }
         return in;
     }

@@ -2,5 +2,5 @@ package io.nexus.crdt.records;
 
 import java.util.UUID;
 
-/** What a node says of its replica. */
+/** A node's report of its replica's state. */
 public record Statement(UUID node, RecordState state) {}

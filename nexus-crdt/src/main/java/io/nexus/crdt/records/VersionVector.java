@@ -35,7 +35,7 @@ public record VersionVector(SortedMap<Origin, Long> seqs) {
         return other.seqs.entrySet().stream().allMatch(entry -> entry.getValue() <= seq(entry.getKey()));
     }
 
-    /** How many there are. */
+    /** Returns the number of writes covered. */
     public long size() {
         return seqs.values().stream().mapToLong(Long::longValue).sum();
     }
@@ -64,7 +64,7 @@ public record VersionVector(SortedMap<Origin, Long> seqs) {
         return new VersionVector(joined);
     }
 
-    /** What both contain. */
+    /** Returns the intersection. */
     public VersionVector meet(VersionVector other) {
         SortedMap<Origin, Long> common = new TreeMap<>();
         seqs.forEach((origin, seq) -> {

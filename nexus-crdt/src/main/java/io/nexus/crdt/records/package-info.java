@@ -1,6 +1,6 @@
 /**
- * Records that several nodes write: last writer wins by hybrid logical clock, version vectors tell what is known and
- * detect what was written at once. Pure: no threads, clocks, sockets or logging; driven by one thread.
+ * Multi-writer records. The last writer wins by hybrid logical clock, and version vectors track known writes and detect
+ * concurrent ones. The package uses no threads, clocks, sockets or logging; one thread drives it.
  */
 @NullMarked
 package io.nexus.crdt.records;

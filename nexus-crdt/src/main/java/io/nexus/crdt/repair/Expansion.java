@@ -5,7 +5,7 @@ import io.nexus.crdt.Digest;
 import java.util.Arrays;
 import java.util.List;
 
-/** What a source says of a range that differs: its parts, or the rows themselves where they are few. */
+/** A repair source's description of a differing range: its subranges, or its rows if there are few. */
 public sealed interface Expansion {
     KeyRange range();
 

@@ -2,7 +2,7 @@ package io.nexus.crdt.repair;
 
 import io.nexus.crdt.Digest;
 
-/** What two copies compare of a range: equal count and digest, equal rows. */
+/** The fingerprint of a key range. Replicas with equal count and digest have equal rows in the range. */
 public record RangePrint(KeyRange range, long count, Digest digest) {
 
     /** Reads the whole range. */

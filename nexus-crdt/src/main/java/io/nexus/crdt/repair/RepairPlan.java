@@ -14,17 +14,18 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The side that is wrong: finds out by questions what makes its rows those of a {@link RepairSource}. Driven by the
- * answers, asks one question at a time; gives up when another way is cheaper. Keeps at most {@link #BYTES_MAX} of rows.
+ * The requesting side of a repair. It queries a {@link RepairSource}, one request at a time, to find the changes that
+ * make the local rows equal to the source's. It gives up when a full transfer is cheaper, and holds at most
+ * {@link #BYTES_MAX} of rows.
  */
 public final class RepairPlan {
-    /** Ranges in one question: with sixteen parts each an answer stays below 64 KB. */
+    /** Ranges per request. With sixteen parts each, a response stays below 64 KB. */
     public static final int RANGES_AT_ONCE = 16;
-    /** Rows in one question. */
+    /** Keys per request. */
     public static final int KEYS_AT_ONCE = 128;
-    /** Of corrected rows: they are written in one batch. */
+    /** The size limit for corrected rows, which are written in one batch. */
     public static final long BYTES_MAX = 16L << 20;
-    /** If more than one row in so many differs, fetching all of them in key order is cheaper. */
+    /** If more than one row in this many differs, a full transfer is cheaper. */
     private static final int FULL_FETCH_DIVISOR = 5;
 
     private final SortedRows localRows;
@@ -38,9 +39,9 @@ public final class RepairPlan {
     private long differing;
     private long bytes;
 
-    /** What to do next. */
+    /** The caller's next action. */
     public sealed interface Next {
-        /** Ask what is in these ranges; they are the source's own words. */
+        /** Ask the source to expand these ranges, whose fingerprints came from the source. */
         record Expand(List<RangePrint> ranges) implements Next {}
 
         @SuppressWarnings("ArrayRecordComponent")
@@ -52,14 +53,16 @@ public final class RepairPlan {
         /** Too much differs: fetch everything. */
         record TooMuch() implements Next {}
 
-        /** What the source said does not add up to its digest. */
+        /** The source's responses do not match its digest. */
         record NotWhatItSaid() implements Next {}
     }
 
     /**
-     * @param localRows rows to be corrected
-     * @param before what they are now, recounted
-     * @param goal what the source's rows are, recounted there
+     * Starts a repair.
+     *
+     * @param localRows the rows to correct
+     * @param before the recounted fingerprint of the local rows
+     * @param goal the recounted fingerprint of the source's rows
      */
     public RepairPlan(SortedRows localRows, RangePrint before, RangePrint goal) {
         this.localRows = localRows;
@@ -98,7 +101,7 @@ public final class RepairPlan {
         return reached ? new Next.Correct(List.copyOf(corrections.values())) : new Next.NotWhatItSaid();
     }
 
-    /** The source's answer to {@link Next.Expand}. Reads the ranges that differ from the copy's own rows. */
+    /** Handles the response to {@link Next.Expand} by comparing it with the local rows. */
     public Next expanded(List<Expansion> answers) {
         for (Expansion answer : answers) {
             if (answer instanceof Expansion.Parts parts) {
@@ -119,7 +122,7 @@ public final class RepairPlan {
         for (RowChange row : rows) {
             byte[] value = row.value();
             if (value == null) {
-                throw new CorruptBytes("the source has no row that it named");
+                throw new CorruptBytes("the repair source lacks a row that it listed");
             }
             if (corrections.put(ByteBuffer.wrap(row.key()), row) != null) {
                 throw new CorruptBytes("the source sent a row twice");

@@ -6,14 +6,11 @@ import io.nexus.crdt.repair.Expansion.RowId;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The side that is right: answers about the rows of one moment. Keeps nothing between two questions, so the other side
- * may ask for anything in any order.
- */
+/** The serving side of a repair, backed by a snapshot. It is stateless, so requests may come in any order. */
 public final class RepairSource {
     /** Pieces that a range is cut in. */
     public static final int FAN_OUT = 16;
-    /** A range with fewer rows is told row by row. */
+    /** A range with fewer rows than this is listed row by row. */
     public static final int IDS_BELOW = 16;
 
     private final SortedRows rows;
@@ -22,12 +19,12 @@ public final class RepairSource {
         this.rows = rows;
     }
 
-    /** Reads everything: what the rows are, whatever anybody believed of them. */
+    /** Computes the fingerprint by reading every row, without trusting any stored digest. */
     public RangePrint whole() {
         return RangePrint.of(rows, KeyRange.ALL);
     }
 
-    /** Reads the range once. {@code requested.count()} is what this side said of it, and decides how it is cut. */
+    /** Splits or lists a range. {@code requested.count()}, reported earlier by this source, sets the part size. */
     public Expansion expand(RangePrint requested) {
         if (requested.count() < IDS_BELOW) {
             List<RowId> ids = new ArrayList<>();
@@ -46,7 +43,7 @@ public final class RepairSource {
         return new Expansion.Parts(requested.range(), splitter.end());
     }
 
-    /** The rows of these keys; one that is not there is told as deleted. */
+    /** Returns the rows with these keys; a missing row is returned as deleted. */
     public List<RowChange> fetch(List<byte[]> keys) {
         List<RowChange> found = new ArrayList<>(keys.size());
         for (byte[] key : keys) {

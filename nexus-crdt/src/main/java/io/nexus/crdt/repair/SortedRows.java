@@ -2,7 +2,7 @@ package io.nexus.crdt.repair;
 
 import org.jspecify.annotations.Nullable;
 
-/** The rows of one copy at one moment. May block on disk; must not change while a repair reads them. */
+/** A snapshot of one replica's rows. Calls may block on disk. The rows must not change during a repair. */
 public interface SortedRows {
     /** The rows of the range in unsigned key order. Arrays handed out belong to the visitor. */
     void scan(KeyRange range, Visitor visitor);

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.function.IntConsumer;
 import org.roaringbitmap.RoaringBitmap;
 
-/** Holds what an allocator has in memory against the rows of the same position, some units at a time. For one thread. */
+/** Compares an allocator's in-memory state with the rows at the same position, a range at a time. Not thread-safe. */
 public final class AllocatorAudit {
     private static final int MAX_UNITS_LISTED = 5;
 
@@ -37,9 +37,9 @@ public final class AllocatorAudit {
     }
 
     /**
-     * Compares; blocks.
+     * Compares one range of units. Blocks on disk.
      *
-     * @param rows of the position at which the belief was copied
+     * @param rows a snapshot at the position at which the in-memory state was copied
      */
     public void compare(Belief memory, Rows rows, IntConsumer throttle) {
         units += memory.end() - memory.first();
@@ -84,7 +84,8 @@ public final class AllocatorAudit {
                 pool.entry().revision(),
                 pool.sealed(),
                 counters);
-        findings.check(memory.searchable(), Kind.ALLOCATOR, "the summary of pool %s does not fit its bitmap", id);
+        findings.check(
+                memory.searchable(), Kind.ALLOCATOR, "the search summary of pool %s does not match its bitmap", id);
         compareBitmaps("given", id, plan, memory.given(), allocated);
         compareBitmaps("left", id, plan, memory.left(), released);
         compareBitmaps("reserved", id, plan, memory.reserved(), reserved);
@@ -125,7 +126,7 @@ public final class AllocatorAudit {
         void unit(int unit, byte[] value);
     }
 
-    /** Rows of the belief's units. */
+    /** Visits the rows of the units that the in-memory state covers. */
     private static void scan(Rows rows, IntConsumer throttle, byte[] poolPrefix, Belief memory, UnitVisitor visitor) {
         byte[] from = RowKeys.allocation(memory.instance(), memory.first());
         from[0] = poolPrefix[0];

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What an audit of one segment compared, and what it found. Immutable.
+ * The statistics and findings of one segment audit. Immutable.
  *
  * @param recount of the rows, with the position they belong to
  * @param pools number of pool instances, sealed ones included
@@ -16,7 +16,7 @@ import java.util.Map;
  * @param indexEntries of the subscriber index that lead into the segment
  * @param counts violations of each kind; kinds without any are not in it
  * @param violations the first hundred of them
- * @param damagedIndex entries to be mended, the first thousand
+ * @param damagedIndex index entries to repair, the first thousand
  */
 public record AuditResult(
         Recount recount,
@@ -36,7 +36,7 @@ public record AuditResult(
         return counts.isEmpty();
     }
 
-    /** True if something that nobody can put right is wrong with rows that are what the log made. */
+    /** Returns true if the rows match the log but violate an invariant that no repair can restore. */
     public boolean mustStop() {
         return recount.intact() && counts.keySet().stream().anyMatch(kind -> kind.remedy() == Remedy.STOP);
     }

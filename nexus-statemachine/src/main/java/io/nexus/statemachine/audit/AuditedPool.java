@@ -13,7 +13,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A pool instance while its rows go by: what they must fit, and how many there were. For one thread. */
+/** Checks and counts one pool instance's rows during a scan. Not thread-safe. */
 final class AuditedPool {
     private final PoolEntry entry;
     private final boolean sealed;
@@ -24,7 +24,7 @@ final class AuditedPool {
     private long leaving;
     private long resting;
 
-    /** Throws IllegalArgumentException for a pool that cannot be. */
+    /** Throws IllegalArgumentException if the pool definition is invalid. */
     AuditedPool(PoolRow row) {
         this.entry = row.entry();
         this.sealed = row.sealed();
@@ -43,7 +43,7 @@ final class AuditedPool {
         return sealed;
     }
 
-    /** Only as long as it was never changed: who has something keeps it. */
+    /** Returns the subscriber limit, or 0 once the pool was updated, since existing allocations may exceed it. */
     int limit() {
         return entry.revision() == 0 ? entry.spec().terms().subscriberLimit() : 0;
     }
@@ -62,7 +62,7 @@ final class AuditedPool {
         if (row instanceof AllocationRow allocation) {
             allocated++;
             leaving += plan.stays(unit) ? 0 : 1;
-            findings.check(!sealed, Kind.POOL, "%s is allocated in a pool that is gone", describe(unit));
+            findings.check(!sealed, Kind.POOL, "%s is allocated in a deleted pool", describe(unit));
             findings.check(
                     allocation.causalLength() <= floor + 1,
                     Kind.CAUSAL_LENGTH,
@@ -73,7 +73,7 @@ final class AuditedPool {
             findings.check(
                     entry.revision() > 0 ? !plan.isGivenUp(unit) : !plan.isWithheld(unit),
                     Kind.WITHHELD,
-                    "%s is never handed out, and %s has it",
+                    "%s is excluded from allocation but held by %s",
                     describe(unit),
                     allocation.owner().subscriber());
         } else if (row instanceof FormerRow former) {
@@ -101,7 +101,7 @@ final class AuditedPool {
             findings.check(
                     claimant.is(allocation.owner(), allocation.mac()),
                     Kind.RESERVATION,
-                    "%s is reserved for %s, and %s has it",
+                    "%s is reserved for %s but held by %s",
                     describe(unit),
                     claimant,
                     allocation.owner().subscriber());
@@ -109,7 +109,7 @@ final class AuditedPool {
             findings.check(
                     !former.kind().isForItsOwner(),
                     Kind.RESERVATION,
-                    "%s is reserved for %s, and %s may come back to it",
+                    "%s is reserved for %s but on hold for %s",
                     describe(unit),
                     claimant,
                     former.owner().subscriber());
@@ -130,7 +130,7 @@ final class AuditedPool {
                         && known.size() == plan.allocatable()
                         && known.cursor() < plan.unitCount(),
                 Kind.COUNTERS,
-                "pool %s of instance %d has %d allocations and %d resting units of %d, and its counters say %s",
+                "pool %s of instance %d has %d allocations and %d blocked units of %d, but its counters are %s",
                 entry.spec().id(),
                 entry.instance(),
                 allocated,
@@ -143,7 +143,7 @@ final class AuditedPool {
         return unit < plan.unitCount();
     }
 
-    /** The unit for people. */
+    /** Describes a unit for messages. */
     String describe(long unit) {
         return isInside(unit)
                 ? plan.prefix(unit) + " of pool " + entry.spec().id()

@@ -6,7 +6,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** Collects violations: counts all, describes the first ones. For one thread. */
+/** Counts all violations and keeps descriptions of the first hundred. Not thread-safe. */
 final class Findings {
     private static final int DESCRIBED_MAX = 100;
 

@@ -10,13 +10,13 @@ import io.nexus.statemachine.rows.UnitRow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the tenures of each unit against each other and against who has it now: at one time it was one subscriber's. The same
- * for its reservations: at one time it was reserved for one. For one thread.
+ * Checks that a unit's history entries overlap neither each other nor its current allocation, and likewise for its
+ * reservations. Not thread-safe.
  */
 final class HistoryAudit {
     private final UnitCursor units;
     private final Findings findings;
-    private byte[] previousKey = {}; // key of the row before
+    private byte[] previousKey = {};
     private long rows;
 
     HistoryAudit(UnitCursor units, Findings findings) {
@@ -42,7 +42,7 @@ final class HistoryAudit {
         findings.check(
                 began >= before,
                 Kind.HISTORY,
-                "%s was %s's from %d, and somebody's before it until %d",
+                "%s was held by %s from %d, but by the previous holder until %d",
                 unitName,
                 row.owner().subscriber(),
                 began,
@@ -51,9 +51,9 @@ final class HistoryAudit {
     }
 
     /**
-     * A reservation that is over, in the order of the keys.
+     * Checks a past reservation. Calls must come in key order.
      *
-     * @param current of the same unit, if it is reserved
+     * @param current the unit's current reservation, if any
      */
     void reservation(@Nullable AuditedPool pool, byte[] key, ReservationRow row, @Nullable ReservationRow current) {
         rows++;
@@ -65,7 +65,7 @@ final class HistoryAudit {
         findings.check(
                 row.sinceMillis() >= before && row.sinceMillis() < ended,
                 Kind.HISTORY,
-                "%s was reserved for %s from %d to %d, and for somebody before it until %d",
+                "%s was reserved for %s from %d to %d, but the previous reservation ended at %d",
                 pool.describe(RowKeys.unit(key)),
                 row.claimant(),
                 row.sinceMillis(),
@@ -81,14 +81,14 @@ final class HistoryAudit {
                 ended);
     }
 
-    /** 0: it is the first of its kind and unit. */
+    /** Returns the end of the unit's previous entry of this kind, or 0 if there is none. */
     private long previousEndMillis(byte[] key) {
         long before = RowKeys.isOfOneUnit(previousKey, key) ? RowKeys.endedAtMillis(previousKey) : 0;
         previousKey = key.clone();
         return before;
     }
 
-    /** Of a unit's tenures the last one is the one that could reach into the present; the others are checked for free. */
+    /** Only the last entry can overlap the current row, but checking every entry costs nothing extra. */
     private void checkAgainstCurrentRow(String unitName, byte @Nullable [] current, long ended) {
         if (current == null) {
             return;
@@ -98,7 +98,7 @@ final class HistoryAudit {
             findings.check(
                     allocation.attachedAtMillis() >= ended,
                     Kind.HISTORY,
-                    "%s is %s's there since %d, and was somebody's until %d",
+                    "%s has been held by %s since %d, but a history entry ends at %d",
                     unitName,
                     allocation.owner().subscriber(),
                     allocation.attachedAtMillis(),
@@ -107,7 +107,7 @@ final class HistoryAudit {
             findings.check(
                     former.endedAtMillis() >= ended,
                     Kind.HISTORY,
-                    "%s is left by %s since %d, and was somebody's until %d",
+                    "%s was released by %s at %d, but a history entry ends at %d",
                     unitName,
                     former.owner().subscriber(),
                     former.endedAtMillis(),

@@ -21,8 +21,9 @@ import java.util.Set;
 import java.util.function.IntConsumer;
 
 /**
- * Holds the subscriber index against the rows, both ways: by sums first, entry by entry only if they differ. In its
- * order all that one subscriber has comes together, so what it has too much is found here too. For one thread.
+ * Compares the subscriber index with the rows in both directions: first by digest, then entry by entry if the digests
+ * differ. The index groups rows by subscriber, so this class also finds duplicate holders and exceeded limits. Not
+ * thread-safe.
  */
 final class IndexAudit {
     private static final int DAMAGED_MAX = 1_000;
@@ -58,7 +59,7 @@ final class IndexAudit {
         if (!sum.equals(expected)) {
             snapshot.scanIndex(throttle, this::checkEntry);
             snapshot.recount(throttle, this::checkRow);
-            findings.check(!damaged.isEmpty(), Kind.INDEX, "entries of the subscriber index are there twice");
+            findings.check(!damaged.isEmpty(), Kind.INDEX, "the subscriber index has duplicate entries");
         }
     }
 
@@ -80,7 +81,7 @@ final class IndexAudit {
         keysOfCurrentHash.add(key);
     }
 
-    /* --------------- who has what --------------- */
+    /* --------------- holders --------------- */
 
     private void endOfHash() {
         if (keysOfCurrentHash.size() > 1) {
@@ -97,14 +98,14 @@ final class IndexAudit {
             int instance = RowKeys.instance(key);
             AuditedPool pool = pools.get(instance);
             if (value == null || pool == null) {
-                continue; // found below, or above
+                continue; // reported by the entry check or the row audit
             }
             try {
                 UnitRow row = UnitRow.decode(value);
                 findings.check(
                         holders.computeIfAbsent(instance, i -> new HashSet<>()).add(row.owner()),
                         Kind.OWNER,
-                        "%s has %s and something else there too",
+                        "%s holds %s and another unit of the same pool",
                         row.owner().subscriber(),
                         pool.describe(RowKeys.unit(key)));
                 if (row instanceof AllocationRow) {

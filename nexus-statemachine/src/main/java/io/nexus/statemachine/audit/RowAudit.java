@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Holds the rows of a segment against each other, in the order of their keys. For one thread. */
+/** Checks a segment's rows against each other in key order. Not thread-safe. */
 final class RowAudit {
     private static final byte[] NOTHING = {};
 
@@ -54,7 +54,7 @@ final class RowAudit {
         }
     }
 
-    /** Kinds of rows that are not listed stand for themselves. */
+    /** Row kinds not listed here have no cross-row invariants. */
     private void checkRow(byte[] key, byte[] value) {
         switch (RowKeys.kind(key)) {
             case RowKeys.POOL -> pool(key, PoolRow.decode(value));
@@ -73,7 +73,11 @@ final class RowAudit {
             }
             case RowKeys.RECENT -> {
                 RecentRow.decode(value);
-                findings.check(RowKeys.seq(key) > lastRecent, Kind.ROW, "step %d is remembered twice", lastRecent);
+                findings.check(
+                        RowKeys.seq(key) > lastRecent,
+                        Kind.ROW,
+                        "change set %d has two deduplication rows",
+                        lastRecent);
                 lastRecent = RowKeys.seq(key);
             }
             case RowKeys.HISTORY -> history.row(poolOf(key), key, value);
@@ -92,7 +96,7 @@ final class RowAudit {
         findings.check(
                 entry.instance() == RowKeys.instance(key) && entry.segment() == segment,
                 Kind.POOL,
-                "pool %s of instance %d and segment %d stands under instance %d of segment %d",
+                "pool %s of instance %d and segment %d is stored under instance %d of segment %d",
                 entry.spec().id(),
                 entry.instance(),
                 entry.segment(),
@@ -113,7 +117,7 @@ final class RowAudit {
     private @Nullable AuditedPool poolOf(byte[] key) {
         AuditedPool pool = pools.get(RowKeys.instance(key));
         if (pool == null) {
-            findings.add(Kind.POOL, "%s is a row of no pool", HexFormat.of().formatHex(key));
+            findings.add(Kind.POOL, "row %s belongs to no pool", HexFormat.of().formatHex(key));
         }
         return pool;
     }
@@ -131,7 +135,7 @@ final class RowAudit {
         spaces.values().forEach(this::checkOverlaps);
     }
 
-    /** What a pool gives up may be another's before this segment hears that it has shrunk. */
+    /** Ignores addresses that a shrinking pool gives up: another pool may get them before this segment is updated. */
     private void checkOverlaps(List<PoolEntry> space) {
         space.sort(Comparator.comparing(
                         (PoolEntry pool) -> pool.spec().stayingAddresses().first())
@@ -153,7 +157,7 @@ final class RowAudit {
         }
     }
 
-    /* --------------- what the others compare with --------------- */
+    /* --------------- results --------------- */
 
     Map<Integer, AuditedPool> pools() {
         return pools;

@@ -11,15 +11,15 @@ import io.nexus.statemachine.storage.Recount;
 import io.nexus.statemachine.storage.SegmentStore.StoreSnapshot;
 import java.util.function.IntConsumer;
 
-/** One audit of one segment: everything that a snapshot of it can be compared with. */
+/** Runs all consistency checks on a snapshot of one segment. */
 public final class SegmentAudit {
     private SegmentAudit() {}
 
     /**
-     * Reads every row once and the history's units once more, then the subscriber index. Blocks.
+     * Reads every row, the units that have history a second time, and then the subscriber index. Blocks on disk.
      *
-     * @param rule by which the index was written
-     * @param throttle hears the bytes of all that is read, and may block or throw to end the audit
+     * @param rule the rule with which the index was written
+     * @param throttle receives the size of everything read; it may block, or throw to abort the audit
      */
     public static AuditResult run(StoreSnapshot snapshot, IndexRule rule, IntConsumer throttle) {
         Findings findings = new Findings();
@@ -29,7 +29,7 @@ public final class SegmentAudit {
         findings.check(
                 recount.intact(),
                 Kind.DIGEST,
-                "the rows add up to %s with %d allocations, their position says %s",
+                "the rows have digest %s and %d allocations, but their position is %s",
                 recount.digest().hex(),
                 recount.live(),
                 recount.position());
@@ -48,7 +48,7 @@ public final class SegmentAudit {
                 index.damaged());
     }
 
-    /** Whoever starts from these rows checks them: ids, instances, segments, overlaps. */
+    /** Loading the catalogue validates its ids, instances, segments and overlaps. */
     private static void checkCatalogue(StoreSnapshot snapshot, Findings findings) {
         try {
             new CatalogueEngine().load(snapshot, snapshot.position());

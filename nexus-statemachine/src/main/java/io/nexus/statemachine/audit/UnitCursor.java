@@ -8,7 +8,7 @@ import java.util.Deque;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Goes through the ALLOCATION rows beside another scan that asks in the order of their keys. For one thread. */
+/** Reads ALLOCATION rows ahead of another scan that requests them in key order. Not thread-safe. */
 final class UnitCursor {
     private static final int PREFETCH_ROWS = 512;
     private static final byte[] START = RowKeys.allOf(RowKeys.ALLOCATION);

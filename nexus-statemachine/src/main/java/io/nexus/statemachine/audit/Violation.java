@@ -1,13 +1,13 @@
 package io.nexus.statemachine.audit;
 
 /**
- * Something that must never be.
+ * A broken invariant found by an audit.
  *
- * @param detail for people: which row, what it says, and what it contradicts
+ * @param detail a readable description of the row and the contradiction
  */
 public record Violation(Kind kind, String detail) {
 
-    /** What contradicts what. */
+    /** The invariant that is broken. */
     public enum Kind {
         /** The rows do not add up to the digest of their position: a row changed on disk. */
         DIGEST(Remedy.REPAIR),
@@ -19,23 +19,23 @@ public record Violation(Kind kind, String detail) {
         POOL(Remedy.STOP),
         /** Two pools of one address space share addresses. */
         OVERLAP(Remedy.STOP),
-        /** Somebody has what the pool never hands out. */
+        /** A unit that the pool excludes is allocated. */
         WITHHELD(Remedy.STOP),
-        /** One owner has two allocations, or two rights to return, in one pool. */
+        /** One holder has two allocations or holds in one pool. */
         OWNER(Remedy.STOP),
         /** A subscriber has more than its pool allows. */
         LIMIT(Remedy.REPORT),
-        /** A unit is somebody's that is reserved for somebody else, or is reserved twice. */
+        /** A unit is held by one subscriber but reserved for another, or a claimant has two reservations. */
         RESERVATION(Remedy.STOP),
-        /** A causal length that nobody can have handed out yet. */
+        /** A causal length exceeds what the pool can have issued. */
         CAUSAL_LENGTH(Remedy.STOP),
         /** The counters of a pool do not count its rows. */
         COUNTERS(Remedy.STOP),
-        /** Two tenures of one unit at one time. */
+        /** Two history entries of one unit overlap. */
         HISTORY(Remedy.STOP),
         /** The catalogue contradicts itself. */
         CATALOGUE(Remedy.STOP),
-        /** What the allocator holds in memory is not what the rows say. */
+        /** The allocator's in-memory state differs from the rows. */
         ALLOCATOR(Remedy.STOP);
 
         private final Remedy remedy;
@@ -49,15 +49,15 @@ public record Violation(Kind kind, String detail) {
         }
     }
 
-    /** What is to be done about it. */
+    /** The response to a violation. */
     public enum Remedy {
-        /** The copy is repaired from another node. */
+        /** The replica is repaired from another node. */
         REPAIR,
-        /** The rows say what is right: this node mends it by itself. */
+        /** The node repairs the index from its own rows. */
         MEND,
-        /** Nobody knows what is right: the segment's group stops on this node. */
+        /** The correct state is unknown, so the segment's Raft group stops on this node. */
         STOP,
-        /** An operator has to know; nothing is given out wrongly. */
+        /** The violation is only reported, because it cannot cause a wrong allocation. */
         REPORT
     }
 }

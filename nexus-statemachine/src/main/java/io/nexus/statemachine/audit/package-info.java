@@ -1,7 +1,6 @@
 /**
- * Compares everything that is known of a segment with everything else: rows, position, subscriber index, counters,
- * history, and what the allocator believes. Reads one consistent view; each audit belongs to the thread that runs it,
- * which blocks on disk and on the pace it is given.
+ * Cross-checks a segment's rows, position, subscriber index, counters, history and in-memory allocator state. An audit
+ * reads one snapshot and runs on one thread, which blocks on disk and on the supplied throttle.
  */
 @NullMarked
 package io.nexus.statemachine.audit;

@@ -10,8 +10,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch on its way through the log of this JVM: encoded once for Ratis, carried as an object to the local apply,
- * which leaves the outcomes in it. The reply that Ratis keeps stays empty.
+ * A batch proposed by this JVM. It is encoded once for Ratis and also passed as an object to the local apply, which
+ * stores the outcomes in it. The reply that Ratis caches stays empty.
  */
 public final class BatchMessage implements Message {
     private final Batch batch;
@@ -35,8 +35,8 @@ public final class BatchMessage implements Message {
     }
 
     /**
-     * False as long as the batch is certainly not in the log: the group did not take it up, or took it up and then said
-     * that it was not appended. Once true it may become false only before Ratis answers.
+     * Returns false only if the batch is certainly not in the log, because it was never accepted or was cancelled
+     * before the append. A true result can revert to false only before Ratis responds.
      */
     public boolean perhapsInLog() {
         return perhapsInLog;
@@ -60,11 +60,12 @@ public final class BatchMessage implements Message {
     }
 
     /**
-     * What became of the batch's commands, by position.
+     * The result of applying a batch.
      *
-     * @param token position after the batch
-     * @param beganNanos when it was applied, by {@link System#nanoTime}: for measuring only, it is in no row
-     * @param endedNanos when that was done
+     * @param outcomes one per command, in order
+     * @param token the consistency token after the batch
+     * @param beganNanos the {@link System#nanoTime} at which the apply began; only for metrics, never stored
+     * @param endedNanos the time at which the apply ended
      */
     public record Result(List<Outcome> outcomes, Token token, long beganNanos, long endedNanos) {}
 }

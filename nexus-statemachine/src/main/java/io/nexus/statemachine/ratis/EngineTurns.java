@@ -8,17 +8,17 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets an auditor look at the engine between two entries: whoever applies, has the rows replaced or looks does so under
- * one lock, which is held for an entry, or for less than a millisecond. Thread-safe.
+ * Serializes access to the engine, so that an auditor can inspect it between two log entries. Applying, replacing rows
+ * and inspecting share one lock, held for one entry or for less than a millisecond. Thread-safe.
  */
 public final class EngineTurns {
     private final Engine engine;
     private final SegmentStore rows;
     private final LogApplier applier;
     private final BooleanSupplier unavailable;
-    /** Why the group has to stop; empty: it goes on. */
+    /** The reason why the group must stop; empty while it may run. */
     private String stopReason = "";
-    /** The rows are or will be others than those that the engine knows. */
+    /** The rows have been or will be replaced, so the engine's state is stale. */
     private boolean replaced;
 
     /** @param unavailable true while the rows are being replaced, or the group does not apply any more */
@@ -29,34 +29,33 @@ public final class EngineTurns {
         this.unavailable = unavailable;
     }
 
-    /** An invariant does not hold: the group stops on this node before it applies another entry. */
+    /** Reports a broken invariant. The group stops on this node before it applies another entry. */
     public synchronized void condemn(String reason) {
         stopReason = reason;
     }
 
     /**
-     * Applies an entry, unless the group is to stop.
+     * Runs the work under the lock and returns its result, or throws if the group must stop.
      *
-     * @param work false if it cannot be done with the rows that are here
-     * @return what the work said
+     * @param work returns false if the local rows are insufficient
      */
     synchronized boolean run(BooleanSupplier work) {
         Invariant.check(stopReason.isEmpty(), "%s", stopReason);
         return work.getAsBoolean();
     }
 
-    /** @param startReplacement to have the rows replaced */
+    /** Marks the engine's state as stale and starts replacing the rows. */
     synchronized void replace(Runnable startReplacement) {
         replaced = true;
         startReplacement.run();
     }
 
-    /** @param startReplacement to have the rows replaced, or says that they stay */
+    /** Marks the engine's state as stale if {@code startReplacement} returns true. */
     synchronized void replaceIf(BooleanSupplier startReplacement) {
         replaced |= startReplacement.getAsBoolean();
     }
 
-    /** @param beforeReload done before the engine looks at the new rows; not at all if they are those it knows */
+    /** If the rows were replaced, runs {@code beforeReload} and makes the engine reload them. */
     synchronized void finishReplacement(Runnable beforeReload) {
         if (replaced) {
             replaced = false;
@@ -66,8 +65,8 @@ public final class EngineTurns {
     }
 
     /**
-     * What the engine holds in memory of the next units (see {@link Engine#belief}), and the rows at the same position;
-     * null if there are none, and while the engine does not know the rows.
+     * Returns the engine's in-memory state for the next units (see {@link Engine#belief}) with a snapshot at the same
+     * position. Returns null if no units remain or the engine is not loaded.
      */
     public synchronized @Nullable Inspection inspect(int instance, long unit) {
         if (replaced || !applier.isLoaded() || unavailable.getAsBoolean()) {

@@ -4,8 +4,8 @@ import io.nexus.crdt.Step;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a group's state machine tells the node. Called on Ratis' threads, some under the group's lock: must not block,
- * must not throw, must not call into Ratis (hand over to another thread).
+ * Callbacks from a Raft group's state machine to the node. They run on Ratis threads, some under the group's lock, and
+ * must not block, throw or call into Ratis.
  */
 public interface GroupHooks extends StepListener {
     @Override

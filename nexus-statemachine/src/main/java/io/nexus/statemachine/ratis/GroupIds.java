@@ -46,7 +46,7 @@ public final class GroupIds {
         return (int) (group.getUuid().getLeastSignificantBits() >>> INCARNATION_SHIFT & INCARNATION_BITS) + 1;
     }
 
-    /** A term as everybody outside of the group sees it: larger than all of earlier incarnations. */
+    /** Combines incarnation and Raft term into a term that exceeds all terms of earlier incarnations. */
     public static long term(int incarnation, long raftTerm) {
         return (incarnation - 1L) << TERM_BITS | raftTerm;
     }

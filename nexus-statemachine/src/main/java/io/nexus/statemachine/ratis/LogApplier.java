@@ -23,12 +23,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * From a log entry to a step: asks the engine, commits what it says, tells the listener. Knows nothing of Ratis.
- * Single-threaded, but for {@link #incarnationStarted}.
+ * Applies log entries: runs the engine, commits its updates and publishes the change set. It does not depend on Ratis.
+ * Single-threaded, except for {@link #incarnationStarted}.
  *
- * <p>A log counts for one incarnation of the stream. Until its first decided entry, a {@link BeginIncarnation}, the rows
- * are those of an older one, whose term and index say nothing about this log. Only a copy that is exactly where the
- * incarnation begins can make that entry its next step; any other has to be pulled from a node that did.
+ * <p>A log belongs to one incarnation. Until its {@link BeginIncarnation} entry is applied, the rows belong to an older
+ * incarnation, whose term and index mean nothing in this log. Only a replica exactly at the fork point can apply that
+ * entry; any other must be pulled from a node that did.
  */
 public final class LogApplier {
     private final SegmentStore store;
@@ -43,7 +43,11 @@ public final class LogApplier {
      * @param incarnation of the stream that the log belongs to
      */
     public LogApplier(SegmentStore store, Position genesis, int incarnation, Engine engine, StepListener steps) {
-        Invariant.check(genesis.stream() == store.segment(), "%s for segment %s", genesis, store.segment());
+        Invariant.check(
+                genesis.stream() == store.segment(),
+                "genesis position %s does not belong to segment %s",
+                genesis,
+                store.segment());
         this.store = store;
         this.genesis = genesis;
         this.incarnation = incarnation;
@@ -56,7 +60,7 @@ public final class LogApplier {
         return stored == null ? genesis : stored;
     }
 
-    /** The rows are of this log's incarnation. Any thread. */
+    /** Returns true if the rows belong to this log's incarnation. Any thread. */
     boolean incarnationStarted() {
         return position().incarnation() >= incarnation;
     }
@@ -73,7 +77,6 @@ public final class LogApplier {
         loaded = false;
     }
 
-    /** True while the engine knows the rows. */
     boolean isLoaded() {
         return loaded;
     }
@@ -85,7 +88,7 @@ public final class LogApplier {
         }
     }
 
-    /** Null, and nothing happened, if the rows have to be pulled, from a node that is at this index or past it. */
+    /** Applies a batch. Returns null, with no effect, if the rows must be pulled from a node at or past this index. */
     public BatchMessage.@Nullable Result apply(long term, long index, Batch batch) {
         long began = System.nanoTime();
         ensureLoaded();
@@ -111,7 +114,7 @@ public final class LogApplier {
         Applied applied = engine.apply(batch, batchIncarnation, seq);
         Invariant.check(
                 applied.outcomes().size() == batch.commands().size(),
-                "%s outcomes for %s commands",
+                "the engine returned %s outcomes for %s commands",
                 applied.outcomes().size(),
                 batch.commands().size());
         return applied;
@@ -153,7 +156,7 @@ public final class LogApplier {
                 && begin.incarnation().number() == incarnation;
     }
 
-    /** @param accepted null: none of them */
+    /** Rejects every command of the batch except {@code accepted}, which may be null. */
     private List<Outcome> refuse(Batch batch, @Nullable Envelope accepted) {
         Outcome refusal =
                 Outcome.Rejected.because(Reason.SEGMENT_RECOVERING, "segment %d is being rebuilt", store.segment());
@@ -164,7 +167,7 @@ public final class LogApplier {
         return outcomes;
     }
 
-    /** An entry that is none of the engine's. */
+    /** Advances the position over an entry that contains no batch. */
     public void skip(long term, long index) {
         if (incarnationStarted()) {
             advance(term, index, position().clockMillis());

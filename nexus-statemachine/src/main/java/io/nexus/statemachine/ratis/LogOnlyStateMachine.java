@@ -21,8 +21,8 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What of Ratis' contract is the same whatever is stored: batches are proposed by this JVM alone, reads do not go
- * through Ratis, nobody has a say in the order of the log, and the node hears of leaders and of a log that failed.
+ * Implements the storage-independent part of Ratis' state machine contract. Only this JVM proposes batches, reads
+ * bypass Ratis, and leader changes and log failures are forwarded to {@link GroupHooks}.
  */
 public abstract class LogOnlyStateMachine implements StateMachine, StateMachine.EventApi, StateMachine.LeaderEventApi {
     private final int segment;
@@ -102,7 +102,7 @@ public abstract class LogOnlyStateMachine implements StateMachine, StateMachine.
         return context;
     }
 
-    /** Ratis also cancels what it did append, if it loses leadership in that very moment: then it is no cancellation. */
+    /** Ratis also cancels an appended entry if it loses leadership at that moment; that entry may still commit. */
     @Override
     public final TransactionContext cancelTransaction(TransactionContext context) {
         if (context.getStateMachineContext() instanceof BatchMessage batch && context.getLogEntry() == null) {
@@ -126,7 +126,7 @@ public abstract class LogOnlyStateMachine implements StateMachine, StateMachine.
 
     @Override
     public final CompletableFuture<Message> query(Message request) {
-        return CompletableFuture.failedFuture(new IOException("reads do not go through the log's server"));
+        return CompletableFuture.failedFuture(new IOException("reads through Ratis are not supported"));
     }
 
     @Override
@@ -146,13 +146,13 @@ public abstract class LogOnlyStateMachine implements StateMachine, StateMachine.
         hooks.notLeader(segment);
     }
 
-    /** After one failure of its disk the log takes no entry for ever, though the group goes on to say that it runs. */
+    /** After a disk failure the log rejects all entries, although the group still reports that it is running. */
     @Override
     public final void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
         hooks.fatal(segment, cause);
     }
 
-    /* --------------- the end --------------- */
+    /* --------------- shutdown --------------- */
 
     /** True once the group will not apply any more on this node. Does not block. */
     public final boolean stopped() {
@@ -187,7 +187,7 @@ public abstract class LogOnlyStateMachine implements StateMachine, StateMachine.
         throw new IllegalStateException("segment " + segment + " stopped", cause);
     }
 
-    /** Comes after the group was closed: on request, by a long pause of the JVM, or because it is not a member now. */
+    /** Called after the group has closed: on request, after a long JVM pause, or on removal from the group. */
     @Override
     public final void notifyServerShutdown(RoleInfoProto role, boolean allServer) {
         if (closeExpected || stopped) {

@@ -31,11 +31,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What Ratis takes for snapshots: directories {@code sm/<term>_<index>} with one small file. A marker says that the
- * store was durable up to there; the rows are in the store and never in the marker. Ratis ships the newest marker to a
- * member that is behind, replaces its whole {@code sm} by it, and adds a checksum file next to it.
+ * Stores Ratis snapshots as markers: directories {@code sm/<term>_<index>} with one small file. A marker records that
+ * the store was durable up to that entry; it contains no rows. Ratis pushes the newest marker to a lagging follower,
+ * replaces the follower's whole {@code sm} directory with it and adds a checksum file.
  *
- * <p>Written on the group's updater thread only; {@link #getLatestSnapshot} on any thread, without I/O.
+ * <p>Only the group's updater thread writes. {@link #getLatestSnapshot} may run on any thread and does no I/O.
  */
 final class MarkerSnapshots implements StateMachineStorage {
     private static final Logger LOG = LoggerFactory.getLogger(MarkerSnapshots.class);
@@ -127,8 +127,8 @@ final class MarkerSnapshots implements StateMachineStorage {
                 sync(group);
             }
         } catch (IOException e) {
-            // Another push moves them away: it is that one's markers then that count.
-            LOG.atWarn().setCause(e).log("markers not synced");
+            // A concurrent push moved them away, and its markers supersede these.
+            LOG.atWarn().setCause(e).log("Cannot sync the snapshot markers");
         }
     }
 
@@ -165,7 +165,7 @@ final class MarkerSnapshots implements StateMachineStorage {
     private Path directory() {
         Path markers = directory;
         if (markers == null) {
-            throw new IllegalStateException("not initialized");
+            throw new IllegalStateException("the snapshot marker storage is not initialized");
         }
         return markers;
     }

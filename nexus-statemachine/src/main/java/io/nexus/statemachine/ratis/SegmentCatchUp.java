@@ -13,9 +13,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Brings a segment's store to a log index that the log itself no longer leads to, by pulling the whole segment from
- * another node; tries for ever, until closed. The pull has a thread of its own, so that the group's updater can be
- * released when the group closes: Ratis waits for its updater, and tells nobody that it does. Thread-safe.
+ * Pulls a whole segment from another node when the log can no longer bring the store to a required index. It retries
+ * until closed. The pull has its own thread so that the Raft updater can be released when the group closes: Ratis waits
+ * for the updater without notifying the state machine. Thread-safe.
  */
 final class SegmentCatchUp implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentCatchUp.class);
@@ -42,9 +42,9 @@ final class SegmentCatchUp implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * @param incarnation in which log indexes count: a position of an older one covers none
+     * @param incarnation the log's incarnation; a position of an older one covers no index
      * @param flush makes the store durable
-     * @param onFatal hears that the store failed
+     * @param onFatal called if the store fails
      */
     SegmentCatchUp(
             int segment,
@@ -62,9 +62,9 @@ final class SegmentCatchUp implements AutoCloseable {
     }
 
     /**
-     * Asks that the store be at this index or past it, durably. Starts a flush or a pull on a thread of its own where
-     * it is not, or raises the aim of the one that runs, and returns: Ratis forgets a marker that comes meanwhile. After
-     * close nothing is pulled, but the rows stay pending, so that nothing is applied without them.
+     * Requires the store to reach this index durably. Starts a background flush or pull, or raises the target of the
+     * running one. It does not wait, because Ratis would forget a marker that arrives meanwhile. After close nothing is
+     * pulled, but the requirement stays pending so that no entry is applied without the rows.
      */
     void require(long minLogIndex) {
         if (covers(minLogIndex, store.flushedPosition())) {
@@ -85,16 +85,16 @@ final class SegmentCatchUp implements AutoCloseable {
         }
     }
 
-    /** The rows in the store are wrong: to be pulled anew with the next pull or {@link #replaceIfCorrupt}. Any thread. */
+    /** Marks the rows as corrupt, so that the next pull or {@link #replaceIfCorrupt} replaces them. Any thread. */
     void markCorrupt() {
         corrupt = true;
     }
 
     /**
-     * Starts to pull the rows anew if they are distrusted, though the store is where it has to be. Called by the store's
-     * writer, which writes nothing until the pull is over.
+     * Starts a full pull if the rows are marked corrupt and a source exists. Called by the store's writer, which writes
+     * nothing until the pull ends.
      *
-     * @param index where the store is: a source must be as far
+     * @param index the store's log index, which the source must have reached
      */
     boolean replaceIfCorrupt(long index) {
         if (!corrupt || !source.isThere(segment, store)) {
@@ -108,16 +108,16 @@ final class SegmentCatchUp implements AutoCloseable {
         return true;
     }
 
-    /** True while the store is not where it has to be. Does not block. */
+    /** Returns true while a flush or pull is outstanding. Does not block. */
     boolean pending() {
         return pending;
     }
 
     /**
-     * Waits until the store is where it has to be.
+     * Waits until the store has reached the target.
      *
-     * @param closing asked now and then; once it says yes the pull is given up
-     * @return false if it was given up
+     * @param closing polled periodically; the pull is abandoned once it returns true
+     * @return false if the pull was abandoned
      */
     boolean await(BooleanSupplier closing) {
         try {
@@ -161,7 +161,7 @@ final class SegmentCatchUp implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         if (running.isAlive()) {
-            LOG.atError().addKeyValue("segment", segment).log("pull does not end");
+            LOG.atError().addKeyValue("segment", segment).log("The segment pull did not stop in time");
         }
     }
 
@@ -170,7 +170,7 @@ final class SegmentCatchUp implements AutoCloseable {
             LOG.atInfo()
                     .addKeyValue("segment", segment)
                     .addKeyValue("position", store.position())
-                    .log("segment is behind the log, or wrong: pulling it");
+                    .log("Pulling the segment because it is behind the log or corrupt");
             long since = System.nanoTime();
             for (int failures = 0; !closed && !finish(); ) {
                 failures = attempt(failures) ? 0 : failures + 1;
@@ -182,7 +182,7 @@ final class SegmentCatchUp implements AutoCloseable {
                     .addKeyValue("segment", segment)
                     .addKeyValue("position", store.position())
                     .addKeyValue("millis", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since))
-                    .log(pending ? "pull given up" : "segment pulled");
+                    .log(pending ? "Abandoned the segment pull" : "Pulled the segment");
         } catch (Throwable t) {
             synchronized (lock) {
                 failure = t;
@@ -198,7 +198,7 @@ final class SegmentCatchUp implements AutoCloseable {
         }
     }
 
-    /** Lets the waiters go if the store is where it has to be; false if it is not. */
+    /** Releases the waiters and returns true if the store has durably reached the target. */
     private boolean finish() {
         long wanted;
         synchronized (lock) {
@@ -213,7 +213,7 @@ final class SegmentCatchUp implements AutoCloseable {
         synchronized (lock) {
             pending = targetIndex > wanted || replacingCorruptRows;
             if (!pending) {
-                worker = null; // in the same breath: whoever asks from now on needs another one
+                worker = null; // under the same lock, so that a later request starts a new worker
                 lock.notifyAll();
             }
             return !pending;
@@ -231,7 +231,8 @@ final class SegmentCatchUp implements AutoCloseable {
             forceFullTransfer = replacingCorruptRows;
         }
         try {
-            // Of rows to be pulled anew the seq counts, which the install compares: the log may have gone on without.
+            // For corrupt rows only the seq matters, and the install checks it. The log index may have advanced without
+            // changing a row.
             source.pull(
                     segment,
                     incarnation,
@@ -248,13 +249,13 @@ final class SegmentCatchUp implements AutoCloseable {
         } catch (StorageFailure e) {
             throw e;
         } catch (Exception e) {
-            // Not a line for each: a node may wait for hours for its peers.
+            // Warn only occasionally: a node may wait for its peers for hours.
             LOG.atLevel(failures % 100 == 0 && !closed ? Level.WARN : Level.DEBUG)
                     .addKeyValue("segment", segment)
                     .addKeyValue("wantedIndex", wanted)
                     .addKeyValue("failures", failures + 1)
                     .setCause(e)
-                    .log("pull failed, will be repeated");
+                    .log("The segment pull failed and will be retried");
             return false;
         }
     }

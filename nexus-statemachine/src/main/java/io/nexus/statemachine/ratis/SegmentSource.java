@@ -3,25 +3,23 @@ package io.nexus.statemachine.ratis;
 import io.nexus.statemachine.storage.SegmentStore;
 
 /**
- * Where a member that fell behind the log gets the whole segment from: any other node whose store is at or past the
- * wanted log index.
+ * Supplies a whole segment to a voting replica that fell behind the log, from any node at or past the required index.
  */
 public interface SegmentSource {
     /**
-     * True if another node seems to have the segment about as far as this store: else rows that are wrong are better than none.
-     * Does not block.
+     * Returns true if another node appears to be about as current as this store. Otherwise corrupt rows are kept, since
+     * they are better than none. Does not block.
      */
     default boolean isThere(int segment, SegmentStore store) {
         return true;
     }
 
     /**
-     * Pulls the segment into {@code store} through {@link SegmentStore#install}. Called on a thread of its own, one
-     * call at a time for a segment; blocks until done. The thread is interrupted when the group closes: leave soon,
-     * with the install abandoned. Throws an exception if no source could serve it now: the caller backs off and asks
-     * again.
+     * Pulls the segment into {@code store} through {@link SegmentStore#install} and blocks until done. Calls for one
+     * segment run one at a time on a dedicated thread. When the group closes, the thread is interrupted and must
+     * abandon the install promptly. If this method throws, the caller backs off and retries.
      *
-     * @param anew the rows in the store are wrong: else a source that has the same ones need not send them
+     * @param anew true if the local rows are corrupt and must be transferred even from a source at the same position
      */
     void pull(int segment, int minIncarnation, long minLogIndex, boolean anew, SegmentStore store) throws Exception;
 }

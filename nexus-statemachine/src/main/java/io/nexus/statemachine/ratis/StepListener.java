@@ -3,8 +3,8 @@ package io.nexus.statemachine.ratis;
 import io.nexus.crdt.Step;
 
 /**
- * Hears of every step that this node committed to its store, from the log or from the feed, in order for each stream.
- * Called on the writer's thread after the commit: must not block and must not throw.
+ * Receives every change set that this node commits, from the log or the feed, in stream order. Called on the writer's
+ * thread after the commit; it must not block or throw.
  */
 @FunctionalInterface
 public interface StepListener {

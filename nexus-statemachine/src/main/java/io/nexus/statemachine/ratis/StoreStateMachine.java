@@ -53,7 +53,7 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
     private final SegmentCatchUp catchUp;
     private final MarkerSnapshots markers = new MarkerSnapshots();
     private final EngineTurns turns;
-    /** The last entry that Ratis handed over, applied or skipped; behind the store's position after a pull. */
+    /** The last entry that Ratis delivered, applied or skipped; behind the store's position after a pull. */
     private volatile TermIndex lastDelivered = TermIndex.INITIAL_VALUE;
 
     private volatile long configurationTerm;
@@ -94,7 +94,7 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
         return engine;
     }
 
-    /** True while the rows are behind what the log starts from: no answers from here. Does not block. */
+    /** Returns true while the rows are behind the start of the log and must not be served. Does not block. */
     public boolean installing() {
         return pulling() || !applier.incarnationStarted();
     }
@@ -103,12 +103,12 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
         return paused || catchUp.pending();
     }
 
-    /** The rows are not what the log made: they are pulled anew before the next entry is applied. Any thread. */
+    /** Marks the rows as corrupt, so that they are pulled again before the next entry is applied. Any thread. */
     public void renew() {
         catchUp.markCorrupt();
     }
 
-    /** For whoever looks at the engine between two entries, or ends the group before the next one. */
+    /** Returns the lock through which an auditor inspects the engine or stops the group between entries. */
     public EngineTurns turns() {
         return turns;
     }
@@ -125,7 +125,7 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
 
     /* --------------- lifecycle --------------- */
 
-    /** Fails only for good, because it takes the whole server along: Ratis does not start with a group missing. */
+    /** Fails only on permanent errors, because Ratis does not start the server if one group fails. */
     @Override
     public void initialize(RaftServer raftServer, RaftGroupId id, RaftStorage storage) throws IOException {
         super.initialize(raftServer, id, storage);
@@ -152,7 +152,7 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
         }
     }
 
-    /** Comes right before a pushed marker is put in place; again if another comes before the last was taken over. */
+    /** Called just before Ratis installs a pushed marker, and again if another arrives before reinitialization. */
     @Override
     public void pause() {
         paused = true;
@@ -162,7 +162,7 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
     }
 
     /**
-     * Takes over a pushed marker. Does not wait for the rows, the next entry does: if another marker comes while this
+     * Adopts a pushed marker. Does not wait for the rows, the next entry does: if another marker comes while this
      * method runs, Ratis forgets it and waits for entries that are purged.
      */
     @Override
@@ -176,7 +176,7 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
                     .addKeyValue("segment", segment)
                     .addKeyValue("marker", marker)
                     .addKeyValue("position", rows.position())
-                    .log("marker taken over");
+                    .log("Installed a snapshot marker");
         } catch (IOException | RuntimeException e) {
             failed(e);
         }
@@ -192,7 +192,7 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
                 .checkStateAndClose(() -> LOG.atInfo()
                         .addKeyValue("segment", segment)
                         .addKeyValue("position", rows.position())
-                        .log("group closed"));
+                        .log("Closed the Raft group"));
     }
 
     /* --------------- the log --------------- */
@@ -231,7 +231,9 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
         });
     }
 
-    /** @param work false if it cannot be done with the rows that are here: they have to be pulled instead */
+    /**
+     * @param work returns false if the local rows are insufficient and must be pulled
+     */
     private void onEntry(long term, long index, BooleanSupplier work) {
         try {
             if (!ready()) {
@@ -241,9 +243,9 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
             long stored = applier.lastAppliedIndex();
             if (index > stored) {
                 if (!applier.incarnationStarted()) {
-                    store.flush(); // the log that goes on from these rows cannot bring them back
+                    store.flush(); // the new log cannot recreate the rows that it starts from
                 } else {
-                    Invariant.check(index == stored + 1, "entry %s after %s: there is a hole", index, stored);
+                    Invariant.check(index == stored + 1, "the log has a gap: entry %s follows entry %s", index, stored);
                 }
                 if (!turns.run(work)) {
                     turns.replace(() -> catchUp.require(index));
@@ -259,8 +261,8 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
     }
 
     /**
-     * Waits for the rows if they are being pulled. False: the group closes (or stopped) without them. Then entries are
-     * passed over, to let Ratis' updater end; they come again after the restart, because nothing says they were applied.
+     * Waits for a running pull. Returns false if the group closes or stops first. Entries are then skipped so that
+     * Ratis' updater can end; they are not recorded as applied and are replayed after a restart.
      */
     private boolean ready() {
         if (stopped()) {
@@ -287,8 +289,8 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
     }
 
     /**
-     * Of what is durable already, if that is news: the group waits meanwhile. At the end of the node of everything, so that
-     * nothing has to be applied again at its start.
+     * Writes a marker at the flushed position. The group waits meanwhile, so this method flushes only if the flushed
+     * position is not past the newest marker, or at shutdown so that the next start replays nothing.
      */
     @Override
     public long takeSnapshot() throws IOException {

@@ -5,11 +5,11 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.statemachine.StateMachine;
 
 /**
- * How far a group's log is on disk, also while it is cut. When a new leader replaces entries, Ratis 3.3.0 replaces them in
- * memory at once and on disk when its log worker gets to it; until then its own index still counts those before them.
+ * Tracks how far a group's log is on disk, even during truncation. When a new leader replaces entries, Ratis 3.3.0
+ * replaces them in memory at once and on disk later; until then its flush index still counts the old entries.
  *
- * <p>Ratis tells of a cut under the log's lock, and its worker waits for the answer when the cut is on disk. The next
- * sync is of entries after it. Thread-safe, never blocks.
+ * <p>Ratis announces a truncation under the log's lock, and its log worker waits on the returned future once the
+ * truncation is on disk. The next sync covers later entries. Thread-safe; never blocks.
  */
 public class SyncedLog implements StateMachine.DataApi {
     private long end = Long.MAX_VALUE;
@@ -17,7 +17,7 @@ public class SyncedLog implements StateMachine.DataApi {
 
     /** Index of the last entry of the group's log that is on disk; -1 if none is. */
     public static long end(RaftServer.Division division) {
-        // In this order: a cut that ends between the two must not leave what Ratis said before it.
+        // Read in this order, or a truncation that ends between the reads could yield a stale flush index.
         long end = division.getStateMachine().data() instanceof SyncedLog log ? log.end() : Long.MAX_VALUE;
         return Math.min(end, division.getRaftLog().getFlushIndex());
     }
@@ -26,7 +26,7 @@ public class SyncedLog implements StateMachine.DataApi {
         return end;
     }
 
-    /** The log begins anew after a snapshot, and Ratis forgets what it still wanted to cut. */
+    /** Resets the state after a snapshot install, when Ratis drops its pending truncations. */
     synchronized void restart() {
         end = Long.MAX_VALUE;
         pendingTruncations = 0;
@@ -53,7 +53,7 @@ public class SyncedLog implements StateMachine.DataApi {
         pendingTruncations = Math.max(0, pendingTruncations - 1);
     }
 
-    /** Complete from the start; whoever gets it has cut the files. */
+    /** An already completed future. The log worker calls {@code get} after it has truncated the files. */
     private final class TruncationFuture extends CompletableFuture<Void> {
         TruncationFuture() {
             complete(null);

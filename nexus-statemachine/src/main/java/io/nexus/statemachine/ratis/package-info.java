@@ -1,6 +1,6 @@
 /**
- * The adapter between Apache Ratis and the engines: decodes entries, applies them, commits the step, publishes it.
- * Runs on the group's updater thread; with {@code io.nexus.api.consensus} the only package that knows Ratis.
+ * Adapts the engines to Apache Ratis: decodes log entries, applies them, and commits and publishes the change sets. The
+ * code runs on the Raft group's updater thread.
  */
 @NullMarked
 package io.nexus.statemachine.ratis;

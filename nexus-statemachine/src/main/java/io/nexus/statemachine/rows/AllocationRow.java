@@ -14,7 +14,7 @@ import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Stage;
 
 /**
- * Value of an ALLOCATION row where somebody holds the unit that the key names. 48 bytes for a subscriber id of 13 characters with
+ * Value of an ALLOCATION row for an allocated or offered unit. 48 bytes for a subscriber id of 13 characters with
  * a MAC, so that ten million allocations fit a small disk.
  *
  * <pre>
@@ -30,18 +30,19 @@ import io.nexus.statemachine.model.Stage;
  * | from version 3: attached - allocated: vint | from version 4: lease time: vint | version 5: {@link LeaseUsageCodec} |
  * +--------------------------------------------+----------------------------------+------------------------------------+
  * flags: bits 0-1 {@link AllocType} code, bit 2 has mac, bit 3 has duid, bit 4 has iaid, bits 5-6 {@link Stage}:
- * 0 given, 1 offered, 3 offered to its last owner, 2 to whom it was kept; bit 7 has gateway and circuit. Times in ms. Version 3 is of those that moved,
- * version 4 of those whose last renewal left the deadline as it was. Version 5 has RADIUS sessions and needs feature level 1.
+ * 0 active, 1 offered, 3 offered to its previous holder, 2 offered from a hold; bit 7 has gateway and circuit.
+ * Times in ms. Version 3 is used after a move, version 4 if the last renewal left the deadline
+ * unchanged. Version 5 has RADIUS sessions and needs feature level 1.
  * </pre>
  *
- * @param causalLength odd
+ * @param causalLength always odd, because the allocation exists
  * @param incarnation of the stream in which it was last changed
- * @param seq of the step that last changed it
+ * @param seq of the change set that last changed it
  * @param commandId of the command that made it
  * @param mac six octets, or empty
  * @param expiresAtMillis deadline of the lease or offer, not before renewedAtMillis; 0 if and only if permanent
- * @param attachedAtMillis since when it is attached there; allocatedAtMillis unless it moved
- * @param leaseMillis for how long it was given when it got its deadline; 0 if permanent
+ * @param attachedAtMillis when the current attachment began; allocatedAtMillis unless it moved
+ * @param leaseMillis the lease time granted when the deadline was set; 0 if permanent
  * @param usage the access line and the RADIUS sessions that use it
  */
 @SuppressWarnings("ArrayRecordComponent") // mac: compared by content only in tests
@@ -73,7 +74,7 @@ public record AllocationRow(
     public static final int DUID_BYTES_MAX = 130;
     private static final byte[] NOTHING = new byte[0];
 
-    /** One that is given, to somebody somewhere. */
+    /** Creates an active allocation without an attachment. */
     public AllocationRow(
             AllocType type,
             int causalLength,
@@ -100,7 +101,7 @@ public record AllocationRow(
                 Attachment.NONE);
     }
 
-    /** One that is where it was given. */
+    /** Creates an allocation that has not moved since it was made. */
     public AllocationRow(
             AllocType type,
             int causalLength,
@@ -193,13 +194,17 @@ public record AllocationRow(
         require(allocatedAtMillis >= 0 && renewedAtMillis >= allocatedAtMillis, "renewed before allocated");
         require(attachedAtMillis >= allocatedAtMillis, "attached before allocated");
         boolean permanent = type == AllocType.PERMANENT;
-        require(permanent ? expiresAtMillis == 0 : expiresAtMillis >= renewedAtMillis, "deadline does not fit");
-        require(permanent || expiresAtMillis > 0, "a lease without a deadline");
-        require(!permanent || stage == Stage.ACTIVE, "an offer without a deadline");
-        require(permanent ? leaseMillis == 0 : leaseMillis >= 0, "lease time does not fit");
+        require(
+                permanent ? expiresAtMillis == 0 : expiresAtMillis >= renewedAtMillis,
+                "deadline contradicts the allocation type or renewal time");
+        require(permanent || expiresAtMillis > 0, "a lease needs a deadline");
+        require(!permanent || stage == Stage.ACTIVE, "an offer needs a deadline");
+        require(
+                permanent ? leaseMillis == 0 : leaseMillis >= 0,
+                "lease time is negative or set on a permanent allocation");
     }
 
-    /** Of the lease when it was renewed last. */
+    /** Returns the lease time that remained at the last renewal. */
     private static long remainingMillis(long renewedAtMillis, long expiresAtMillis) {
         return expiresAtMillis == 0 ? 0 : expiresAtMillis - renewedAtMillis;
     }
@@ -215,7 +220,7 @@ public record AllocationRow(
         return expiresAtMillis != 0 && expiresAtMillis <= clockMillis;
     }
 
-    /** True if an owner who was told of both has more time by this one, and heard it later. */
+    /** Returns true if this lease was renewed later and also expires later than the other. */
     public boolean outlasts(AllocationRow other) {
         long end = expiresAtMillis == 0 ? Long.MAX_VALUE : expiresAtMillis;
         return other.expiresAtMillis != 0 && end > other.expiresAtMillis && renewedAtMillis > other.renewedAtMillis;
@@ -276,7 +281,7 @@ public record AllocationRow(
         return out.toByteArray();
     }
 
-    /** The one that says the least. */
+    /** Returns the lowest format version that can represent this row. */
     private int version() {
         if (!usage.isNone()) {
             return VERSION_SESSIONS;

@@ -4,8 +4,8 @@ import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 
 /**
- * Value of a COUNTERS row: what the owner of a pool instance must remember beyond its allocations, and its use for
- * whoever shows it. Written once for each batch that touched the pool.
+ * Value of a COUNTERS row: the allocator state of a pool instance beyond its allocations, and its use for
+ * reporting. Written once for each batch that touched the pool.
  *
  * <pre>
  * +---------+------------+-------------+----------------+-----------+--------------+--------------+--------------+
@@ -13,13 +13,13 @@ import io.nexus.statemachine.codec.ByteWriter;
  * +---------+------------+-------------+----------------+-----------+--------------+--------------+--------------+
  * </pre>
  *
- * <p>What is 0 at the end is not written, of the last two.
+ * <p>The last two fields are omitted when they are trailing zeros.
  *
  * @param floor even; the causal length of every free unit counts as this, so a new allocation takes the next odd one
  * @param cursor the unit from which the next free one is sought: freed units rest until it comes round
  * @param allocated number of allocations
  * @param size units that can be handed out: all less network, broadcast, gateway and exclusions
- * @param resting units that nobody has and that are not free for everybody either: held, in quarantine, declined
+ * @param resting unallocated units that are on hold, quarantined or declined
  * @param crossed the highest of the pool's thresholds, in percent, that counts as crossed; 0: none
  * @param leaving those of the allocations that are outside of what the pool shrinks to
  */
@@ -79,7 +79,7 @@ public record CountersRow(int floor, long cursor, long allocated, long size, lon
         boolean hasLeaving = in.remaining() > 0;
         CountersRow row = new CountersRow(floor, cursor, allocated, size, resting, crossed, hasLeaving ? in.vint() : 0);
         if (hasLeaving ? row.leaving == 0 : hasCrossed && crossed == 0) {
-            throw in.malformed("a 0 at the end is not written");
+            throw in.malformed("counters row has a trailing zero field");
         }
         in.end();
         return row;

@@ -11,9 +11,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Value of a CUTOFFS row: the releases of whole gateways in one pool instance that are decided but of which not every
- * allocation's row is changed yet. An allocation that one of these ended is over from the cut-off on, whatever its row
- * says: every reader asks here before it shows one with a gateway. There is no row where there is nothing left to do.
+ * Value of a CUTOFFS row: the committed BNG-wide releases in one pool instance whose allocation rows have not all been
+ * updated yet. An allocation covered by a cut-off has ended, whatever its row says, so readers must check here before
+ * returning an allocation that has a BNG. The row is absent when no release is pending.
  *
  * <pre>
  * +---------+-------------+------------+
@@ -35,13 +35,13 @@ public record CutoffsRow(List<Cutoff> cutoffs) {
     }
 
     /**
-     * Everything that was given through the gateway before a step ended with that step.
+     * Ends every allocation made through a BNG before a given change set.
      *
-     * @param incarnation of the stream at the step
-     * @param seq of the step
-     * @param clockMillis the state's clock at the step: when the allocations ended
-     * @param left how many of them have a row that says otherwise
-     * @param nextUnit no unit before it is one of those
+     * @param incarnation the change set's incarnation
+     * @param seq the change set's sequence number
+     * @param clockMillis the state machine time at which the allocations ended
+     * @param left the number of ended allocations whose rows are not updated yet
+     * @param nextUnit no unit below this one remains to be updated
      */
     public record Cutoff(String gateway, int incarnation, long seq, long clockMillis, long left, long nextUnit) {
         public Cutoff {
@@ -50,7 +50,7 @@ public record CutoffsRow(List<Cutoff> cutoffs) {
             }
         }
 
-        /** A row that was changed later is of an allocation that was given later, or renewed what was. */
+        /** A row changed after the cut-off belongs to an allocation made after it, so it is not affected. */
         boolean ended(AllocationRow row) {
             boolean isOlder = row.incarnation() == incarnation ? row.seq() < seq : row.incarnation() < incarnation;
             return isOlder && row.attachment().gateway().equals(gateway);
@@ -75,28 +75,28 @@ public record CutoffsRow(List<Cutoff> cutoffs) {
         return null;
     }
 
-    /** Allocations that are over and have a row that says otherwise. */
+    /** Returns the number of ended allocations whose rows are not updated yet. */
     public long left() {
         return cutoffs.stream().mapToLong(Cutoff::left).sum();
     }
 
     /* --------------- reading --------------- */
 
-    /** Those of a pool instance. To be read before the rows that they are asked about, or from the same snapshot. */
+    /** Reads a pool instance's cut-offs. Read them before the rows to be checked, or from the same snapshot. */
     public static CutoffsRow in(RowReader rows, int instance) {
         byte[] value = rows.get(RowKeys.cutoffs(instance));
         return value == null ? NONE : decode(value);
     }
 
-    /** False for what is no allocation, and for one that is over. */
+    /** Returns true if the value is an allocation that no cut-off has ended. */
     public boolean isHeld(byte[] value) {
         boolean mayBeOver = !cutoffs.isEmpty() && UnitRow.hasAttachment(value);
         return UnitRow.isAllocation(value) && !(mayBeOver && of(AllocationRow.decode(value)) != null);
     }
 
     /**
-     * The row of a unit as it holds, for whoever has read it already: null if nobody has the unit. Costs nothing where
-     * the caller gave no gateway, else two reads.
+     * Checks a row that the caller has already read against the cut-offs. Returns the current row, or null if the unit
+     * is not allocated. Costs two reads if the allocation has a BNG, otherwise none.
      */
     public static byte @Nullable [] held(RowReader rows, byte[] key, byte[] value) {
         byte[] seen = value;
@@ -104,7 +104,7 @@ public record CutoffsRow(List<Cutoff> cutoffs) {
             if (!in(rows, RowKeys.instance(key)).isHeld(seen)) {
                 return null;
             }
-            byte[] now = rows.get(key); // unchanged: the cut-offs read in between were those of its time
+            byte[] now = rows.get(key); // if the row is unchanged, the cut-offs just read apply to it
             if (Arrays.equals(seen, now)) {
                 return seen;
             }

@@ -5,7 +5,7 @@ import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.model.Identity;
 
 /**
- * The other value of an ALLOCATION row: nobody has the unit, but it is not free for everybody yet. 34 bytes for a
+ * The other value of an ALLOCATION row: the unit is unallocated but on hold or quarantined. 34 bytes for a
  * subscriber id of 13 characters.
  *
  * <pre>
@@ -19,12 +19,12 @@ import io.nexus.statemachine.model.Identity;
  * flags: bits 0-1 are 0, bit 3 has duid, bit 4 has iaid, bits 5-6 {@link Kind}; the rest 0. Times in ms.
  * </pre>
  *
- * @param owner who had it last
- * @param causalLength even: that of the allocation that ended, and one
+ * @param owner the previous holder
+ * @param causalLength even: that of the ended allocation plus one
  * @param incarnation of the stream in which it ended
  * @param seq of the step that ended it
- * @param heldMillis since the end; its last owner has the first right to it
- * @param restMillis after the hold; nobody new gets it
+ * @param heldMillis the hold time, during which the previous holder has priority
+ * @param restMillis the quarantine time after the hold, during which no new holder gets the unit
  */
 public record FormerRow(
         Kind kind,
@@ -44,16 +44,16 @@ public record FormerRow(
 
     /** Why the unit is not free. The order is part of the durable format. */
     public enum Kind {
-        /** Its last owner may return; nobody else gets it before hold and rest are over. */
+        /** The previous holder may return; others must wait until hold and quarantine have ended. */
         KEPT,
-        /** Its last owner may return as long as nobody else needs it. */
+        /** The previous holder may return unless another subscriber needs the unit. */
         YIELDING,
-        /** Its last owner has something else by now, but it rests. */
+        /** The previous holder has another address; the unit is only quarantined. */
         RESTING,
-        /** Its last owner found it in use elsewhere. */
+        /** The previous holder declined the address because it was in use. */
         DECLINED;
 
-        /** True if the last owner gets it back when it comes. */
+        /** Returns true if the previous holder gets the unit back on request. */
         public boolean isForItsOwner() {
             return this == KEPT || this == YIELDING;
         }
@@ -68,17 +68,17 @@ public record FormerRow(
         }
     }
 
-    /** From then on its last owner has no first right any more. */
+    /** Returns the end of the hold. */
     public long heldUntilMillis() {
         return sum(endedAtMillis, heldMillis);
     }
 
-    /** From then on anybody may have it. */
+    /** Returns the time at which the unit becomes free for any subscriber. */
     public long freeAtMillis() {
         return sum(heldUntilMillis(), restMillis);
     }
 
-    /** From then on it has rested so that somebody else may have it if its hold does not count. */
+    /** Returns the end of the quarantine if the hold is ignored. */
     public long restedAtMillis() {
         return sum(endedAtMillis, restMillis);
     }

@@ -8,7 +8,7 @@ import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.Identity;
 
 /**
- * Value of a HISTORY row: who had a unit until the time that the key names. Written once, when an allocation ends; 27
+ * Value of a HISTORY row: the holder of a unit until the time in the key. Written once, when an allocation ends; 27
  * bytes for a subscriber id of 13 characters with a MAC.
  *
  * <pre>
@@ -22,7 +22,7 @@ import io.nexus.statemachine.model.Identity;
  * </pre>
  *
  * @param mac six octets, or empty
- * @param heldMillis for how long it was its owner's there, more than 0
+ * @param heldMillis how long the holder had the unit at this attachment; positive
  */
 @SuppressWarnings("ArrayRecordComponent") // mac: compared by content only in tests
 public record HistoryRow(
@@ -40,11 +40,11 @@ public record HistoryRow(
 
     public HistoryRow {
         if (heldMillis <= 0 || (mac.length != 0 && mac.length != AllocationRow.MAC_BYTES)) {
-            throw new IllegalArgumentException("not a row of history: held " + heldMillis + " ms");
+            throw new IllegalArgumentException("history row has an invalid MAC or duration: " + heldMillis + " ms");
         }
     }
 
-    /** Of an allocation that ends now, or is attached elsewhere from now on. */
+    /** Creates the history entry for an allocation that ends or moves now. */
     public static HistoryRow of(AllocationRow ended, EndReason reason, long nowMillis) {
         return new HistoryRow(
                 reason,
@@ -84,7 +84,7 @@ public record HistoryRow(
         return reason.ordinal() > REASON_MASK;
     }
 
-    /** True if its owner has the unit still, elsewhere. Looks at the first and the last byte only. */
+    /** Returns true if the entry records a move, so the holder kept the unit. Reads only the first and last byte. */
     public static boolean isOfMove(byte[] value) {
         return value.length > 1
                 && value[0] == VERSION_WITH_REASON

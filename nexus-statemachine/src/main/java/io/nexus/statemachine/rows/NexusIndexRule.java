@@ -4,10 +4,7 @@ import io.nexus.statemachine.codec.MalformedBytes;
 import io.nexus.statemachine.storage.IndexRule;
 import java.util.OptionalLong;
 
-/**
- * Tells the store that ALLOCATION rows are to be found by their subscriber: what it has, and what it may come back to.
- * Only the former are live.
- */
+/** Indexes ALLOCATION rows by subscriber: both allocations and units on hold. Only allocations count as live. */
 public final class NexusIndexRule implements IndexRule {
     @Override
     public OptionalLong subscriberHash(byte[] key, byte[] value) {
@@ -19,7 +16,7 @@ public final class NexusIndexRule implements IndexRule {
             boolean isFound = UnitRow.isAllocation(value) || FormerRow.isForItsOwner(value);
             return isFound ? OptionalLong.of(SubscriberHash.of(subscriber)) : OptionalLong.empty();
         } catch (MalformedBytes e) {
-            return OptionalLong.empty(); // damaged: it is nobody's until it is repaired, the digest will not fit
+            return OptionalLong.empty(); // a corrupt row stays unindexed; the digest check will detect it
         }
     }
 
@@ -29,7 +26,7 @@ public final class NexusIndexRule implements IndexRule {
         return RowKeys.isAllocation(key) && UnitRow.isAllocation(value);
     }
 
-    /** There are some only while a whole gateway is being released. */
+    /** Cut-off rows exist only during a BNG-wide release. */
     @Override
     public byte rareKind() {
         return RowKeys.CUTOFFS;

@@ -16,7 +16,7 @@ import java.nio.ByteBuffer;
  * +---------+----------------------------+----------------------------+-----------------------------------+
  * </pre>
  *
- * @param historyFromMillis what ended before may be forgotten though the pool would keep it by now; 0: nothing is
+ * @param historyFromMillis history before this time may be missing despite the retention; 0 if complete
  */
 public record PoolRow(PoolEntry entry, boolean sealed, long historyFromMillis) {
     private static final int VERSION = 1;
@@ -30,9 +30,9 @@ public record PoolRow(PoolEntry entry, boolean sealed, long historyFromMillis) {
     }
 
     /**
-     * The row of a pool instance that is another by now.
+     * Returns the row after a pool update.
      *
-     * @param clockMillis of the state: a longer history begins with what was kept until then
+     * @param clockMillis the state machine time; a longer retention starts from the history still kept at this time
      */
     public PoolRow become(PoolEntry next, boolean isSealed, long clockMillis) {
         long seconds = entry.spec().terms().historySeconds();
@@ -41,7 +41,7 @@ public record PoolRow(PoolEntry entry, boolean sealed, long historyFromMillis) {
         return new PoolRow(next, isSealed, Math.max(historyFromMillis, from));
     }
 
-    /** The row once it is known that what ended before this time may be missing. */
+    /** Returns a row that records that history before this time may be missing. */
     public PoolRow forgetting(long beforeMillis) {
         return new PoolRow(entry, sealed, Math.max(historyFromMillis, beforeMillis));
     }

@@ -60,10 +60,10 @@ public record RecentRow(long clockMillis, List<Entry> entries) {
     }
 
     /**
-     * A release that found nothing to free, or the end of a pool that was refused. A repetition must not free what was
-     * allocated since, nor end a pool that is empty by then.
+     * A release that found nothing to free, or a refused pool deletion. A retry must not free a later allocation or
+     * delete a pool that has since become empty.
      *
-     * @param body fingerprint of the command, to tell a reused id; of the end of a pool its instance
+     * @param body the command's fingerprint, which detects a reused id; for a pool deletion, the pool instance
      */
     public record Refused(long commandId, int body) implements Entry {
         @Override
@@ -81,9 +81,9 @@ public record RecentRow(long clockMillis, List<Entry> entries) {
     }
 
     /**
-     * An allocate that was answered with what its owner held already, or a renewal that said where its owner is.
+     * An allocate that returned the holder's existing allocation, or a renewal that reported an attachment.
      *
-     * @param firstCommandId of the command that had made the allocation
+     * @param firstCommandId the command that created the allocation
      */
     public record Repeated(long commandId, long firstCommandId) implements Entry {
         @Override

@@ -5,8 +5,8 @@ import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.storage.RowReader;
 
 /**
- * Value of the RECOVERY row of a segment that was rebuilt: whether it is settled what becomes of what other copies held.
- * A segment that was never rebuilt has no such row.
+ * Value of the RECOVERY row of a segment that was rebuilt: whether the allocations found on other replicas have been
+ * reconciled. A segment that was never rebuilt has no such row.
  *
  * <pre>
  * +---------+-----------------+---------+--------------+------------------+---------------+
@@ -15,15 +15,15 @@ import io.nexus.statemachine.storage.RowReader;
  * </pre>
  *
  * @param incarnation that it began with
- * @param settled false: nothing new is given out
+ * @param settled false while new allocations are blocked
  * @param adopted allocations of other copies that were entered
- * @param quarantined addresses of other copies that nobody gets for a time, because their owner has something else
- * @param collided allocations of other copies whose address somebody else has
+ * @param quarantined addresses from other replicas that are quarantined because their holder has another one
+ * @param collided allocations from other replicas whose address has a different holder
  */
 public record RecoveryRow(int incarnation, boolean settled, long adopted, long quarantined, long collided) {
     private static final int VERSION = 1;
 
-    /** False if the segment was rebuilt and waits for what others held. May block on disk. */
+    /** Returns false while a rebuilt segment awaits allocations from other replicas. May block on disk. */
     public static boolean isSettled(RowReader segment) {
         byte[] row = segment.get(RowKeys.recovery());
         return row == null || decode(row).settled();

@@ -5,7 +5,7 @@ import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.model.Claimant;
 
 /**
- * Value of a RESERVATION row: for whom the unit that the key names is reserved. Once that is over the same value is a
+ * Value of a RESERVATION row: the claimant for which a unit is reserved. Once that is over the same value is a
  * PAST_RESERVATION row, whose key says until when it was.
  *
  * <pre>

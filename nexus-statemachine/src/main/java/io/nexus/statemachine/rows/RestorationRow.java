@@ -5,7 +5,7 @@ import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.model.Restoration;
 
 /**
- * Value of a RESTORATION row: how far a pool instance has come back from a backup. Stays, so that the same backup is
+ * Value of a RESTORATION row: the progress of a pool instance's restore. Stays, so that the same backup is
  * never entered twice.
  *
  * <pre>

@@ -106,7 +106,7 @@ public final class RowKeys {
         return ofInstance(ALLOCATION, instance, INSTANCE_KEY_BYTES);
     }
 
-    /** What is over of one unit, in order of time. */
+    /** Returns the key prefix of a unit's history, which sorts by end time. */
     public static byte[] historyOf(int instance, long unit) {
         byte[] key = allocation(instance, unit);
         key[0] = HISTORY;
@@ -131,7 +131,7 @@ public final class RowKeys {
         return key;
     }
 
-    /** Of HISTORY and PAST_RESERVATION keys: what of the same kind ended at another time, of the same unit. */
+    /** Returns a copy of a HISTORY or PAST_RESERVATION key with a different end time. */
     public static byte[] endingAt(byte[] key, long endedAtMillis) {
         byte[] other = Arrays.copyOf(key, HISTORY_KEY_BYTES);
         putInt(other, LONG_KEY_BYTES, (int) (endedAtMillis >>> 32));
@@ -139,12 +139,12 @@ public final class RowKeys {
         return other;
     }
 
-    /** The releases of whole gateways that are not carried out to the end. */
+    /** Returns the key of a pool instance's pending BNG-wide releases. */
     public static byte[] cutoffs(int instance) {
         return ofInstance(CUTOFFS, instance, INSTANCE_KEY_BYTES);
     }
 
-    /** How far the instance has come back from a backup. */
+    /** Returns the key of a pool instance's restore progress. */
     public static byte[] restoration(int instance) {
         return ofInstance(RESTORATION, instance, INSTANCE_KEY_BYTES);
     }
@@ -154,7 +154,7 @@ public final class RowKeys {
         return ofInstance(RESERVATION, instance, INSTANCE_KEY_BYTES);
     }
 
-    /* --------------- taking apart --------------- */
+    /* --------------- parsing --------------- */
 
     /** The first byte: one of the constants above, or a kind that this version does not know. */
     public static byte kind(byte[] key) {
@@ -172,7 +172,7 @@ public final class RowKeys {
         return key.length == 1 && key[0] == BRANCHES;
     }
 
-    /** Of HISTORY and PAST_RESERVATION keys: how all of that kind and unit begin. */
+    /** Returns the kind, instance and unit prefix of a HISTORY or PAST_RESERVATION key. */
     public static byte[] ofUnit(byte[] key) {
         return Arrays.copyOf(key, LONG_KEY_BYTES);
     }

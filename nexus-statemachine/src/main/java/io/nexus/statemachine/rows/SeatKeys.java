@@ -13,12 +13,12 @@ public final class SeatKeys {
 
     private SeatKeys() {}
 
-    /** The group's revision as its home has last heard of it; also what all its rows start with. */
+    /** Returns the key of the pool group's revision in its home segment, which is also the prefix of all its rows. */
     public static byte[] group(int group) {
         return new ByteWriter(GROUP_KEY_BYTES).u8(RowKeys.SEAT).u32(group).toByteArray();
     }
 
-    /** The claim of one owner: 128 bits of a hash of it, so that the keys are short; the row has it in full. */
+    /** Returns the key of a holder's binding. It uses a 128-bit hash to stay short; the row has the full identity. */
     public static byte[] seat(int group, Identity owner) {
         ByteWriter name = new ByteWriter(64);
         IdentityCodec.write(name, owner);

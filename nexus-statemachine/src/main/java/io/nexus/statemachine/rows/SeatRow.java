@@ -7,8 +7,8 @@ import io.nexus.statemachine.model.Allocation;
 import java.nio.ByteBuffer;
 
 /**
- * Value of a SEAT row in the home of a pool group: what an owner holds in another segment and claimed there as its seat,
- * as it was when it was claimed.
+ * Value of a SEAT row in the home of a pool group: a binding ("seat") to an allocation in another segment,
+ * as it was when the holder claimed it.
  *
  * <pre>
  * +---------+---------------------------------------------+

@@ -5,15 +5,17 @@ import io.nexus.statemachine.storage.RowReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pool as its segment knows it, for whoever has read rows of it there: it has all their units. A copy of the catalogue may
- * not have heard yet that the pool grew. Not thread-safe; blocks on disk.
+ * Lazily reads a pool's definition from its segment. That definition covers every unit in the segment's rows, whereas
+ * the local catalogue may not know yet that the pool has grown. Not thread-safe; may block on disk.
  */
 public final class SegmentPool {
     private final RowReader rows;
     private final PoolEntry catalogueEntry;
     private @Nullable PoolEntry storedEntry;
 
-    /** @param catalogueEntry what the catalogue says: instance and segment are the same */
+    /**
+     * @param catalogueEntry the catalogue's entry for the same pool instance, used if the segment has none
+     */
     public SegmentPool(RowReader rows, PoolEntry catalogueEntry) {
         this.rows = rows;
         this.catalogueEntry = catalogueEntry;

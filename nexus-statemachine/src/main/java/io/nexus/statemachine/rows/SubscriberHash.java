@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * 64-bit hash of a subscriber id, the key of the index by subscriber: part of the durable format, its test vectors
- * must never change. Two ids may share a hash: whoever reads the index compares the ids.
+ * must never change. Two ids may share a hash: index readers must compare the ids.
  */
 public final class SubscriberHash {
     private static final byte[] NOTHING = new byte[0];

@@ -4,8 +4,8 @@ import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.model.Identity;
 
 /**
- * Value of an ALLOCATION row: what is the matter with the unit that the key names. Somebody has it, or somebody had it
- * and it is not quite free yet; a free unit has no row. Both forms begin alike:
+ * Value of an ALLOCATION row: the state of one unit, which is either allocated or not yet free after a release. A
+ * free unit has no row. Both forms have the same header:
  *
  * <pre>
  * +---------+-------+--------------------------------+
@@ -19,9 +19,9 @@ import io.nexus.statemachine.model.Identity;
  */
 public sealed interface UnitRow permits AllocationRow, FormerRow {
     int VERSION = 2;
-    /** Of an allocation that moved since it was given. */
+    /** The format version of an allocation that has moved. */
     int VERSION_MOVED = 3;
-    /** Of a lease that was renewed for less than was left of it. */
+    /** The format version of a lease renewed for less than its remaining time. */
     int VERSION_KEPT = 4;
     /** Of a lease with an access line or RADIUS sessions. */
     int VERSION_SESSIONS = 5;
@@ -29,7 +29,7 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
     int TYPE_MASK = 0x03;
     int HAS_ATTACHMENT = 0x80;
 
-    /** Who has it, or had it last. */
+    /** Returns the current or previous holder. */
     Identity owner();
 
     /** Odd for an allocation, even after its end. */
@@ -53,7 +53,7 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
         return in.bytes(AllocationRow.SUBSCRIBER_BYTES_MAX);
     }
 
-    /** True if somebody has the unit. Looks at the flags only. */
+    /** Returns true if the unit is allocated. Reads only the flags. */
     static boolean isAllocation(byte[] value) {
         return value.length > 1 && (value[1] & TYPE_MASK) != 0;
     }

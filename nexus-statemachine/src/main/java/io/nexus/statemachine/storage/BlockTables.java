@@ -5,9 +5,9 @@ import org.rocksdb.Cache;
 import org.rocksdb.LRUCache;
 
 /**
- * How rows lie in files. The cache is for rows alone. Indexes and filters stay in memory beside it, three bytes for each
- * allocation, for as long as their file is open: a read needs them all, and to look them up in the cache was a quarter of
- * its time. One filter for a million rows is larger than what a shard of the cache takes, too.
+ * Configures RocksDB's table files. The block cache holds only rows. Index and filter blocks (three bytes per
+ * allocation) stay in memory while their file is open: every read needs them, cache lookups for them would take a
+ * quarter of its time, and the filter for a million rows exceeds a cache shard.
  */
 final class BlockTables {
     private static final int BLOCK_BYTES = 16 << 10;

@@ -4,9 +4,8 @@ import io.nexus.crdt.Position;
 import java.util.List;
 
 /**
- * Hears of every commit with the rows as they were before, which no step carries: to tell who lost an address. Called on
- * the segment's writer's thread when the commit is visible to readers: must not block and must not throw. Installs are
- * not commits.
+ * Receives every commit with the rows' previous values, which change sets lack. Called on the segment's writer thread
+ * once the commit is visible; it must not block or throw. Installs are not reported.
  */
 @FunctionalInterface
 public interface CommitListener {

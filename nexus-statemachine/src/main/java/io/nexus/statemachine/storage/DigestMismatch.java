@@ -3,12 +3,12 @@ package io.nexus.statemachine.storage;
 import io.nexus.crdt.Position;
 
 /**
- * Rows from another node do not add up to the position they came with: one of the two stores is wrong. Nothing was
- * written. The way out is to fetch the segment anew, from elsewhere if possible.
+ * Thrown when rows from another node do not match their position, so one of the two stores is corrupt. Nothing was
+ * written. Transfer the segment again, from a different node if possible.
  */
 public final class DigestMismatch extends RuntimeException {
     public DigestMismatch(Position announced, Position computed) {
-        super("rows add up to " + computed.digest().hex() + " with " + computed.live() + " allocations, announced was "
-                + announced);
+        super("rows have digest " + computed.digest().hex() + " with " + computed.live()
+                + " allocations, but the expected position is " + announced);
     }
 }

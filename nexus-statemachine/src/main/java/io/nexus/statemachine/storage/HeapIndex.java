@@ -11,17 +11,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The subscriber index once more, in the heap: a search through the files of the store costs more than all else that a
- * lookup does, and each member of a group has one for each command.
+ * An on-heap copy of the subscriber index. Every replica searches the index for each command, and a search on disk
+ * costs more than the rest of a lookup.
  *
- * <p>The hashes are cut into {@value #PARTS} parts of equal size. Each is kept whole or not at all, so that what is not found is
- * not there. An entry takes 12 bytes, in tables that are half to four fifths full. Beyond the limit, parts that would have
- * to grow are given up: their subscribers are searched for on disk. See {@link HeapIndexLoader} for when they come back.
+ * <p>The hash space is split into {@value #PARTS} equal parts. A part is resident entirely or not at all, so a miss is
+ * authoritative. An entry takes 12 bytes, in tables that are 50 to 80 percent full. At the memory limit, a part that
+ * must grow is evicted and searched on disk until {@link HeapIndexLoader} reloads it.
  *
- * <p>Entries change after the rows that they lead to and before the write is said to be done. A reader may meet one whose row
- * has gone, and must then read both at one moment, see {@link RocksNodeStore#holdings}.
+ * <p>Entries change after their rows and before the write returns. A reader that finds an entry without a row must
+ * reread both from a snapshot, see {@link RocksNodeStore#holdings}.
  *
- * <p>Thread-safe, blocks for no longer than it takes to copy a part.
+ * <p>Thread-safe. A call blocks at most for the time needed to copy one part.
  */
 final class HeapIndex {
     static final int PARTS = 256;
@@ -32,7 +32,9 @@ final class HeapIndex {
     private final HeapIndexPart[] parts = new HeapIndexPart[PARTS];
     private final RowIds rowIds = new RowIds();
 
-    /** @param bytes of heap at most, but for some dozen for each pool */
+    /**
+     * @param bytes the heap limit, excluding a few dozen bytes per pool
+     */
     HeapIndex(long bytes) {
         AtomicLong left = new AtomicLong(bytes);
         Arrays.setAll(parts, part -> new HeapIndexPart(left));
@@ -46,7 +48,7 @@ final class HeapIndex {
     @SuppressWarnings("ArrayRecordComponent")
     record Entry(long hash, byte[] rowKey) {}
 
-    /** The keys of the subscriber's rows, in their order; null if it is not known here. */
+    /** Returns the subscriber's row keys in order, or null if the part is not resident. */
     @Nullable
     List<byte[]> find(long hash) {
         long[] rows = part(hash).find(slotHash(hash));
@@ -70,9 +72,9 @@ final class HeapIndex {
     }
 
     /**
-     * What a write changed. New entries come first: a subscriber who moves is never seen with none.
+     * Applies a write. Additions come first, so a subscriber that changes address is never seen without one.
      *
-     * @param removed none of which is among the new ones
+     * @param removed disjoint from the added entries
      */
     void change(List<Entry> added, List<Entry> removed) {
         add(added);
@@ -80,8 +82,7 @@ final class HeapIndex {
             part(entry.hash).remove(slotHash(entry.hash), rowIds.of(entry.rowKey));
         }
         if (!removed.isEmpty()) {
-            add(added); // one may have gone with the entry of another subscriber, who had the same row and looks
-            // the same here
+            add(added); // a removal may have hit an added entry with the same row and a colliding hash
         }
     }
 
@@ -91,7 +92,6 @@ final class HeapIndex {
         }
     }
 
-    /** How many parts are kept. */
     int residentParts() {
         return (int) Arrays.stream(parts).filter(HeapIndexPart::isResident).count();
     }
@@ -100,16 +100,16 @@ final class HeapIndex {
         return parts[part].isResident();
     }
 
-    /** The entries from one hash to another, both included and compared without sign, as they are now. */
+    /** Reads the current on-disk entries in an inclusive, unsigned hash range. */
     interface Disk {
         /** @return false if the store is closed */
         boolean read(long from, long to, Consumer<Entry> entries);
     }
 
     /**
-     * Takes a part that is not kept over from the disk, while others may write. For one thread at a time.
+     * Loads a part from disk while writes continue. Only one thread may load at a time.
      *
-     * @return false if it is not kept now either: there is no room, or the store is closed
+     * @return false if the memory limit was reached or the store is closed
      */
     boolean load(int part, Disk disk) {
         int bits = Integer.numberOfTrailingZeros(PARTS);
@@ -131,12 +131,12 @@ final class HeapIndex {
         return parts[(int) (hash >>> (Long.SIZE - Integer.numberOfTrailingZeros(PARTS)))];
     }
 
-    /** Of the bits that do not choose the part. Two subscribers in a million million have the same: their rows tell. */
+    /** Hashes the bits that do not select the part. The rows resolve collisions (one pair in 10^12). */
     private static int slotHash(long hash) {
         return (int) ((hash << Integer.numberOfTrailingZeros(PARTS)) * HASH_MULTIPLIER >>> Integer.SIZE);
     }
 
-    /** A row's key as one number: its last four bytes, and a number for all before them, which few rows differ in. */
+    /** Packs a row key into a long: an interned id for its prefix, of which there are few, and its last four bytes. */
     private static final class RowIds {
         private final Map<ByteBuffer, Integer> numbers = new ConcurrentHashMap<>();
         private volatile byte[][] keyPrefixes = new byte[16][];
@@ -155,7 +155,7 @@ final class HeapIndex {
             if (known != null) {
                 return known;
             }
-            int number = numbers.size() + 1; // no place is 0
+            int number = numbers.size() + 1; // row id 0 marks a free slot
             byte[][] all =
                     number < keyPrefixes.length ? keyPrefixes : Arrays.copyOf(keyPrefixes, 2 * keyPrefixes.length);
             all[number] = keyPrefix;

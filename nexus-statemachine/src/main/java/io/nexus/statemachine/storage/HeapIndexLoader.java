@@ -6,18 +6,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fills the {@link HeapIndex} from the disk: when the store is opened, and when rows were swept that took their room. What
- * cannot be read stays where it is, and is searched for there. Thread-safe.
+ * Fills the {@link HeapIndex} from disk when the store opens and after a sweep has freed memory. Parts that cannot be
+ * loaded are searched on disk. Thread-safe.
  */
 final class HeapIndexLoader {
     private static final Logger LOG = LoggerFactory.getLogger(HeapIndexLoader.class);
-    /** Tens of milliseconds. */
+    /** Loading this many entries takes tens of milliseconds. */
     private static final int INLINE_LOAD_ENTRIES = 50_000;
 
     private final HeapIndex index;
     private final HeapIndex.Disk disk;
     private final AtomicBoolean busy = new AtomicBoolean();
-    /* Of whoever made it busy. */
+    /* Owned by the thread that set busy. */
     private int nextPart;
     private long entries;
 
@@ -26,7 +26,7 @@ final class HeapIndexLoader {
         this.disk = disk;
     }
 
-    /** Loads what is not kept, as far as there is room: a little at once, the rest on a thread of its own. */
+    /** Loads missing parts while memory lasts: the first entries inline, the rest on a background thread. */
     void start() {
         if (index.residentParts() == HeapIndex.PARTS || !busy.compareAndSet(false, true)) {
             return;
@@ -40,7 +40,7 @@ final class HeapIndexLoader {
         }
     }
 
-    /** True if there is more to read; else it is not busy any more. */
+    /** Returns true if more remains to be loaded; otherwise clears the busy flag. */
     private boolean read(long entriesMax) {
         boolean keepLoading = true;
         try {
@@ -49,7 +49,7 @@ final class HeapIndexLoader {
                 nextPart++;
             }
         } catch (StorageFailure e) {
-            LOG.atWarn().setCause(e).log("cannot read the subscriber index, subscribers are searched for on disk");
+            LOG.atWarn().setCause(e).log("Cannot load the subscriber index; subscriber lookups will read from disk");
             keepLoading = false;
         }
         if (keepLoading && nextPart < HeapIndex.PARTS) {
@@ -58,7 +58,7 @@ final class HeapIndexLoader {
         LOG.atInfo()
                 .addKeyValue("entries", entries)
                 .addKeyValue("parts", index.residentParts() + "/" + HeapIndex.PARTS)
-                .log("subscriber index is in memory");
+                .log("Loaded the subscriber index into memory");
         busy.set(false);
         return false;
     }

@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One part of the {@link HeapIndex}: places by hash, any number for each, in a table with linear probing (D. E. Knuth,
- * "The Art of Computer Programming" 3, 6.4, algorithms L and R). Thread-safe.
+ * One part of the {@link HeapIndex}: a multimap from hash to row ids with linear probing (D. E. Knuth, "The Art of
+ * Computer Programming" 3, 6.4, algorithms L and R). Thread-safe.
  */
 final class HeapIndexPart {
     private static final long[] NOTHING = {};
@@ -23,7 +23,7 @@ final class HeapIndexPart {
     private long[] rowIds = {};
 
     private int size;
-    /** What was written while the part was read: the reader may or may not have seen it. */
+    /** Writes made during a load. The loader may have missed them, so they are replayed afterwards. */
     private List<Change> changesDuringLoad = List.of();
 
     private enum State {
@@ -39,7 +39,7 @@ final class HeapIndexPart {
         this.bytesLeft = bytesLeft;
     }
 
-    /** Null if the part is not kept. */
+    /** Returns the row ids for a hash, or null if the part is not resident. */
     synchronized long @Nullable [] find(int hash) {
         if (state != State.RESIDENT) {
             return null;
@@ -99,7 +99,7 @@ final class HeapIndexPart {
         size++;
     }
 
-    /** Closes the gap, so that whoever probes needs no marks of what was there. */
+    /** Deletes by shifting later entries back, so that probing needs no tombstones. */
     private void erase(int hash, long rowId) {
         int gap = slotOf(hash, rowId);
         if (rowIds[gap] == 0) {
@@ -127,7 +127,7 @@ final class HeapIndexPart {
         return slot;
     }
 
-    /** In the order of the hashes. */
+    /** Maps hashes to slots in hash order. */
     private int homeSlot(int hash) {
         return (int) ((hash & 0xffff_ffffL) * rowIds.length >>> Integer.SIZE);
     }
@@ -140,7 +140,7 @@ final class HeapIndexPart {
         return to >= from ? to - from : to - from + rowIds.length;
     }
 
-    /** False if there is no room: the part is given up. */
+    /** Returns false, after evicting the part, if the memory limit is reached. */
     private boolean grow() {
         int[] oldHashes = hashes;
         long[] oldRowIds = rowIds;
@@ -178,9 +178,9 @@ final class HeapIndexPart {
         changesDuringLoad = List.of();
     }
 
-    /* --------------- taking over from the disk --------------- */
+    /* --------------- loading --------------- */
 
-    /** From now on writes are noted: the disk may be read. */
+    /** Starts recording writes. Must be called before the disk is read. */
     synchronized void beginLoad() {
         if (allocate(INITIAL_SLOTS)) {
             state = State.LOADING;
@@ -194,7 +194,9 @@ final class HeapIndexPart {
         }
     }
 
-    /** @param complete everything was loaded that was there when it began */
+    /**
+     * @param complete whether every entry that existed at the start was loaded
+     */
     synchronized void endLoad(boolean complete) {
         if (state == State.LOADING && !complete) {
             evict();

@@ -2,7 +2,7 @@ package io.nexus.statemachine.storage;
 
 import java.util.OptionalLong;
 
-/** Tells the store which rows are to be found by subscriber, and which count. Pure; called by the writer and by scans. */
+/** Tells the store which rows to index by subscriber and which to count. Pure; called by the writer and by scans. */
 @FunctionalInterface
 public interface IndexRule {
     /** Hash of the subscriber if the row is to be found by it, empty for every other row, also for one that is damaged. */
@@ -13,7 +13,7 @@ public interface IndexRule {
         return subscriberHash(key, value).isPresent();
     }
 
-    /** First byte of the keys of those rows of which there are mostly none, see {@link NodeRows#rareMark}. */
+    /** Returns the first key byte of a row kind that is usually absent, see {@link NodeRows#rareMark}. */
     default byte rareKind() {
         return 0;
     }

@@ -6,13 +6,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Guards native resources, because a handle used after it was freed ends the JVM: they are freed once the gate is
- * closed and nobody is inside, by whoever comes last. Thread-safe; entering and leaving may be on different threads.
+ * Reference-counts native resources, because using a freed handle crashes the JVM. After {@link #close}, the last user
+ * to leave frees them. Thread-safe; a user may enter and leave on different threads.
  */
 final class NativeHandleGuard {
     private static final long CLOSED_BIT = 1L << 62;
 
-    /** Number of those inside, and the closed bit. */
+    /** The number of users, plus the closed bit. */
     private final AtomicLong state = new AtomicLong();
 
     private final AtomicBoolean freeing = new AtomicBoolean();
@@ -25,14 +25,14 @@ final class NativeHandleGuard {
         this.free = free;
     }
 
-    /** Goes in; fails with {@link IllegalStateException} if the gate is closed. */
+    /** Registers a user, or throws {@link IllegalStateException} if the guard is closed. */
     void enter() {
         if (!tryEnter()) {
             throw new IllegalStateException(name + " is closed");
         }
     }
 
-    /** Goes in; false if the gate is closed, then there is nothing to leave. */
+    /** Registers a user. Returns false if the guard is closed; the caller must then not call {@link #leave}. */
     boolean tryEnter() {
         if (state.getAndIncrement() >= CLOSED_BIT) {
             leave();
@@ -47,14 +47,14 @@ final class NativeHandleGuard {
         }
     }
 
-    /** Lets nobody in any more. Does not wait. Idempotent. */
+    /** Rejects new users without waiting for current ones. Idempotent. */
     void close() {
         if (state.getAndUpdate(seen -> seen | CLOSED_BIT) == 0) {
             freeOnce();
         }
     }
 
-    /** Waits until the resources are freed; false if somebody is still inside after this time. */
+    /** Waits until the resources are freed; returns false on timeout or interrupt. */
     boolean awaitFreed(long nanos) {
         try {
             return freed.await(nanos, TimeUnit.NANOSECONDS);

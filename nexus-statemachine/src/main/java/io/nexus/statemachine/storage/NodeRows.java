@@ -1,6 +1,6 @@
 package io.nexus.statemachine.storage;
 
-/** What lookups read of a node's store, all segments together. Thread-safe. */
+/** The read view of all segments in a node's store, used by lookups. Thread-safe. */
 public interface NodeRows {
     RowReader segment(int segment);
 
@@ -8,8 +8,8 @@ public interface NodeRows {
     void holdings(long subscriberHash, HoldingVisitor visitor);
 
     /**
-     * Below 0 while a segment may have a row of {@link IndexRule#rareKind}. Else a number: whoever gets the same one before and after
-     * reading other rows need not look for such a row beside them, there was none meanwhile. In memory.
+     * Returns a negative value while any segment may have a row of {@link IndexRule#rareKind}, otherwise a version
+     * number. If the number is the same before and after other reads, no such row existed in between. Does no I/O.
      */
     long rareMark();
 

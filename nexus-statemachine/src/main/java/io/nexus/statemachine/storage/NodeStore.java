@@ -18,18 +18,18 @@ public interface NodeStore extends NodeRows, AutoCloseable {
     void flush();
 
     /**
-     * Different subscriber hashes for {@link #holdings}, in ascending unsigned order. To what the hash of a subscriber without
-     * an allocation leads may be nothing.
+     * Returns distinct subscriber hashes in ascending unsigned order. {@link #holdings} may find nothing for a
+     * subscriber without an allocation.
      *
-     * @param from the least that may be among them
-     * @param max at most so many; fewer: there are no more
+     * @param from the inclusive lower bound
+     * @param max the page size; a shorter result is the last page
      */
     List<Long> subscriberHashes(long from, int max);
 
-    /** The same rows for who must not wait for a disk: reads throw {@link NotCached} where that would be needed. */
+    /** Returns a non-blocking view whose reads throw {@link NotCached} if they would need the disk. */
     NodeRows cached();
 
-    /** Who hears of every commit from now on, in the place of whoever did before. */
+    /** Sets the commit listener, replacing any previous one. */
     void listen(CommitListener commits);
 
     /** For the metrics; may take a millisecond. */

@@ -1,6 +1,6 @@
 package io.nexus.statemachine.storage;
 
-/** The answer needs the disk or many rows, and this reader must not wait for it. Without a stack trace: it is no failure. */
+/** Signals that a non-blocking read needs the disk or too many rows. It is not a failure and has no stack trace. */
 public final class NotCached extends RuntimeException {
     NotCached() {
         super("not in memory", null, false, false);

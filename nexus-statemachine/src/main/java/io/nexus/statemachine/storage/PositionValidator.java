@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Which position may follow which, and what a step does to the rows: the same rules for every store. Pure. */
+/** Validates position transitions and turns change sets into row updates, for every store implementation. Pure. */
 final class PositionValidator {
     private PositionValidator() {}
 
@@ -19,14 +19,15 @@ final class PositionValidator {
         Invariant.check(after.stream() == segment, "%s committed to segment %s", after, segment);
         if (current == null) {
             Invariant.check(
-                    after.seq() == 1 || (after.seq() == 0 && updates.isEmpty()), "%s is no first position", after);
+                    after.seq() == 1 || (after.seq() == 0 && updates.isEmpty()),
+                    "%s is not a valid first position",
+                    after);
             return;
         }
         Invariant.check(after.seq() == current.seq() + 1, "%s does not follow %s", after, current);
         if (after.incarnation() > current.incarnation()) {
-            Invariant.check(
-                    after.nonce() != current.nonce(), "%s goes by the name of another branch, %s", after, current);
-            return; // the first step of a newer incarnation: its log counts from the beginning again
+            Invariant.check(after.nonce() != current.nonce(), "%s reuses the nonce of %s", after, current);
+            return; // a new incarnation has a new log, whose indexes restart
         }
         Invariant.check(after.sameBranch(current), "%s is on another branch than %s", after, current);
         Invariant.check(after.index() > current.index(), "%s is behind %s in the log", after, current);
@@ -48,14 +49,14 @@ final class PositionValidator {
     static Position checkCorrection(int segment, @Nullable Position current, Recount found, Position corrected) {
         if (!found.position().equals(current)) {
             throw new IllegalArgumentException(
-                    "recounted at " + found.position() + ", written since, now at " + current);
+                    "the store changed after the recount at " + found.position() + " and is now at " + current);
         }
         return checkInstall(segment, current, corrected);
     }
 
     /**
-     * Where the store is once it has the rows of this position. At an equal seq the rows are the same however far the log
-     * went on without changing any, so a store does not forget how far it has read.
+     * Returns the position after an install. At an equal seq the rows are identical, so the store keeps its own log
+     * index if that is larger.
      */
     static Position checkInstall(int segment, @Nullable Position current, Position installed) {
         if (installed.stream() != segment || (current != null && !isNotBehind(current, installed))) {

@@ -3,8 +3,8 @@ package io.nexus.statemachine.storage;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Whether a store has rows of {@link IndexRule#rareKind}, in any generation. Never less than there are: told of them before
- * they are written, and after they are gone. Thread-safe.
+ * Counts rows of {@link IndexRule#rareKind} in all generations. It never undercounts, because rows are added before
+ * they are written and removed after they are deleted. Thread-safe.
  */
 final class RareRowCounter {
     private final AtomicLong totalAdded = new AtomicLong();
@@ -23,7 +23,7 @@ final class RareRowCounter {
         }
     }
 
-    /** See {@link NodeRows#rareMark}. Reads in the order in which they are counted, so that none comes and goes unseen. */
+    /** See {@link NodeRows#rareMark}. Reads the counters in update order, so that no short-lived row is missed. */
     long mark() {
         long seen = totalAdded.get();
         return present.get() > 0 ? -1 : seen;

@@ -22,9 +22,9 @@ import org.rocksdb.WriteOptions;
 final class RecordDatabase implements AutoCloseable {
     private static final long CLOSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private final NativeResources natives = new NativeResources("the records");
+    private final NativeResources natives = new NativeResources("the record store");
 
-    private final NativeHandleGuard guard = new NativeHandleGuard("the records' store", natives::close);
+    private final NativeHandleGuard guard = new NativeHandleGuard("the record store", natives::close);
     private final RocksDB db;
     private final WriteOptions synced;
     private final WriteOptions unsynced;
@@ -80,7 +80,7 @@ final class RecordDatabase implements AutoCloseable {
             RocksColumns.loadLibrary(options.libraryDirectory());
             return new RecordDatabase(directory, options, onSyncFailure);
         } catch (RocksDBException | IOException e) {
-            throw new StorageFailure("cannot open the records in " + directory, e);
+            throw new StorageFailure("cannot open the record store in " + directory, e);
         }
     }
 
@@ -89,7 +89,7 @@ final class RecordDatabase implements AutoCloseable {
         try {
             return db.get(readOptions, key);
         } catch (RocksDBException e) {
-            throw new StorageFailure("cannot read", e);
+            throw new StorageFailure("cannot read from the record store", e);
         } finally {
             guard.leave();
         }
@@ -105,13 +105,13 @@ final class RecordDatabase implements AutoCloseable {
                 walSyncer.markDirty();
             }
         } catch (RocksDBException e) {
-            throw new StorageFailure("cannot write", e);
+            throw new StorageFailure("cannot write to the record store", e);
         } finally {
             guard.leave();
         }
     }
 
-    /** From this key on, within its kind. */
+    /** Visits the rows from this key on that share its kind byte. */
     void scan(byte[] from, Visitor visitor) {
         guard.enter();
         try (RocksIterator rows = db.newIterator(readOptions)) {
@@ -139,7 +139,7 @@ final class RecordDatabase implements AutoCloseable {
         }
     }
 
-    /** For a snapshot, which holds the gate until it is closed. */
+    /** Enters the guard for a snapshot, which leaves it when closed. */
     RocksDB enter() {
         guard.enter();
         return db;
@@ -153,7 +153,7 @@ final class RecordDatabase implements AutoCloseable {
     public void close() {
         guard.close();
         if (!guard.awaitFreed(CLOSE_TIMEOUT_NANOS)) {
-            throw new StorageFailure("somebody still reads the records, they are closed when they end");
+            throw new StorageFailure("the record store still has readers and will close when they finish");
         }
     }
 

@@ -4,15 +4,15 @@ import io.nexus.crdt.records.Conflict;
 import io.nexus.crdt.records.RecordStore;
 import java.util.List;
 
-/** Port: a node's records and what it must remember of its runs. As {@link RecordStore}. */
+/** A {@link RecordStore} that also persists conflicts and the state of the node's last run. */
 public interface RecordDisk extends RecordStore, AutoCloseable {
-    /** As it was kept last; incarnation 0, not clean and not whole if never. */
+    /** Returns the last saved run state; incarnation 0, not clean and not whole if none was saved. */
     RecordLife life();
 
-    /** Durable when it returns; before the first write of an incarnation, and at an orderly end. */
+    /** Saves the run state durably. Call before an incarnation's first write and at a clean shutdown. */
     void keep(RecordLife life);
 
-    /** The newest first, at most so many. */
+    /** Returns up to {@code max} conflicts, newest first. */
     List<Conflict> conflicts(int max);
 
     /** Waits for readers, then closes. Idempotent. */

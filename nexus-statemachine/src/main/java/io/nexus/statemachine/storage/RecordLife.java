@@ -1,10 +1,10 @@
 package io.nexus.statemachine.storage;
 
 /**
- * How the last run of a node left its records.
+ * The state in which a node's last run left its records.
  *
- * @param incarnation under which it wrote; 0: there was none
- * @param clean false if it ended without saying so: it may have lost what was not durable
- * @param whole the records here were once all that there were; false while the first copy of them is on its way
+ * @param incarnation the writer incarnation of that run, or 0 if there was none
+ * @param clean false after a crash, which may have lost non-durable commits
+ * @param whole false until the initial transfer of all records has completed
  */
 public record RecordLife(long incarnation, boolean clean, boolean whole) {}

@@ -4,18 +4,17 @@ import io.nexus.crdt.Digest;
 import io.nexus.crdt.Position;
 
 /**
- * What a segment's rows really are, read from first to last: an incremental digest does not see a row that changed on
- * disk by itself.
+ * Totals computed by reading all of a segment's rows. Unlike the incremental digest, they reveal corruption on disk.
  *
- * @param position as stored with the rows
- * @param rows number of rows of all kinds
- * @param bytes of their keys and values
- * @param digest of the rows as they were read
- * @param live allocations among them
+ * @param position the position stored with the rows
+ * @param rows the number of rows of all kinds
+ * @param bytes the size of their keys and values
+ * @param digest the digest of the rows as read
+ * @param live the number of allocations
  */
 public record Recount(Position position, long rows, long bytes, Digest digest, long live) {
 
-    /** The rows are those that the position stands for. */
+    /** Returns true if digest and allocation count match the position. */
     public boolean intact() {
         return digest.equals(position.digest()) && live == position.live();
     }

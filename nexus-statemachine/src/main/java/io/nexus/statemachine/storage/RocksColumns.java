@@ -39,8 +39,9 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * The database with its column families, and what RocksDB's Java face lacks: its failures as {@link StorageFailure}, and
- * a {@link NativeHandleGuard} before the native code. Thread-safe. Except for opening, callers hold the gate.
+ * Owns the segment database and its column families. It translates RocksDB errors to {@link StorageFailure} and
+ * protects the native handles with a {@link NativeHandleGuard}. Thread-safe. Except for opening, callers must hold the
+ * guard.
  */
 final class RocksColumns {
     private static final String ROWS = "rows";
@@ -50,10 +51,10 @@ final class RocksColumns {
     private static final byte[] FORMAT = "nexus-store 2".getBytes(StandardCharsets.UTF_8);
     private static final double MEMTABLE_BLOOM_RATIO = 0.02;
     private static final int COMPACTION_TRIGGER_FILES = 8;
-    /** Ten minutes of flushes under load: so long may a merge of everything take. */
+    /** Allows ten minutes of flushes under load, which is how long a full compaction may take. */
     private static final int WRITE_SLOWDOWN_FILES = 64;
 
-    /** The subscriber index takes one in so many bytes of the heap at most: four million entries of 512 MiB. */
+    /** The subscriber index may use this fraction of the heap: four million entries with a 512 MiB heap. */
     private static final int INDEX_HEAP_DIVISOR = 8;
 
     private final NativeResources natives = new NativeResources("the store");
@@ -66,11 +67,11 @@ final class RocksColumns {
     private final FlushOptions flushOptions;
     private final HeapIndex heapIndex;
     private final RareRowCounter rareRows = new RareRowCounter();
-    /** Reads of the present; a row is looked up by its whole key. */
+    /** Options for reading the latest data by full key. */
     final ReadOptions latest;
     /** Iterations within one subscriber. */
     final ReadOptions latestBySubscriber;
-    /** The same for who must not wait for a disk. */
+    /** Options for reads that must not wait for the disk. */
     final ReadOptions cached;
 
     final ReadOptions cachedBySubscriber;
@@ -124,7 +125,7 @@ final class RocksColumns {
         guard.enter();
     }
 
-    /** Goes in; false if the store is closed, then there is nothing to leave. */
+    /** Enters the guard. Returns false if the store is closed; the caller must then not call {@link #leave}. */
     boolean tryEnter() {
         return guard.tryEnter();
     }
@@ -133,7 +134,7 @@ final class RocksColumns {
         guard.leave();
     }
 
-    /** Lets nobody in any more and waits for those inside; false if somebody still is after this time. */
+    /** Rejects new users and waits for current ones; returns false on timeout. */
     boolean close(long nanos) {
         guard.close();
         return guard.awaitFreed(nanos);
@@ -155,12 +156,12 @@ final class RocksColumns {
         return handles.get(3);
     }
 
-    /** Whoever writes to the subscriber index tells it after the write. */
+    /** Writers must update this index after writing to the on-disk subscriber index. */
     HeapIndex heapIndex() {
         return heapIndex;
     }
 
-    /** Whoever writes rows of that kind tells it before, and after they are gone. */
+    /** Writers must count rare rows before writing them and uncount them after deleting them. */
     RareRowCounter rareRows() {
         return rareRows;
     }
@@ -176,14 +177,14 @@ final class RocksColumns {
     static RuntimeException cannotRead(RocksDBException e) {
         return e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete
                 ? new NotCached()
-                : new StorageFailure("cannot read", e);
+                : new StorageFailure("cannot read from the store", e);
     }
 
     List<byte @Nullable []> getRows(List<byte[]> keys) {
         try {
             return db.multiGetAsList(latest, Collections.nCopies(keys.size(), rows()), keys);
         } catch (RocksDBException e) {
-            throw new StorageFailure("cannot read", e);
+            throw new StorageFailure("cannot read from the store", e);
         }
     }
 
@@ -193,7 +194,7 @@ final class RocksColumns {
             db.write(writeOptions, batch);
             walSyncer.markDirty();
         } catch (RocksDBException e) {
-            throw new StorageFailure("cannot write", e);
+            throw new StorageFailure("cannot write to the store", e);
         }
     }
 
@@ -201,7 +202,7 @@ final class RocksColumns {
         try {
             db.flush(flushOptions, handles);
         } catch (RocksDBException e) {
-            throw new StorageFailure("cannot flush", e);
+            throw new StorageFailure("cannot flush the store", e);
         }
     }
 
@@ -214,7 +215,7 @@ final class RocksColumns {
                     db.getLongProperty("rocksdb.actual-delayed-write-rate") > 0
                             || db.getLongProperty("rocksdb.is-write-stopped") > 0);
         } catch (RocksDBException e) {
-            throw new StorageFailure("cannot tell its figures", e);
+            throw new StorageFailure("cannot read the store's statistics", e);
         }
     }
 
@@ -230,7 +231,7 @@ final class RocksColumns {
     }
 
     private DBOptions database(StoreOptions options) {
-        // Merging files takes seconds of a core, and nobody waits for it: it gets what the others leave.
+        // Compaction takes seconds of CPU and no request waits for it, so it runs at low priority.
         Env env = Env.getDefault().lowerThreadPoolCPUPriority(Priority.LOW);
         // Recovery must stop at the end of a WAL file that lost its tail, though the next file reached the disk: it
         // would otherwise leave a position without its rows. The Java API has no setter for this option.
@@ -274,9 +275,9 @@ final class RocksColumns {
     }
 
     /**
-     * Logs are cut by flushing, every few seconds under load, so there are many small files. Files of like size are merged,
-     * once there are {@value #COMPACTION_TRIGGER_FILES}: each row is written half as often as with levels, and a look at so many filters costs
-     * a reader next to nothing.
+     * Uses universal compaction, triggered at {@value #FILES_TO_MERGE} files. Log truncation forces a flush every few
+     * seconds under load, which creates many small files. Each row is rewritten half as often as with leveled
+     * compaction, and checking the extra Bloom filters is cheap.
      */
     private Column column(byte[] name, StoreOptions options) {
         return new Column(
@@ -305,7 +306,7 @@ final class RocksColumns {
         }
     }
 
-    /** A column family that this program does not know is data that it would lose track of. */
+    /** Rejects unknown column families, whose data this version would not maintain. */
     private static void checkColumns(Path directory, List<ColumnFamilyDescriptor> known) throws RocksDBException {
         Set<String> unknown = new TreeSet<>();
         try (Options options = new Options()) {
@@ -328,7 +329,7 @@ final class RocksColumns {
                 iterator.seekToFirst();
                 iterator.status();
                 if (iterator.isValid()) {
-                    throw new StorageFailure("the store does not say its format");
+                    throw new StorageFailure("the store has data but no format marker");
                 }
             }
             try (WriteBatch batch = new WriteBatch()) {
@@ -338,7 +339,7 @@ final class RocksColumns {
             flush();
         } else if (!Arrays.equals(format, FORMAT)) {
             throw new StorageFailure("the store's format is '" + new String(format, StandardCharsets.UTF_8)
-                    + "', this program knows '" + new String(FORMAT, StandardCharsets.UTF_8) + "'");
+                    + "', but this version supports '" + new String(FORMAT, StandardCharsets.UTF_8) + "'");
         }
     }
 

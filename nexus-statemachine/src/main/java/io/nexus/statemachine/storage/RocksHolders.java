@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksIterator;
 
 /**
- * Lookups by subscriber through one iterator of the index, if it takes one at all: to open it costs as much as to find an
- * entry. For the segment's writer, who knows that nothing is written meanwhile.
+ * Serves many subscriber lookups with one lazily opened index iterator, since opening one costs as much as a lookup.
+ * Only the segment's writer may use it, between writes.
  */
 final class RocksHolders implements Holders {
     private final RocksColumns columns;
@@ -22,7 +22,7 @@ final class RocksHolders implements Holders {
 
     /**
      * @param prefix segment and generation, see {@link DiskKeys#prefix}
-     * @param fallback asked where index and rows do not agree: somebody puts the index right at this moment
+     * @param fallback used when index and rows disagree because the index is being repaired
      */
     RocksHolders(RocksColumns columns, RocksView view, IntSupplier prefix, Holders fallback) {
         this.columns = columns;

@@ -66,7 +66,7 @@ final class RocksInstall implements SegmentStore.Install {
 
     private void checkActive() {
         if (!open || finished) {
-            throw new IllegalStateException("the install is over");
+            throw new IllegalStateException("the install is already finished or closed");
         }
     }
 

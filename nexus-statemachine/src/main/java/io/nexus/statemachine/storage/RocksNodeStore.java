@@ -35,7 +35,7 @@ public final class RocksNodeStore implements NodeStore {
     private final HeapIndexLoader indexLoader;
     private final Map<Integer, RocksSegmentStore> segments = new ConcurrentHashMap<>();
     private final SharedFlush sharedFlush = new SharedFlush(this::flushNow);
-    /** Replacements of generations, begun and done: who reads many segments must not meet one. */
+    /** Counts started and finished generation swaps, so that a multi-segment read can detect an overlapping swap. */
     private final AtomicLong swapsBegun = new AtomicLong();
 
     private final AtomicLong swapsDone = new AtomicLong();
@@ -62,7 +62,7 @@ public final class RocksNodeStore implements NodeStore {
                 directory,
                 rule,
                 options,
-                failure -> LOG.atError().setCause(failure).log("the store failed"));
+                failure -> LOG.atError().setCause(failure).log("The store failed"));
     }
 
     /**
@@ -129,9 +129,8 @@ public final class RocksNodeStore implements NodeStore {
     }
 
     /**
-     * The index is read first and the rows then, and both change meanwhile: a subscriber who moves from one address to
-     * another must not be seen with none. So if they do not agree, or if a generation was replaced meanwhile, they are
-     * read again, at one moment.
+     * Reads the index and then the rows. Both may change in between, and a subscriber that changes address must never
+     * appear to have none. If they disagree or a generation was swapped, the read is repeated on a snapshot.
      */
     List<RocksView.Holding> holdings(long hash, int segment) {
         List<RocksView.Holding> found = currentHoldings(view, hash, segment);
@@ -146,7 +145,7 @@ public final class RocksNodeStore implements NodeStore {
         }
     }
 
-    /** Null if what was read may not be of one moment. */
+    /** Returns null if a concurrent write may have made the result inconsistent. */
     @Nullable
     List<RocksView.Holding> currentHoldings(RocksView readView, long hash, int segment) {
         columns.enter();
@@ -205,7 +204,7 @@ public final class RocksNodeStore implements NodeStore {
     @Override
     public void close() {
         if (!columns.close(CLOSE_TIMEOUT_NANOS)) {
-            LOG.atError().log("somebody still reads the store, it is closed when they end");
+            LOG.atError().log("The store still has readers and will close when they finish");
         }
     }
 
@@ -223,7 +222,7 @@ public final class RocksNodeStore implements NodeStore {
         return view;
     }
 
-    /** Puts a written and flushed generation in the place of the current one, and tells the prefix of the old rows. */
+    /** Makes a written and flushed generation current, and returns the key prefix of the old one. */
     int swap(RocksSegmentStore segment, StoredPosition installed) {
         swapsBegun.incrementAndGet();
         try {
@@ -233,7 +232,7 @@ public final class RocksNodeStore implements NodeStore {
         }
     }
 
-    /** Deletes a generation that is not the current one of its segment; the caller holds the gate. */
+    /** Deletes a generation that is not its segment's current one. The caller holds the guard. */
     void sweep(int prefix) {
         try (RowBatch batch = new RowBatch(columns, prefix, new RowTotals(rule, null))) {
             view.scan(prefix, new byte[0], (key, value) -> {
@@ -245,7 +244,7 @@ public final class RocksNodeStore implements NodeStore {
             batch.deleteAll();
             batch.write();
         }
-        indexLoader.start(); // the rows that took their place may have found no room
+        indexLoader.start(); // the new generation's entries may not have fitted in memory before
     }
 
     /* --------------- opening --------------- */
@@ -269,7 +268,7 @@ public final class RocksNodeStore implements NodeStore {
         LOG.atInfo()
                 .addKeyValue("segments", segments.size())
                 .addKeyValue("bytes", figures().diskBytes())
-                .log("store opened");
+                .log("Opened the store");
     }
 
     /** False if the store is closed. */
@@ -291,10 +290,7 @@ public final class RocksNodeStore implements NodeStore {
         return true;
     }
 
-    /**
-     * Counts the rare rows of all generations, and sweeps what a crash may have left: generations that were not finished, or
-     * finished with but not swept.
-     */
+    /** Counts the rare rows of all generations and deletes the unfinished or replaced generations left by a crash. */
     private void sweepLeftovers() {
         Integer prefix = firstPrefix(0);
         while (prefix != null) {
@@ -303,7 +299,7 @@ public final class RocksNodeStore implements NodeStore {
                     new byte[] {rule.rareKind()},
                     (key, value) -> columns.rareRows().add(1));
             if (segment(prefix >>> 16).generation() != (prefix & 0xffff)) {
-                LOG.atInfo().addKeyValue("segment", prefix >>> 16).log("sweeping rows of an unfinished install");
+                LOG.atInfo().addKeyValue("segment", prefix >>> 16).log("Deleting the rows of an unfinished install");
                 sweep(prefix);
             }
             prefix = firstPrefix(prefix + 1);

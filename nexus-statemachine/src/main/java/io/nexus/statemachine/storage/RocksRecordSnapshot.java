@@ -19,7 +19,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Snapshot;
 
-/** The records at one moment. Holds the store's gate until it is closed. One thread at a time. */
+/** A snapshot of the record store. Holds the store's guard until closed. Not thread-safe. */
 final class RocksRecordSnapshot implements RecordSnapshot {
     private final RecordDatabase database;
     private final RocksDB db;
@@ -70,7 +70,7 @@ final class RocksRecordSnapshot implements RecordSnapshot {
         try {
             return db.get(options, key);
         } catch (RocksDBException e) {
-            throw new StorageFailure("cannot read", e);
+            throw new StorageFailure("cannot read from the record store", e);
         }
     }
 
@@ -85,7 +85,7 @@ final class RocksRecordSnapshot implements RecordSnapshot {
         }
     }
 
-    /** One origin after the other, from where the other node is. */
+    /** Iterates origin by origin, starting after the last write that the peer knows. */
     private final class MissingRevisionsCursor implements Cursor {
         private final VersionVector known;
         private final Iterator<Map.Entry<Origin, Long>> origins;
@@ -94,7 +94,7 @@ final class RocksRecordSnapshot implements RecordSnapshot {
 
         MissingRevisionsCursor(VersionVector known) {
             this.known = known;
-            // What came early counts too: it may have replaced what the vector claims.
+            // Include writes ahead of the vector: they may have replaced writes that it covers.
             VersionVector local = state.vector().join(state.ahead());
             this.origins = local.beyond(known).seqs().entrySet().iterator();
         }
@@ -124,7 +124,7 @@ final class RocksRecordSnapshot implements RecordSnapshot {
         private long add(List<Revision> page, byte[] key) {
             byte[] value = get(RecordKeys.text(RecordKeys.RECORD, new String(key, StandardCharsets.UTF_8)));
             if (value == null) {
-                throw new StorageFailure("a write is indexed whose record is not there");
+                throw new StorageFailure("the write index refers to a missing record");
             }
             page.add(RevisionCodec.decode(value));
             return value.length;

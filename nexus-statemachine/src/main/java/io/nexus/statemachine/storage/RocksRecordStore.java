@@ -52,7 +52,7 @@ public final class RocksRecordStore implements RecordDisk {
      */
     public static RocksRecordStore open(Path directory, StoreOptions options) {
         return open(
-                directory, options, failure -> LOG.atError().setCause(failure).log("the record store failed"));
+                directory, options, failure -> LOG.atError().setCause(failure).log("The record store failed"));
     }
 
     /**
@@ -77,8 +77,8 @@ public final class RocksRecordStore implements RecordDisk {
         if (format == null) {
             database.write(batch -> batch.put(RecordKeys.FORMAT, FORMAT), true);
         } else if (!Arrays.equals(format, FORMAT)) {
-            throw new StorageFailure("the records' format is '" + new String(format, StandardCharsets.UTF_8)
-                    + "', this program knows '" + new String(FORMAT, StandardCharsets.UTF_8) + "'");
+            throw new StorageFailure("the record store's format is '" + new String(format, StandardCharsets.UTF_8)
+                    + "', but this version supports '" + new String(FORMAT, StandardCharsets.UTF_8) + "'");
         }
         byte[] stored = database.get(RecordKeys.STATE);
         state = stored == null ? RecordState.EMPTY : StateCodec.decode(stored);
@@ -90,7 +90,7 @@ public final class RocksRecordStore implements RecordDisk {
         nextConflictNumber = last.isEmpty() ? 0 : RecordKeys.conflictNumber(last.get(0)) + 1;
     }
 
-    /* --------------- lives --------------- */
+    /* --------------- run state --------------- */
 
     @Override
     public RecordLife life() {

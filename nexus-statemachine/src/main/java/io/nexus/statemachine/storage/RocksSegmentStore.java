@@ -20,10 +20,10 @@ final class RocksSegmentStore implements SegmentStore {
     private final IndexRule rule;
     private final RocksView view;
     private final AtomicBoolean installing = new AtomicBoolean();
-    /** Held for each write: rows and index must not change while entries of the index are put right. */
+    /** Held for each row write, so that rows and index do not change during an index repair. */
     private final Object writeLock = new Object();
 
-    /** Null before the first write. Replaced after the write that made it true. */
+    /** Null before the first write. Updated only after the corresponding write. */
     private volatile @Nullable StoredPosition stored;
 
     private volatile @Nullable Position flushed;
@@ -90,7 +90,7 @@ final class RocksSegmentStore implements SegmentStore {
             while (true) {
                 int prefix = prefix();
                 byte[] value = readView.get(prefix, key);
-                // Absent may mean swept, if another generation took the place of this one.
+                // A miss may mean that this generation was replaced and deleted meanwhile.
                 if (value != null || prefix == prefix()) {
                     return value;
                 }
@@ -185,7 +185,7 @@ final class RocksSegmentStore implements SegmentStore {
 
     private List<byte @Nullable []> valuesOf(List<byte[]> keys) {
         if (keys.isEmpty()) {
-            return List.of(); // RocksDB asserts that there are some
+            return List.of(); // RocksDB asserts that the key list is not empty
         }
         List<byte[]> diskKeys = new ArrayList<>(keys.size());
         for (byte[] key : keys) {
@@ -230,7 +230,7 @@ final class RocksSegmentStore implements SegmentStore {
     }
 
     @Override
-    public synchronized void mendIndex(List<IndexEntry> suspects) { // no other generation takes over meanwhile
+    public synchronized void mendIndex(List<IndexEntry> suspects) { // the monitor blocks generation swaps
         columns.enter();
         try {
             synchronized (writeLock) {

@@ -11,8 +11,8 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.Snapshot;
 
 /**
- * The whole store as of one moment, with the rows of one segment in front. Holds the store's gate until it is closed;
- * has one of its own, so that it may be closed while somebody reads.
+ * A snapshot of the whole store that exposes one segment's rows. It holds the store's guard until closed, and has its
+ * own guard so that it can be closed during a read.
  */
 final class RocksSnapshot implements SegmentStore.StoreSnapshot {
     private final RocksColumns columns;
@@ -51,7 +51,7 @@ final class RocksSnapshot implements SegmentStore.StoreSnapshot {
         guard.enter();
         try {
             List<RocksView.Holding> found = view.holdings(hash, prefix -> wanted.test(prefix) && isCurrent(prefix));
-            Invariant.check(found != null, "the subscriber index names rows that are not there, hash %x", hash);
+            Invariant.check(found != null, "the subscriber index refers to missing rows for hash %x", hash);
             return Objects.requireNonNull(found);
         } finally {
             guard.leave();

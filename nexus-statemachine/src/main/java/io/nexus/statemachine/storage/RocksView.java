@@ -18,11 +18,11 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
 /**
- * Reads through given options: of the present, or of one snapshot. Rows are named by segment and generation, see
- * {@link DiskKeys#prefix}. Thread-safe as far as the visitors are; the caller holds the gate.
+ * Reads either the latest data or one snapshot, depending on its read options. A prefix selects segment and generation,
+ * see {@link DiskKeys#prefix}. Thread-safe if the visitors are. The caller holds the guard.
  */
 final class RocksView {
-    /** So many rows of a subscriber are read for who must not wait: many times more than a gateway gives one. */
+    /** The row limit per subscriber for non-blocking reads, far above what a BNG allocates to one subscriber. */
     private static final int MAX_CACHED_READ_ROWS = 64;
 
     private final RocksColumns columns;
@@ -32,7 +32,9 @@ final class RocksView {
     private final @Nullable HeapIndex heapIndex;
     private final int rowsMax;
 
-    /** @param heapIndex null if the options are not those of the present */
+    /**
+     * @param heapIndex null when reading a snapshot
+     */
     RocksView(
             RocksColumns columns,
             IndexRule rule,
@@ -57,26 +59,22 @@ final class RocksView {
         return bytes == null ? null : StoredPosition.decode(bytes);
     }
 
-    /** Visits the rows with keys from start on that share its first bytes. */
+    /** Visits the rows whose keys begin with {@code start}. */
     void scan(int prefix, byte[] start, RowVisitor visitor) {
         scan(prefix, start, () -> true, visitor);
     }
 
     /**
-     * Visits them, unless the generation turns out to be replaced already.
+     * Visits the rows whose keys begin with {@code start}, unless the generation has been replaced.
      *
-     * @param valid asked once when the view of this scan is fixed
-     * @return false, with nothing visited, if it was not valid
+     * @param valid evaluated once, after the iterator has fixed its view
+     * @return false, with nothing visited, if the generation was replaced
      */
     boolean scan(int prefix, byte[] start, BooleanSupplier valid, RowVisitor visitor) {
         return scan(prefix, start, start, valid, all(visitor));
     }
 
-    /**
-     * The same from a key on, until the visitor has had enough.
-     *
-     * @param from with or behind start
-     */
+    /** Scans from the greater of {@code from} and {@code start} until the visitor returns false. */
     boolean scan(int prefix, byte[] start, byte[] from, BooleanSupplier valid, RowTaker visitor) {
         byte[] first = DiskKeys.row(prefix, Arrays.compareUnsigned(from, start) < 0 ? start : from);
         return scan(first, DiskKeys.upperBound(DiskKeys.row(prefix, start)), valid, visitor);
@@ -115,9 +113,8 @@ final class RocksView {
     }
 
     /**
-     * The allocations of a subscriber in the generations that are wanted.
-     *
-     * @return null if index and rows do not agree, because they were not read at one moment
+     * Returns a subscriber's rows in the wanted generations, or null if a concurrent write made index and rows
+     * disagree.
      */
     @Nullable
     List<Holding> holdings(long hash, IntPredicate wanted) {
@@ -130,7 +127,7 @@ final class RocksView {
         }
     }
 
-    /** The same by entries of the index as they were a moment ago. */
+    /** Resolves index entries that were read earlier; returns null if they disagree with the rows. */
     @Nullable
     List<Holding> holdings(List<byte[]> rowKeys, long hash, IntPredicate wanted) {
         if (rowKeys.size() > rowsMax) {
@@ -156,7 +153,7 @@ final class RocksView {
         return columns.db().newIterator(columns.subscribers(), bySubscriber);
     }
 
-    /** The same by an index that is open already: its entries are as old as it is, the rows are of now. */
+    /** Looks up through an open iterator, whose entries may be older than the rows. */
     @Nullable
     List<Holding> holdings(RocksIterator index, long hash, IntPredicate wanted) {
         List<byte[]> rowKeys = new ArrayList<>(2);
@@ -174,7 +171,7 @@ final class RocksView {
         return holdings(rowKeys, hash, wanted);
     }
 
-    /** The entries of the index from a hash on, compared without sign, until the taker has had enough. */
+    /** Visits index entries from a hash on, in unsigned order, until the visitor returns false. */
     void scanIndex(long from, Predicate<HeapIndex.Entry> visitor) {
         try (ReadOptions whole = new ReadOptions(options).setTotalOrderSeek(true);
                 RocksIterator index = columns.db().newIterator(columns.subscribers(), whole)) {
@@ -191,7 +188,7 @@ final class RocksView {
         }
     }
 
-    /** Whatever generation they lead into. */
+    /** Returns distinct hashes from all generations. */
     List<Long> subscriberHashes(long from, int max) {
         List<Long> found = new ArrayList<>();
         if (max > 0) {
@@ -205,7 +202,7 @@ final class RocksView {
         return found;
     }
 
-    /** The entries of the subscriber index that lead into one generation, of all that there are. */
+    /** Scans the whole subscriber index and visits the entries of one generation. */
     void scanIndex(int prefix, IntConsumer throttle, SegmentStore.IndexVisitor visitor) {
         scanIndex(0, entry -> {
             byte[] rowKey = entry.rowKey();
@@ -218,7 +215,7 @@ final class RocksView {
         });
     }
 
-    /** An entry that is still there must be known in the heap too. */
+    /** Adds an entry to the heap index if it is missing there but still exists on disk. */
     private void repairHeapIndex(HeapIndex.Entry entry) {
         byte[] onDisk = DiskKeys.subscriber(entry.hash(), entry.rowKey());
         if (columns.heapIndex().lacks(entry) && columns.get(columns.subscribers(), columns.latest, onDisk) != null) {

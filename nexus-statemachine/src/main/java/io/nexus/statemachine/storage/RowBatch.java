@@ -8,8 +8,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * Changes that go to disk together: rows of one generation with their entries in the subscriber index, and positions.
- * Keeps a {@link RowTotals} of the rows. Single-threaded; the caller holds the gate.
+ * An atomic write of one generation's rows, their subscriber index entries and positions. It keeps {@link RowTotals} up
+ * to date. Not thread-safe; the caller holds the guard.
  */
 final class RowBatch implements AutoCloseable {
     private static final byte[] NOTHING = {};
@@ -53,11 +53,11 @@ final class RowBatch implements AutoCloseable {
                 }
             }
         } catch (RocksDBException e) {
-            throw new StorageFailure("cannot write", e);
+            throw new StorageFailure("cannot add a row to the write batch", e);
         }
     }
 
-    /** The entry goes, and the one that the row should have is there: whatever was wrong with them. */
+    /** Deletes the suspect entry if it is wrong, and writes the entry that the row should have. */
     void repairIndexEntry(SegmentStore.IndexEntry suspect, byte @Nullable [] row, IndexRule rule) {
         byte[] key = suspect.key();
         OptionalLong correctHash = row == null ? OptionalLong.empty() : rule.subscriberHash(key, row);
@@ -70,7 +70,7 @@ final class RowBatch implements AutoCloseable {
         }
     }
 
-    /** What is elsewhere of a row that {@link #deleteAll} will take away. */
+    /** Removes the index entry and rare-row count of a row that {@link #deleteAll} will delete. */
     void unindexRow(byte[] key, byte[] value, IndexRule rule) {
         OptionalLong hash = rule.subscriberHash(key, value);
         if (hash.isPresent()) {
@@ -83,7 +83,7 @@ final class RowBatch implements AutoCloseable {
         try {
             batch.delete(columns.subscribers(), DiskKeys.subscriber(subscriberHash, rowKey));
         } catch (RocksDBException e) {
-            throw new StorageFailure("cannot write", e);
+            throw new StorageFailure("cannot add an index deletion to the write batch", e);
         }
         unindexed.add(new HeapIndex.Entry(subscriberHash, rowKey));
     }
@@ -92,7 +92,7 @@ final class RowBatch implements AutoCloseable {
         try {
             batch.put(columns.subscribers(), DiskKeys.subscriber(subscriberHash, rowKey), NOTHING);
         } catch (RocksDBException e) {
-            throw new StorageFailure("cannot write", e);
+            throw new StorageFailure("cannot add an index entry to the write batch", e);
         }
         indexed.add(new HeapIndex.Entry(subscriberHash, rowKey));
     }
@@ -102,7 +102,7 @@ final class RowBatch implements AutoCloseable {
         try {
             batch.deleteRange(columns.rows(), DiskKeys.row(prefix, new byte[0]), DiskKeys.row(prefix + 1, new byte[0]));
         } catch (RocksDBException e) {
-            throw new StorageFailure("cannot write", e);
+            throw new StorageFailure("cannot add a range deletion to the write batch", e);
         }
     }
 
@@ -110,7 +110,7 @@ final class RowBatch implements AutoCloseable {
         try {
             batch.put(columns.positions(), DiskKeys.position(stored.position().stream()), stored.encode());
         } catch (RocksDBException e) {
-            throw new StorageFailure("cannot write", e);
+            throw new StorageFailure("cannot add a position to the write batch", e);
         }
     }
 
@@ -118,7 +118,7 @@ final class RowBatch implements AutoCloseable {
         return batch.getDataSize();
     }
 
-    /** Writes what was collected and is empty again. */
+    /** Writes the batch and clears it for reuse. */
     void write() {
         columns.rareRows().add(rareAdded);
         columns.write(batch);

@@ -33,14 +33,14 @@ final class RowTotals {
         return key[0] == rule.rareKind();
     }
 
-    /** Adds a row, and tells the subscriber's hash if it is found by it. */
+    /** Adds a row and returns its subscriber hash, if it is indexed. */
     OptionalLong add(byte[] key, byte[] value) {
         digest = digest.plus(Digest.of(key, value));
         live += rule.isLive(key, value) ? 1 : 0;
         return rule.subscriberHash(key, value);
     }
 
-    /** Takes a row away, and tells the subscriber's hash if it was found by it. */
+    /** Removes a row and returns its subscriber hash, if it was indexed. */
     OptionalLong remove(byte[] key, byte[] value) {
         digest = digest.minus(Digest.of(key, value));
         live -= rule.isLive(key, value) ? 1 : 0;
@@ -60,7 +60,7 @@ final class RowTotals {
                 live);
     }
 
-    /** Like {@link #applyTo}, for rows that came from elsewhere. */
+    /** Returns the position if it matches these totals, or throws {@link DigestMismatch}. */
     Position verify(Position expected) {
         Position computed = applyTo(expected);
         if (!computed.equals(expected)) {

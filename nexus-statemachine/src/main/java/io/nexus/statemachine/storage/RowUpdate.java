@@ -3,7 +3,7 @@ package io.nexus.statemachine.storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One changed row with what it was before: the store keeps digest and indexes from it without reading.
+ * A changed row with its previous value, which lets the store update digest and indexes without a read.
  *
  * @param before null if the row did not exist
  * @param after null if the row is deleted

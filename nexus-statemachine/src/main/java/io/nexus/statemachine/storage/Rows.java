@@ -9,16 +9,16 @@ public interface Rows extends RowReader {
     void scan(byte[] prefix, RowVisitor visitor);
 
     /**
-     * Rows whose key starts with the prefix, from a key on, in unsigned key order, until the visitor has had enough.
+     * Visits the rows with the prefix in unsigned key order until the visitor returns false.
      *
-     * @param from the first key that may be visited, there or not
+     * @param from the inclusive lower bound, which need not exist
      */
     void scan(byte[] prefix, byte[] from, RowTaker visitor);
 
     /** All rows of this segment that are found by a subscriber with this hash (see {@link IndexRule}), in key order. */
     void holdings(long subscriberHash, RowVisitor visitor);
 
-    /** Many such lookups between two writes, with what they have in common made once. */
+    /** Opens a reader that shares setup costs across many subscriber lookups between two writes. */
     default Holders holders() {
         return this::holdings;
     }
@@ -33,16 +33,16 @@ public interface Rows extends RowReader {
         default void close() {}
     }
 
-    /** Must not keep, must not modify the arrays. */
+    /** Receives rows. It must not keep or modify the arrays. */
     @FunctionalInterface
     interface RowVisitor {
         void row(byte[] key, byte[] value);
     }
 
-    /** Must not keep, must not modify the arrays. */
+    /** Receives rows and can stop the scan. It must not keep or modify the arrays. */
     @FunctionalInterface
     interface RowTaker {
-        /** False: no more rows. */
+        /** Returns false to stop the scan. */
         boolean take(byte[] key, byte[] value);
     }
 }

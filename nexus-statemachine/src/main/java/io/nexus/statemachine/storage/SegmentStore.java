@@ -8,17 +8,16 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One segment on this node, hosted or followed: the same format for both.
+ * This node's replica of one segment. Voting and read replicas use the same format.
  *
- * <p>Threads: one writer at a time calls commit, advance and install (a member's Raft updater, or the feed); readers
- * may be on any thread. Blocking: all calls may block on disk. Failure: a storage failure throws
- * {@link StorageFailure}, after which the node must stop; nothing is retried. Ownership: arrays given to the store
- * must not be modified afterwards.
+ * <p>One writer at a time (the Raft updater or the feed) calls commit, advance and install; any thread may read. All
+ * calls may block on disk. After a {@link StorageFailure} the node must stop; nothing is retried. Arrays passed to the
+ * store must not be modified afterwards.
  */
 public interface SegmentStore extends Rows {
     int segment();
 
-    /** Up to where the rows are complete now, memory included; null before the first write. */
+    /** Returns the current position, including unflushed writes; null before the first write. */
     @Nullable
     Position position();
 
@@ -36,11 +35,11 @@ public interface SegmentStore extends Rows {
     Position commit(Position after, List<RowUpdate> updates);
 
     /**
-     * Like {@link #commit} for a step that another node made: finds the rows' values before it by itself. May be the
-     * first step of a newer incarnation.
+     * Commits another node's change set like {@link #commit}, reading the previous row values itself. The change set
+     * may be the first of a newer incarnation.
      *
-     * @return the position stored, equal to {@code step.after()}
-     * @throws DigestMismatch if digest or live count would not be those of the step; nothing was written then
+     * @return the stored position, equal to {@code step.after()}
+     * @throws DigestMismatch if digest or live count would differ from the change set's; nothing is written
      */
     Position commitStep(Step step);
 
@@ -48,20 +47,17 @@ public interface SegmentStore extends Rows {
     void advance(long term, long index, long clockMillis);
 
     /**
-     * Changes some rows so that all of them are those of another node's position, in one atomic batch: digest and live
-     * count are checked starting from what the rows really are, not from what was believed of them.
+     * Atomically applies corrections that bring the rows to another node's position. Digest and live count are verified
+     * starting from the recount, not from the stored position.
      *
-     * @param found of this store as it is now
-     * @param position where the rows are afterwards: ahead on the same branch, equal, or on a newer incarnation
-     * @throws DigestMismatch if the rows would not be those of the position; nothing was written then
-     * @throws IllegalArgumentException if the position is behind, or the store was written since it was recounted
+     * @param found a recount of this store's current rows
+     * @param position the resulting position: equal or ahead on the same branch, or on a newer incarnation
+     * @throws DigestMismatch if the corrected rows would not match the position; nothing is written
+     * @throws IllegalArgumentException if the position is behind, or the store was written after the recount
      */
     void correct(Recount found, Position position, List<RowChange> changes);
 
-    /**
-     * Puts entries of the subscriber index right, whatever is wrong with them: what the rows say now counts. May be
-     * called beside the writer.
-     */
+    /** Rebuilds these subscriber index entries from the current rows. May run concurrently with the writer. */
     void mendIndex(List<IndexEntry> suspects);
 
     /** A consistent view of all rows with the position they belong to; null before the first write. */
@@ -85,17 +81,17 @@ public interface SegmentStore extends Rows {
          */
         void scanRange(byte[] from, byte[] to, RowVisitor visitor);
 
-        /** Reads every row. {@code throttle} hears the bytes of each row and may block, to read slowly. */
+        /** Reads every row. {@code throttle} receives each row's size and may block to limit the rate. */
         default Recount recount(IntConsumer throttle) {
             return recount(throttle, (key, value) -> {});
         }
 
-        /** The same, and shows each row to somebody else too, in key order. */
+        /** Recounts, and also passes each row to the visitor in key order. */
         Recount recount(IntConsumer throttle, RowVisitor visitor);
 
         /**
-         * The entries of the subscriber index that lead into these rows, in order of hash and then key. Goes through the
-         * entries of all segments; {@code throttle} hears the bytes of each.
+         * Visits this segment's subscriber index entries by hash and then key. The scan reads the entries of all
+         * segments, and {@code throttle} receives the size of each.
          */
         void scanIndex(IntConsumer throttle, IndexVisitor visitor);
 

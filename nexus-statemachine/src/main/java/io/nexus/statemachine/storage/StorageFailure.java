@@ -1,6 +1,6 @@
 package io.nexus.statemachine.storage;
 
-/** The store could not read or write. The node must stop: it never goes on with a hole. */
+/** Thrown when the store cannot read or write. The node must stop, because continuing could skip a write. */
 public final class StorageFailure extends RuntimeException {
     public StorageFailure(String message) {
         super(message);

@@ -1,11 +1,11 @@
 package io.nexus.statemachine.storage;
 
 /**
- * What a store is busy with.
+ * Statistics of a store.
  *
- * @param diskBytes of its files
- * @param unflushedBytes in memtables and the write-ahead log, not yet in table files
- * @param merges of files that run now
- * @param slowed writes wait because merging or flushing does not keep up
+ * @param diskBytes the size of its table files
+ * @param unflushedBytes data in memtables and the write-ahead log, not yet in table files
+ * @param merges the number of running compactions
+ * @param slowed whether writes are stalled because compaction or flushing cannot keep up
  */
 public record StoreFigures(long diskBytes, long unflushedBytes, long merges, boolean slowed) {}

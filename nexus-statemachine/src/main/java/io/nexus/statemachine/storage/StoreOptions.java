@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much a node's store may use.
+ * Resource limits of a node's store.
  *
  * @param cacheBytes decompressed rows, for all segments together; indexes and filters are beside it
  * @param memtableBytes rows not yet flushed, for all segments together; reaching it flushes
@@ -25,8 +25,8 @@ public record StoreOptions(
 
     public StoreOptions {
         if (cacheBytes < 1 << 20 || memtableBytes < 1 << 20 || backgroundJobs < 1) {
-            throw new IllegalArgumentException(
-                    "store of " + cacheBytes + "/" + memtableBytes + " bytes, " + backgroundJobs + " jobs");
+            throw new IllegalArgumentException("store options are too small: cache/memtable " + cacheBytes + "/"
+                    + memtableBytes + " bytes, " + backgroundJobs + " jobs");
         }
     }
 

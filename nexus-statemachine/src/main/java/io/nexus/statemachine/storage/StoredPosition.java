@@ -5,7 +5,7 @@ import io.nexus.crdt.Position;
 import java.nio.ByteBuffer;
 
 /**
- * A row of the positions column: where a segment is complete, and which generation of its rows is the current one. Part
+ * A value of the positions column family: a segment's position and the current generation of its rows. Part
  * of the durable format.
  *
  * @param generation 1 to 65535

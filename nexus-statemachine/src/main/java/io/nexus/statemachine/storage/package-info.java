@@ -1,6 +1,6 @@
 /**
- * What a node keeps on disk: every segment's rows with the position up to which they are complete. The only package
- * that knows RocksDB. One writer per segment, any number of readers.
+ * A node's persistent storage: each segment's rows and the position up to which they are complete. Only this package
+ * uses RocksDB. Each segment has one writer and any number of readers.
  */
 @NullMarked
 package io.nexus.statemachine.storage;
