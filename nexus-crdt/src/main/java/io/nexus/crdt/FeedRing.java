@@ -18,7 +18,7 @@ public final class FeedRing {
     public static final long DEFAULT_BYTES = 8L << 20;
     public static final int DEFAULT_STEPS = 16_384;
 
-    /** What a step takes besides its bytes. */
+    /** The memory overhead of a change set beyond its encoded bytes. */
     private static final long SLOT_OVERHEAD_BYTES = 100;
 
     private final long bytesMax;
@@ -98,8 +98,8 @@ public final class FeedRing {
     }
 
     /**
-     * Adds the step after the head. One that does not follow the head empties the ring first; the first step of a new
-     * incarnation follows its fork point, and comes after {@link #forked}.
+     * Appends the change set after the head. One that does not follow the head empties the ring first. The first change
+     * set of a new incarnation follows its fork point; call {@link #forked} before appending it.
      */
     public void append(Step step) {
         append(Cursor.at(step.after()), StepCodec.encode(step));

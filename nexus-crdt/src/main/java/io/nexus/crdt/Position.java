@@ -30,7 +30,7 @@ public record Position(
         return new Position(stream, incarnation, nonce, 0, 0, -1, 0, Digest.ZERO, 0);
     }
 
-    /** The same content, further in the log: for entries that change no row. */
+    /** Returns this position at a later log entry that changed no row. */
     public Position atLog(long newTerm, long newIndex, long newClockMillis) {
         return new Position(stream, incarnation, nonce, seq, newTerm, newIndex, newClockMillis, digest, live);
     }

@@ -8,6 +8,6 @@ enum ReceiverRule {
     FORK_POINT,
     /** Rows are never taken from a replica that is behind. */
     NEVER_BEHIND,
-    /** What belongs to an earlier transfer is dropped. */
+    /** Events from an earlier transfer are dropped. */
     ONE_SNAPSHOT
 }

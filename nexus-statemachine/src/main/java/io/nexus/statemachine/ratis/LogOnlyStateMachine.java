@@ -39,7 +39,7 @@ public abstract class LogOnlyStateMachine implements StateMachine, StateMachine.
         this.hooks = hooks;
     }
 
-    /** Null if the batch may be proposed now, else why not. */
+    /** Returns the reason for rejecting a proposal, or null if the batch may be proposed now. */
     abstract @Nullable String rejectionReason(Batch batch);
 
     @Override

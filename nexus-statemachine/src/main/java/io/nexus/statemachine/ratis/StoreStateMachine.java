@@ -350,7 +350,7 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
         return applier.incarnationStarted() && index <= applied.index() && term > applied.term();
     }
 
-    /** Comes on the updater thread, for the first entry of this leader's term, before it is handed over. */
+    /** Called on the updater thread just before the first entry of this leader's term is delivered. */
     @Override
     public void notifyLeaderReady() {
         try {

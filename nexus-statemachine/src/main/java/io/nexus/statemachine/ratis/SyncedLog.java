@@ -32,7 +32,7 @@ public class SyncedLog implements StateMachine.DataApi {
         pendingTruncations = 0;
     }
 
-    /** All from this entry on are replaced. */
+    /** Called when all entries from this index on are replaced. */
     @Override
     public synchronized CompletableFuture<Void> truncate(long index) {
         end = Math.min(end, index - 1);

@@ -43,7 +43,7 @@ public record RecentRow(long clockMillis, List<Entry> entries) {
 
     /** One remembered decision. */
     public sealed interface Entry {
-        /** All commands that the entry knows the first answer of. */
+        /** Returns the ids of the commands whose original response this entry records. */
         long[] commandIds();
     }
 
@@ -113,7 +113,7 @@ public record RecentRow(long clockMillis, List<Entry> entries) {
         }
     }
 
-    /** An allocation that is over, with its row as it was last. */
+    /** An ended allocation with its last row. */
     public record Ended(int instance, long unit, AllocationRow row) {}
 
     public byte[] encode() {

@@ -18,7 +18,7 @@ public final class RowKeys {
     public static final byte PAST_RESERVATION = 0x16;
     public static final byte CUTOFFS = 0x14;
     public static final byte RESTORATION = 0x1A;
-    /** Of pool groups: see {@link SeatKeys}. */
+    /** Pool group bindings, see {@link SeatKeys}. */
     public static final byte SEAT = 0x13;
 
     public static final byte PLAN = 0x21;
@@ -74,9 +74,9 @@ public final class RowKeys {
     }
 
     /**
-     * One allocation that is over.
+     * Returns the key of a history entry.
      *
-     * @param endedAtMillis when it ended: no two of a unit end at one time
+     * @param endedAtMillis the end of the allocation, unique within the unit
      */
     public static byte[] history(int instance, long unit, long endedAtMillis) {
         return endingAt(historyOf(instance, unit), endedAtMillis);
@@ -121,9 +121,9 @@ public final class RowKeys {
     }
 
     /**
-     * One reservation that is over; its value is that of the RESERVATION row.
+     * Returns the key of an ended reservation, whose value is that of the RESERVATION row.
      *
-     * @param endedAtMillis when it ended: no two of a unit end at one time
+     * @param endedAtMillis the end of the reservation, unique within the unit
      */
     public static byte[] pastReservation(int instance, long unit, long endedAtMillis) {
         byte[] key = history(instance, unit, endedAtMillis);
@@ -184,7 +184,7 @@ public final class RowKeys {
                 && Arrays.equals(key, 0, LONG_KEY_BYTES, other, 0, LONG_KEY_BYTES);
     }
 
-    /** Of HISTORY and PAST_RESERVATION keys. */
+    /** Returns the end time in a HISTORY or PAST_RESERVATION key. */
     public static long endedAtMillis(byte[] key) {
         if (key.length != HISTORY_KEY_BYTES || (key[0] != HISTORY && key[0] != PAST_RESERVATION)) {
             throw new IllegalArgumentException("not the key of a history row");
@@ -192,7 +192,7 @@ public final class RowKeys {
         return (getInt(key, LONG_KEY_BYTES) & 0xffff_ffffL) << 32 | (getInt(key, LONG_KEY_BYTES + 4) & 0xffff_ffffL);
     }
 
-    /** Of all keys but those of PLAN, NEXT_INSTANCE, RECENT and BRANCHES. */
+    /** Returns the pool instance in a key. PLAN, NEXT_INSTANCE, RECENT and BRANCHES keys have none. */
     public static int instance(byte[] key) {
         if (key.length < INSTANCE_KEY_BYTES || kind(key) == RECENT) {
             throw new IllegalArgumentException("no instance in a row key of kind " + kind(key));
@@ -200,7 +200,7 @@ public final class RowKeys {
         return getInt(key, 1);
     }
 
-    /** Of ALLOCATION, HISTORY, RESERVATION and PAST_RESERVATION keys: 0 to 2^32-1. */
+    /** Returns the unit, 0 to 2^32-1, in an ALLOCATION, HISTORY, RESERVATION or PAST_RESERVATION key. */
     public static long unit(byte[] key) {
         byte kind = kind(key);
         if (!isAllocation(key) && kind != HISTORY && kind != RESERVATION && kind != PAST_RESERVATION) {
@@ -209,7 +209,7 @@ public final class RowKeys {
         return getInt(key, INSTANCE_KEY_BYTES) & UNIT_MAX;
     }
 
-    /** Of RECENT keys. */
+    /** Returns the seq in a RECENT key. */
     public static long seq(byte[] key) {
         if (key.length != LONG_KEY_BYTES || key[0] != RECENT) {
             throw new IllegalArgumentException("not the key of a recent row");

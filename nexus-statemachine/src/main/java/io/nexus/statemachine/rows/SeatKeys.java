@@ -36,7 +36,7 @@ public final class SeatKeys {
         return key.length > GROUP_KEY_BYTES && RowKeys.kind(key) == RowKeys.SEAT;
     }
 
-    /** Of both kinds of keys. */
+    /** Returns the pool group in a revision or binding key. */
     public static int group(byte[] key) {
         ByteReader reader = new ByteReader(key);
         if (reader.u8() != RowKeys.SEAT) {

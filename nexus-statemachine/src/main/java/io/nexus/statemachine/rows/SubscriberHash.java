@@ -16,7 +16,7 @@ public final class SubscriberHash {
         return of(subscriber.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The same, of the id's bytes in UTF-8. */
+    /** Hashes a subscriber id given as UTF-8 bytes. */
     public static long of(byte[] utf8) {
         return Digest.of(utf8, NOTHING).hi();
     }

@@ -42,7 +42,7 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
         return isAllocation(value) ? AllocationRow.decode(value) : FormerRow.decode(value);
     }
 
-    /** Only the subscriber id, for the index. */
+    /** Decodes only the subscriber id, for the index. */
     static byte[] subscriberBytes(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();

@@ -125,7 +125,7 @@ final class RecordDatabase implements AutoCloseable {
         }
     }
 
-    /** All of a kind, the last first. */
+    /** Visits all rows of a kind in descending key order. */
     void scanReverse(byte kind, Visitor visitor) {
         guard.enter();
         try (RocksIterator rows = db.newIterator(readOptions)) {

@@ -62,7 +62,7 @@ final class RocksSegmentStore implements SegmentStore {
 
     /** Called by the flush with what {@link #stored} was before it began. */
     synchronized void flushed(StoredPosition durable) {
-        if (durable.generation() == generation()) { // else replaced meanwhile by rows that were flushed on their own
+        if (durable.generation() == generation()) { // otherwise an install replaced and flushed the rows
             flushed = durable.position();
         }
     }
