@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * progress is reported as a move instead, unless it has no majority. A single-replica segment never counts as
  * under-replicated, but produces a warning when its node does not serve it.
  *
- * <p>The status page ({@code health.js}) recognizes the warnings that start with "node NAME does not answer", and shows
+ * <p>The status page ({@code health.js}) recognizes the warnings that start with "node NAME does not answer:", and shows
  * the part after the first semicolon.
  *
  * @param segments the segments with a missing or unhealthy voting replica, in ascending order

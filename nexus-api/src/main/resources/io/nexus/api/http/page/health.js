@@ -9,7 +9,7 @@ const STANDINGS = {
   LEAVING: "is leaving: its replicas are moving to other nodes",
   REMOVED: "was removed from the cluster",
 };
-const SILENT = "does not answer";
+const SILENT = "does not answer: ";
 const CONDITIONS = {
   stopped: "stopped on this node. See the node's log for the cause",
   suspect: "the local replica differs from the Raft log and is being repaired",
