@@ -1,0 +1,94 @@
+package io.nexus.architecture;
+
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaConstructorCall;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+import io.nexus.api.common.concurrent.Threads;
+import io.nexus.statemachine.allocator.Belief;
+import io.nexus.statemachine.engine.Engine;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadPoolExecutor;
+
+/** The package layout that docs/design/architecture.md describes. */
+@AnalyzeClasses(packages = "io.nexus", importOptions = ImportOption.DoNotIncludeTests.class)
+class PackageStructureTest {
+    private static final int CLASSES_PER_PACKAGE_MAX = 25;
+
+    /** The packages directly under io.nexus.api. Each may use only itself and those before it. */
+    private static final List<String> SERVER_LAYERS = List.of(
+            "v1", "client", "error", "metrics", "common", "config", "consensus", "peer", "raft", "cluster",
+            "replication", "service", "admin", "mapping", "watch", "transport", "node");
+
+    /** Engine.belief returns a type of the allocator, and both are stable API. */
+    @ArchTest
+    static final ArchRule packagesHaveNoCycles =
+            slices().matching("io.nexus.(**)").should().beFreeOfCycles().ignoreDependency(Engine.class, Belief.class);
+
+    @ArchTest
+    static final ArchRule onlyThreadsCreatesServerThreads = noClasses()
+            .that(resideInAPackage("io.nexus.api..").and(DescribedPredicate.not(resideInAPackage("..api.client.."))))
+            .and()
+            .doNotBelongToAnyOf(Threads.class)
+            .should()
+            .callConstructorWhere(DescribedPredicate.describe(
+                    "it creates a thread or a thread pool",
+                    (JavaConstructorCall call) -> call.getTargetOwner().isAssignableTo(Thread.class)
+                            || call.getTargetOwner().isAssignableTo(ThreadPoolExecutor.class)))
+            .orShould()
+            .dependOnClassesThat()
+            .belongToAnyOf(Executors.class);
+
+    /** The exceptions of the two library modules are stable API and keep their names. */
+    @ArchTest
+    static final ArchRule exceptionsAreNamedAsSuch = classes()
+            .that()
+            .areAssignableTo(Exception.class)
+            .and()
+            .resideInAnyPackage("io.nexus.api..", "io.nexus.cli..")
+            .should()
+            .haveSimpleNameEndingWith("Exception");
+
+    @ArchTest
+    static void serverPackagesUseOnlyLowerLayers(JavaClasses all) {
+        for (JavaClass origin : all.that(resideInAPackage("io.nexus.api.."))) {
+            assertThat(SERVER_LAYERS).as("the layer of %s", origin).contains(layer(origin));
+            List<String> allowed = SERVER_LAYERS.subList(0, SERVER_LAYERS.indexOf(layer(origin)) + 1);
+            assertThat(origin.getDirectDependenciesFromSelf())
+                    .filteredOn(use -> use.getTargetClass().getPackageName().startsWith("io.nexus.api."))
+                    .filteredOn(use -> !allowed.contains(layer(use.getTargetClass())))
+                    .isEmpty();
+        }
+    }
+
+    /** Generated packages and the stable packages of the two library modules are exempt. */
+    @ArchTest
+    static void serverAndCliPackagesAreSmall(JavaClasses all) {
+        Map<String, Long> sizes = all.stream()
+                .filter(type -> type.isTopLevelClass() && !type.getSimpleName().equals("package-info"))
+                .map(JavaClass::getPackageName)
+                .filter(name -> name.matches("io\\.nexus\\.(api|cli)\\b.*") && !name.endsWith(".v1"))
+                .collect(groupingBy(name -> name, counting()));
+        assertThat(sizes)
+                .isNotEmpty()
+                .allSatisfy((name, size) -> assertThat(size).as(name).isLessThanOrEqualTo(CLASSES_PER_PACKAGE_MAX));
+    }
+
+    private static String layer(JavaClass type) {
+        return type.getPackageName().split("\\.", -1)[3];
+    }
+}
