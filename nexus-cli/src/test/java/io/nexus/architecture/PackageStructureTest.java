@@ -31,8 +31,23 @@ class PackageStructureTest {
 
     /** The packages directly under io.nexus.api. Each may use only itself and those before it. */
     private static final List<String> SERVER_LAYERS = List.of(
-            "v1", "client", "error", "metrics", "common", "config", "consensus", "peer", "raft", "cluster",
-            "replication", "service", "admin", "mapping", "watch", "transport", "node");
+            "v1",
+            "client",
+            "error",
+            "metrics",
+            "common",
+            "config",
+            "consensus",
+            "peer",
+            "raft",
+            "cluster",
+            "replication",
+            "service",
+            "admin",
+            "mapping",
+            "watch",
+            "transport",
+            "node");
 
     /** Engine.belief returns a type of the allocator, and both are stable API. */
     @ArchTest

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class OrphanCollector {
     private static final String MISSING_ORPHANS_LOSS =
-            "no node that answers has what other copies held when the segment was rebuilt"
-                    + " before: bring back the node that was asked then, or whoever had that loses it";
+            "no reachable node has the allocations that an earlier recovery saved from other replicas;"
+                    + " start the node that ran that recovery, or their holders lose them";
 
     private final RecoveryFiles files;
     private final Nodes nodes;

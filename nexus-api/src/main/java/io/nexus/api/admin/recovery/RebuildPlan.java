@@ -251,8 +251,8 @@ record RebuildPlan(
         List<String> losses = new ArrayList<>();
         long seq = positionOf(source).seq();
         if (voters.size() - availableVoters >= voters.size() / 2 + 1) {
-            losses.add("the members that are gone could decide alone: whatever was acknowledged after seq " + seq
-                    + " and reached no survivor is lost");
+            losses.add("the lost voters were a quorum by themselves, so writes that they acknowledged after seq " + seq
+                    + " and sent to no survivor are lost");
         }
         TailPlan tails = TailPlan.of(positionOf(source), replicas);
         losses.addAll(tails.losses());
@@ -266,8 +266,8 @@ record RebuildPlan(
                 .max()
                 .orElse(0);
         if (highestReportedSeq > seq + replayable) {
-            losses.add("a node that is gone was at seq " + highestReportedSeq + ", " + (highestReportedSeq - seq)
-                    + " further than the best copy");
+            losses.add("a lost node last reported seq " + highestReportedSeq + ", which is "
+                    + (highestReportedSeq - seq) + " ahead of the best surviving replica");
         }
         return losses;
     }

@@ -90,8 +90,8 @@ record TailPlan(@Nullable Tail replayed, List<Tail> conflicting, List<String> lo
         Position own = Objects.requireNonNullElse(replica.position(), Position.start(rows.stream(), 1, 0));
         long applied = own.incarnation() < replica.hostedIncarnation() ? -1 : own.index();
         if (replica.reachable() && replica.logEnd() > applied) {
-            losses.add("the log of " + replica.name() + " goes on to entry " + replica.logEnd() + ", its rows end at "
-                    + applied + ", and its version cannot send the log: restart it with this version first");
+            losses.add("the log of " + replica.name() + " continues to entry " + replica.logEnd() + ", its rows end at "
+                    + applied + ", and its version cannot send the log: upgrade and restart that node first");
         }
     }
 

@@ -91,7 +91,7 @@ public final class ClusterPeerEndpoint extends ClusterPeerServiceGrpc.ClusterPee
      */
     private void failAndStop(String caller, DiskMark missingMark, StreamObserver<?> observer) {
         observer.onError(Status.FAILED_PRECONDITION
-                .withDescription("this node runs on an old copy of its disk")
+                .withDescription("this node's data directory was rolled back")
                 .asRuntimeException());
         mustStop.complete(DiskRollbackCheck.rollbackException(marks, missingMark, caller));
     }

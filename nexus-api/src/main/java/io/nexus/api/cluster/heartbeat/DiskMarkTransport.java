@@ -37,7 +37,7 @@ public record DiskMarkTransport(
             rolledBackPeers.record(nodeId, reply.getForgot());
             if (reply.getForgot()) {
                 delayedExecutor.execute(() -> stopPeerOrSelf(nodeId, query));
-                throw new IllegalStateException("the node runs on an old copy of its disk");
+                throw new IllegalStateException("the data directory of the node was rolled back");
             }
             if (reply.getMark().getNodeId().equals(nodeId)) {
                 marks.recordPeerMark(reply.getMark());

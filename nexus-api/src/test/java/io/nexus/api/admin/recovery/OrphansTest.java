@@ -158,7 +158,7 @@ class OrphansTest implements OrphanCollector.Nodes {
         assertThat(orphans.checkEarlierRecoveries(plan(true)).losses())
                 .singleElement()
                 .asString()
-                .contains("no node that answers");
+                .contains("no reachable node");
         answers = true;
         assertThat(orphans.checkEarlierRecoveries(plan(true)).losses()).isEmpty();
     }

@@ -90,7 +90,7 @@ class RebuildPlanTest {
         assertThat(plan.losses()).hasSize(3);
         assertThat(plan.losses().get(0)).contains("after seq 5");
         assertThat(plan.losses().get(1)).contains("entry 20").contains("end at 15");
-        assertThat(plan.losses().get(2)).contains("seq 9").contains("4 further");
+        assertThat(plan.losses().get(2)).contains("seq 9").contains("4 ahead");
     }
 
     @Test

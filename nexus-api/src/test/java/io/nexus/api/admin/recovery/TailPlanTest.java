@@ -122,7 +122,8 @@ class TailPlanTest {
         ReplicaReport released = new ReplicaReport("b", "b", true, null, true, Branches.NONE, 1, false, 36, 0, false);
 
         assertThat(plan(node("a", rows(1, 2), common.summary()), released).losses())
-                .anyMatch(loss -> loss.contains("log of b goes on to entry 36") && loss.contains("restart it"));
+                .anyMatch(
+                        loss -> loss.contains("log of b continues to entry 36") && loss.contains("restart that node"));
         assertThat(plan(node("a", rows(1, 2), common.summary()), released).outdatedSurvivor())
                 .isEqualTo(released);
         assertThat(plan(node("a", rows(1, 2), commands(common.copy(), 34).summary()), released)
