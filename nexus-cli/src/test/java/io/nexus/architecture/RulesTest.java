@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** docs/RULES.md names a test for each rule: it must be there. */
+/** docs/development/invariants.md names a test for each rule: it must be there. */
 class RulesTest {
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
     private static final Pattern NAMED = Pattern.compile("`(\\w*(?:Test|Properties|Contract))?(?:\\.(\\w+))?`");
@@ -25,7 +25,7 @@ class RulesTest {
         Map<String, String> sources = tests();
         List<String> missing = new ArrayList<>();
         int named = 0;
-        for (String line : Files.readAllLines(ROOT.resolve("docs").resolve("RULES.md"))) {
+        for (String line : Files.readAllLines(ROOT.resolve("docs/development/invariants.md"))) {
             String last = "";
             Matcher name = NAMED.matcher(line);
             while (name.find()) {
@@ -50,9 +50,9 @@ class RulesTest {
     void everyRule_namesATest() throws IOException {
         List<String> without = new ArrayList<>();
         boolean isTable = false;
-        for (String line : Files.readAllLines(ROOT.resolve("docs").resolve("RULES.md"))) {
-            isTable = line.startsWith("| rule | test |") || (isTable && line.startsWith("|"));
-            boolean isRule = isTable && !line.startsWith("| rule") && !line.startsWith("|---");
+        for (String line : Files.readAllLines(ROOT.resolve("docs/development/invariants.md"))) {
+            isTable = line.startsWith("| Rule | Test |") || (isTable && line.startsWith("|"));
+            boolean isRule = isTable && !line.startsWith("| Rule |") && !line.startsWith("|---");
             if (isRule
                     && !NAMED.matcher(line.substring(line.lastIndexOf(" | "))).find()) {
                 without.add(line);

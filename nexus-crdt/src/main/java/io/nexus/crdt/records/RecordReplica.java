@@ -20,6 +20,14 @@ import org.jspecify.annotations.Nullable;
  * only when every member has it and this replica has all that they had then (causal stability).
  *
  * <p>Not thread-safe. Times are epoch milliseconds by this node's clock.
+ *
+ * <p>An interrupted transfer leaves revisions that the version vector does not cover. They are passed on with the rest,
+ * because they may have replaced covered ones, and digests are not comparable until the vector catches up. If no vector
+ * ever covers such a revision, this node writes it again under its own origin. A key that is absent at a source is
+ * deleted only if the source's vector covers the write.
+ *
+ * <p>A node that may have forgotten timestamps continues after the latest one that it could have accepted. Otherwise a
+ * new write could be older than a tombstone that its peers have already dropped.
  */
 public final class RecordReplica {
     private static final Comparator<Revision> LENGTH_FIRST =

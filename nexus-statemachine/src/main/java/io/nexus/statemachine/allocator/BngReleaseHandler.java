@@ -28,6 +28,11 @@ import org.jspecify.annotations.Nullable;
  * that change sets stay small and other requests do not wait long. For the remaining rows the pool stores a cutoff,
  * which marks them as ended. {@link #applyCutoff} updates any such row before a later command reads it. An instance
  * lives for one batch.
+ *
+ * <p>Until all rows are updated, a pool that may be full rejects with OVERLOADED instead of POOL_EXHAUSTED, and a
+ * changed lease policy applies to the remaining rows. A release with a restart time cannot use a cutoff, because it
+ * must spare leases that were renewed since. It reads a bounded number of rows and returns the unit at which the caller
+ * continues.
  */
 final class BngReleaseHandler {
     /** The most rows that a batch changes, about half a megabyte of change set. It examines at most twice as many. */

@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The log of the group's home segment decides each binding. A binding is either an allocation in one of the home
  * segment's own pools, or a claim that the home segment stores for an allocation in another segment.
+ *
+ * <p>Commands carry the pool group's revision, and the home segment rejects older ones, because a sender with an
+ * outdated list could overlook one of its pools. A home segment that was rebuilt may have lost claims; the subscriber's
+ * next call recreates them from the pools' allocations.
  */
 public sealed interface SeatCommand extends Command.Further {
     /**

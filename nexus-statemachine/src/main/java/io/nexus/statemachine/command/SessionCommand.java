@@ -9,7 +9,15 @@ import io.nexus.statemachine.model.SessionReport;
 import java.util.List;
 
 /**
- * Commands that tie leases to access lines and RADIUS sessions. {@code nexus-statemachine/DESIGN.md} gives the rules.
+ * Commands that tie leases to access lines and RADIUS sessions.
+ *
+ * <p>A lease's row stores its line and sessions, so backup, recovery and repair need no separate row type for them. A
+ * second line of one subscriber holds its lease under the same subscriber id with an IAID, so lookups by user name
+ * still find it.
+ *
+ * <p>Each login attempt adds its own pending entry, so a rollback cannot undo a retransmission that succeeded. A login
+ * does not end the device's earlier sessions, because per-family logins and multilink bundles look the same. Each Stop
+ * is remembered for the deduplication window, so a late report claims no login and takes no free address.
  */
 public sealed interface SessionCommand extends Command.Further {
     @Override

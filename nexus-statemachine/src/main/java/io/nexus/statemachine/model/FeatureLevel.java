@@ -12,7 +12,7 @@ public final class FeatureLevel {
     /** The level of the first release. */
     public static final int BASE = 0;
 
-    /** The first level above {@link #BASE}; {@code docs/UPGRADE.md} lists its features. */
+    /** The first level above {@link #BASE}; {@code docs/operations/upgrade.md} lists its features. */
     public static final int LEVEL_1 = 1;
 
     /** The highest level that this build supports. A new cluster starts at it. */

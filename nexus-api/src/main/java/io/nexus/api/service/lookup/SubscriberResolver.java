@@ -24,6 +24,9 @@ import java.util.function.Function;
  *
  * <p>The lookup is not atomic with the write. Two concurrent first allocations under different spellings can both
  * succeed, with different addresses. Thread-safe, never blocks.
+ *
+ * <p>Ids are not stored in a canonical spelling, because clients key their caches by the reported id and a node of an
+ * older version would not find the row.
  */
 public final class SubscriberResolver {
     private static final ReadConsistency LINEARIZABLE = new ReadConsistency(null, 0, true);

@@ -28,7 +28,7 @@ class ReportJsonTest {
         collect(ReportJson.tree(report), "", written);
         TreeSet<String> documented = new TreeSet<>();
         boolean inSchema = false;
-        for (String line : Files.readAllLines(Path.of("../docs/BENCHMARKS.md"))) {
+        for (String line : Files.readAllLines(Path.of("../docs/development/benchmarking.md"))) {
             inSchema = line.equals("<!-- schema -->") || (inSchema && !line.equals("<!-- end -->"));
             Matcher row = DOCUMENTED.matcher(line);
             if (inSchema && row.matches()) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Real nodes under load and every fault there is. {@code -Dseed=N} draws the same faults again, and
- * {@code -Dnexus.nemesis.minutes=60} goes on for an hour: see docs/NEMESIS.md.
+ * {@code -Dnexus.nemesis.minutes=60} goes on for an hour: see docs/development/fault-injection.md.
  */
 class NemesisSystemTest {
     /** False: the run ends when its time is over, and the report names the faults that it did not come to. */

@@ -17,6 +17,10 @@ import java.util.Objects;
  * Replayed copies that wait on disk for the decision to rebuild their segment. A copy is staged before the decision and
  * replaces this node's rows only after it, in one atomic step, so a crash at any point leaves either the committed rows
  * or the decided ones. Blocks on disk.
+ *
+ * <p>The staged rows form an incarnation of their own, because the lost replicas may have committed other entries under
+ * the same sequence numbers. The entries are not proposed again in the new Raft group: it rejects allocations until it
+ * is settled, and client requests could interleave.
  */
 public final class StagedCopies {
     private final Path directory;
