@@ -18,7 +18,7 @@ final class SpecDifference {
         return new Rejected(
                 Reason.POOL_EXISTS,
                 "id",
-                "Pool '" + requested.id() + "' already exists with a different "
+                "Pool '" + requested.id() + "' already exists with different settings: "
                         + String.join(", ", between(existing, requested))
                         + ". Choose another id, or delete the pool first.");
     }

@@ -118,8 +118,8 @@ class CatalogueEngineTest {
         List<Outcome> outcomes = catalogue.applyAll(
                 new CreatePool(spec), new CreatePool(other), new CreatePool(spec("p", "default", "10.0.1.0/24")));
 
-        assertRejected(outcomes.get(1), Reason.POOL_EXISTS, "a different gateway, default_ttl_seconds. Choose");
-        assertRejected(outcomes.get(2), Reason.POOL_EXISTS, "a different cidr. Choose");
+        assertRejected(outcomes.get(1), Reason.POOL_EXISTS, "different settings: gateway, default_ttl_seconds. Choose");
+        assertRejected(outcomes.get(2), Reason.POOL_EXISTS, "different settings: cidr. Choose");
     }
 
     @ParameterizedTest

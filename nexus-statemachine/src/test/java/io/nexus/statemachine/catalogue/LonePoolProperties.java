@@ -108,7 +108,7 @@ class LonePoolProperties {
 
         assertThat(reason(new Command.UpdatePool(made.instance(), 0, other))).isEqualTo(Reason.INVALID_FIELD);
         assertThat(((Rejected) catalogue.apply(new Command.CreatePool(other))).detail())
-                .contains("another replicas");
+                .contains("different settings: replicas");
     }
 
     /** Nodes that come and go leave segments behind them, which others took over: some day there are enough. */

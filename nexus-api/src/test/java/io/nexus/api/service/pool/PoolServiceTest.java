@@ -98,7 +98,8 @@ final class PoolServiceTest {
         assertThat(create(withReplicas("p", 0)).join().created())
                 .as("three is what the cluster has")
                 .isFalse();
-        assertThat(problemOf(create(withReplicas("p", 1))).message()).contains("exists with a different replicas");
+        assertThat(problemOf(create(withReplicas("p", 1))).message())
+                .contains("exists with different settings: replicas");
     }
 
     private static Requests.NewPool withReplicas(String id, long replicas) {
