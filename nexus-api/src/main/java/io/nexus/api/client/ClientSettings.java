@@ -4,16 +4,18 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How a client is set up.
+ * Configuration of a {@link NexusClient}. Immutable. Start with {@link #of} or {@link #only}.
  *
- * @param servers gRPC addresses, {@code host:port}, at least one; a name stands for all of its addresses
- * @param timeout of each call with all its attempts and the pauses between them
- * @param attemptTimeout for one node to answer before the next is asked, where there are several
- * @param ringAware writes go straight to the owner of the pool's segment, as far as it is known
- * @param learnsNodes also nodes that the cluster tells of are asked, not only those that {@code servers} name
- * @param nodesMax connections at most
- * @param underWayMax calls at a time at most; more are refused at once with CLIENT_BUSY
- * @param hedgeShare of the lookups that may go to a second node too when the first is slower than 95 of 100; 0: none
+ * @param servers at least one gRPC address as {@code host:port}; a host name stands for all its addresses
+ * @param timeout the time limit of one call, including all attempts and backoff
+ * @param attemptTimeout the time limit of one attempt; ignored while the client knows only one node
+ * @param ringAware whether the client caches the hash ring and sends writes directly to the leader of the pool's
+ *     segment
+ * @param learnsNodes whether the client also uses nodes that it discovers from the cluster; requires {@code ringAware}
+ * @param nodesMax the maximum number of node connections
+ * @param underWayMax the maximum number of calls in flight; further calls fail immediately with CLIENT_BUSY
+ * @param hedgeShare the maximum fraction of reads that are also sent to a second node when the first exceeds the 95th
+ *     latency percentile; 0 disables hedging
  */
 public record ClientSettings(
         List<String> servers,
@@ -28,24 +30,36 @@ public record ClientSettings(
     private static final int NODES_MAX = 64;
     private static final int UNDER_WAY_MAX = 10_000;
 
-    /** Throws IllegalArgumentException that names what is wrong. */
+    /**
+     * Validates the settings.
+     *
+     * @throws IllegalArgumentException if {@code servers} is empty or longer than {@code nodesMax}, a timeout or
+     *     {@code underWayMax} is not positive, or {@code hedgeShare} is outside 0 to 1
+     */
     public ClientSettings {
         servers = List.copyOf(servers);
-        require(!servers.isEmpty(), "no server given");
-        require(!timeout.isNegative() && !timeout.isZero(), "timeout must be positive");
-        require(!attemptTimeout.isNegative() && !attemptTimeout.isZero(), "attemptTimeout must be positive");
-        require(nodesMax >= servers.size(), "nodesMax is less than the servers given");
-        require(underWayMax > 0, "underWayMax must be positive");
-        require(hedgeShare >= 0 && hedgeShare <= 1, "hedgeShare must be between 0 and 1");
+        require(!servers.isEmpty(), "servers must contain at least one address.");
+        require(!timeout.isNegative() && !timeout.isZero(), "timeout must be positive.");
+        require(!attemptTimeout.isNegative() && !attemptTimeout.isZero(), "attemptTimeout must be positive.");
+        require(nodesMax >= servers.size(), "nodesMax must be at least the number of servers.");
+        require(underWayMax > 0, "underWayMax must be positive.");
+        require(hedgeShare >= 0 && hedgeShare <= 1, "hedgeShare must be between 0 and 1.");
     }
 
-    /** For a client that lives long: finds all nodes of the cluster and the owner of each pool by itself. */
+    /**
+     * Returns settings for a long-lived client, which discovers all nodes and the leader of each pool. The attempt
+     * timeout is a third of {@code timeout}, but at most two seconds. The client allows 10,000 calls in flight and does
+     * not hedge.
+     */
     public static ClientSettings of(List<String> servers, Duration timeout) {
         return new ClientSettings(
                 servers, timeout, attempt(timeout), true, true, Math.max(NODES_MAX, servers.size()), UNDER_WAY_MAX, 0);
     }
 
-    /** For a client that asks these nodes and no others, and nothing but what it is told to. */
+    /**
+     * Returns settings for a client that uses only the listed nodes and makes no background calls. The limits are those
+     * of {@link #of}.
+     */
     public static ClientSettings only(List<String> servers, Duration timeout) {
         return new ClientSettings(
                 servers,
@@ -58,27 +72,33 @@ public record ClientSettings(
                 0);
     }
 
+    /** Returns a copy with the given time limit for one attempt. */
     public ClientSettings withAttemptTimeout(Duration limit) {
         return new ClientSettings(servers, timeout, limit, ringAware, learnsNodes, nodesMax, underWayMax, hedgeShare);
     }
 
+    /** Returns a copy with the given maximum number of calls in flight. */
     public ClientSettings withUnderWayMax(int limit) {
         return new ClientSettings(
                 servers, timeout, attemptTimeout, ringAware, learnsNodes, nodesMax, limit, hedgeShare);
     }
 
+    /** Returns a copy that hedges at most the given fraction of reads, from 0 to 1. */
     public ClientSettings withHedgeShare(double share) {
         return new ClientSettings(
                 servers, timeout, attemptTimeout, ringAware, learnsNodes, nodesMax, underWayMax, share);
     }
 
-    /** Writes go to the owner, but only nodes that {@code servers} name are asked. */
+    /**
+     * Returns a copy that uses only the nodes in {@code servers}. A ring-aware client still sends writes directly to a
+     * leader that is among them.
+     */
     public ClientSettings withoutLearningNodes() {
         return new ClientSettings(
                 servers, timeout, attemptTimeout, ringAware, false, nodesMax, underWayMax, hedgeShare);
     }
 
-    /** Long enough for a node to find a new owner, short enough to ask two more nodes. */
+    /** Returns a timeout that lets a node find a new leader and still leaves time to try two more nodes. */
     private static Duration attempt(Duration timeout) {
         Duration third = timeout.dividedBy(3);
         return third.compareTo(ATTEMPT_MAX) > 0 ? ATTEMPT_MAX : third.plusNanos(1);

@@ -5,11 +5,12 @@ import io.nexus.api.client.node.NodeStats;
 import java.util.List;
 
 /**
- * What a client did since it was made.
+ * A snapshot of a client's counters. Totals count from the client's creation.
  *
- * @param underWay calls that are not answered yet
- * @param ringAnswers times that the ring was told
- * @param nodes one row for each node that may be asked
+ * @param calls the totals of attempts, retries and hedges
+ * @param underWay the number of calls in flight
+ * @param ringAnswers the number of times that the client has fetched the hash ring
+ * @param nodes one entry for each known node
  */
 public record ClientStats(CallCounters.Totals calls, int underWay, long ringAnswers, List<NodeStats> nodes) {
     public ClientStats {

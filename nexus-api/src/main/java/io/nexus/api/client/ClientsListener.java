@@ -5,9 +5,10 @@ import io.nexus.api.v1.KeyValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A caller's listener as its client calls it: on threads that must not wait for the client itself.
+ * Wraps an application's watch listener so that each event runs as a client callback: blocking client calls are
+ * rejected, and an exception does not end the watch.
  *
- * @param onProgress what the client does while its watch lasts, every few seconds; must not block
+ * @param onProgress runs at each progress event, which is every few seconds; must not block
  */
 record ClientsListener(WatchListener listener, Runnable onProgress) implements WatchListener {
     @Override

@@ -7,7 +7,7 @@ import io.nexus.api.client.node.NodeSet;
 import io.nexus.api.v1.LookupResponse;
 import java.util.concurrent.CompletableFuture;
 
-/** Completes a caller's future with the end of its call. */
+/** Completes the application's future with the result of a call. */
 record FutureAnswer<R>(CompletableFuture<R> future, NodeSet nodes, String requestId) implements CallEnd<R> {
     @Override
     public void answered(R value, NodeLink by) {
@@ -23,7 +23,10 @@ record FutureAnswer<R>(CompletableFuture<R> future, NodeSet nodes, String reques
         BlockingNexus.onNetworkThread(() -> future.completeExceptionally(exception));
     }
 
-    /** Who cancels the future, or completes it himself, gives the call up. */
+    /**
+     * Runs {@code giveUp} once the future is done, so that an application that cancels or completes it cancels the
+     * call.
+     */
     void onEnd(Runnable giveUp) {
         var unused = future.whenComplete((value, thrown) -> giveUp.run());
     }

@@ -11,8 +11,8 @@ import io.nexus.api.v1.RenewAllResponse;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What is done to all that a subscriber or a gateway has. Calls, futures and threads are those of {@link NexusClient}, to
- * which this belongs; nothing of its own has to be closed.
+ * Operations on all allocations of a subscriber or a BNG. Thread-safe. Timeouts, failures and threading are those of
+ * the {@link NexusClient} that returned this object, which needs no closing.
  */
 public final class NexusBulk {
     private final NexusClient client;
@@ -22,10 +22,11 @@ public final class NexusBulk {
     }
 
     /**
-     * Releases everything that the subscriber holds. Not retried automatically after an unknown outcome, because a cluster
-     * at feature level 0 would also free what was given since.
+     * Releases all of a subscriber's allocations, and fails with NO_SUCH_ALLOCATION if there are none. The client does
+     * not retry after an unknown outcome, because a cluster at feature level 0 would also release allocations made
+     * since.
      *
-     * @param pool only in this pool or group; empty: in all
+     * @param pool the pool or pool group to release in, or empty for all pools
      */
     public CompletableFuture<ReleaseResponse> releaseSubscriber(String subscriber, String pool) {
         return releaseSubscriber(ReleaseAllRequest.newBuilder()
@@ -34,17 +35,23 @@ public final class NexusBulk {
                 .build());
     }
 
-    /** The same with a request id of the caller's, to send it again after an unknown outcome. */
+    /**
+     * Like {@link #releaseSubscriber(String, String)}, but the request can carry a request id, so that the application
+     * can resend it after an unknown outcome.
+     */
     public CompletableFuture<ReleaseResponse> releaseSubscriber(ReleaseAllRequest request) {
         return client.once(AllocationServiceGrpc.getReleaseAllMethod(), request);
     }
 
-    /** Extends every lease of the subscriber. */
+    /** Extends all of a subscriber's leases, and fails with NO_SUCH_ALLOCATION if there are none. */
     public CompletableFuture<RenewAllResponse> renewSubscriber(RenewAllRequest request) {
         return client.ask(AllocationServiceGrpc.getRenewAllMethod(), request);
     }
 
-    /** Releases everything that was given through a gateway, under the request's id or a new one. */
+    /**
+     * Releases all allocations and offers made through a BNG. The client generates a request id if the request has
+     * none.
+     */
     public CompletableFuture<ReleaseGatewayResponse> releaseGateway(ReleaseGatewayRequest request) {
         return client.ask(GatewayServiceGrpc.getReleaseGatewayMethod(), request);
     }

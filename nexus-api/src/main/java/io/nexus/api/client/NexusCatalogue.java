@@ -22,11 +22,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Pool groups and ISP configurations. A group's id stands for a pool's in all calls about addresses. Calls, futures and
- * threads are those of {@link NexusClient}, to which this belongs; nothing of its own has to be closed.
+ * Manages pool groups and ISP configurations. A pool group's id can replace a pool id in all allocation calls.
+ * Thread-safe. Timeouts, failures and threading are those of the {@link NexusClient} that returned this object, which
+ * needs no closing.
  *
- * <p>A change that names the revision that it was made from ({@code if_revision}) is refused with VERSION_MISMATCH if
- * somebody else was faster. One that does not overwrites whatever there is.
+ * <p>An update that sets {@code if_revision} fails with VERSION_MISMATCH if the revision has changed. An update without
+ * it overwrites unconditionally.
  */
 public final class NexusCatalogue {
     private final NexusClient client;
@@ -35,80 +36,90 @@ public final class NexusCatalogue {
         this.client = client;
     }
 
-    /* --------------- groups --------------- */
+    /* --------------- Pool groups --------------- */
 
     /**
-     * Pools that serve in their order, the next when one is full. A group that exists with the same pools is answered as
-     * it is.
+     * Creates a pool group, which allocates from the first of its pools that is not full. Returns the existing group if
+     * the id and pools match. Any other use of the id fails with ALREADY_EXISTS.
      */
     public CompletableFuture<Group> createGroup(String id, List<String> pools) {
         return createGroup(
                 CreateGroupRequest.newBuilder().setId(id).addAllPools(pools).build());
     }
 
+    /** Like {@link #createGroup(String, List)}, with all request fields. */
     public CompletableFuture<Group> createGroup(CreateGroupRequest request) {
         return client.ask(GroupServiceGrpc.getCreateGroupMethod(), request);
     }
 
-    /** With its pools and their use, as the node that answers knows them. */
+    /** Returns a pool group with its pools and their utilization, from the responding node's replica. */
     public CompletableFuture<Group> getGroup(String id) {
         return getGroup(GetGroupRequest.newBuilder().setId(id).build());
     }
 
+    /** Returns a pool group, at the consistency that the request specifies. */
     public CompletableFuture<Group> getGroup(GetGroupRequest request) {
         return client.read(GroupServiceGrpc.getGetGroupMethod(), request);
     }
 
-    /** As the node that answers knows them, by id. */
+    /** Lists the pool groups in id order, from the responding node's replica. */
     public CompletableFuture<ListGroupsResponse> listGroups() {
         return listGroups(ListGroupsRequest.getDefaultInstance());
     }
 
+    /** Lists the pool groups, at the consistency that the request specifies. */
     public CompletableFuture<ListGroupsResponse> listGroups(ListGroupsRequest request) {
         return client.read(GroupServiceGrpc.getListGroupsMethod(), request);
     }
 
-    /** Gives a group another list of pools. What subscribers have they keep, also in pools that are not in it any more. */
+    /** Replaces a group's list of pools. Subscribers keep their allocations, including those in removed pools. */
     public CompletableFuture<Group> updateGroup(UpdateGroupRequest request) {
         return client.ask(GroupServiceGrpc.getUpdateGroupMethod(), request);
     }
 
-    /** Its pools stay, and so does what subscribers have. */
+    /**
+     * Deletes a pool group. Its pools and their allocations remain. The client does not retry after an unknown outcome.
+     */
     public CompletableFuture<DeleteGroupResponse> deleteGroup(String id) {
         return deleteGroup(DeleteGroupRequest.newBuilder().setId(id).build());
     }
 
-    /** Not retried automatically after an unknown outcome; send it again with the same request id. */
+    /**
+     * Deletes a pool group. The client does not retry after an unknown outcome; resend the request with the same
+     * request id.
+     */
     public CompletableFuture<DeleteGroupResponse> deleteGroup(DeleteGroupRequest request) {
         return client.once(GroupServiceGrpc.getDeleteGroupMethod(), request);
     }
 
     /* --------------- ISPs --------------- */
 
-    /** Writes all of an ISP's configuration, whether or not there was one. */
+    /** Creates or replaces an ISP configuration. Login policies that are left empty keep their values. */
     public CompletableFuture<PutIspResponse> putIsp(PutIspRequest request) {
         return client.ask(IspServiceGrpc.getPutIspMethod(), request);
     }
 
-    /** As the node that answers knows it; the answer says how old that may be. */
+    /** Returns an ISP configuration from the responding node's replica. The response reports its staleness. */
     public CompletableFuture<GetIspResponse> getIsp(String id) {
         return getIsp(GetIspRequest.newBuilder().setId(id).build());
     }
 
+    /** Returns an ISP configuration, at the consistency that the request specifies. */
     public CompletableFuture<GetIspResponse> getIsp(GetIspRequest request) {
         return client.read(IspServiceGrpc.getGetIspMethod(), request);
     }
 
-    /** As the node that answers knows them, by id. */
+    /** Lists the ISP configurations in id order, from the responding node's replica. */
     public CompletableFuture<ListIspsResponse> listIsps() {
         return listIsps(ListIspsRequest.getDefaultInstance());
     }
 
+    /** Lists the ISP configurations, at the consistency that the request specifies. */
     public CompletableFuture<ListIspsResponse> listIsps(ListIspsRequest request) {
         return client.read(IspServiceGrpc.getListIspsMethod(), request);
     }
 
-    /** Its pools stay. Deleting what is not there is no error. */
+    /** Deletes an ISP configuration, but not its pools. Succeeds if the ISP does not exist. */
     public CompletableFuture<DeleteIspResponse> deleteIsp(DeleteIspRequest request) {
         return client.ask(IspServiceGrpc.getDeleteIspMethod(), request);
     }

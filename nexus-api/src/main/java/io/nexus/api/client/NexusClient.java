@@ -54,15 +54,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Talks to a cluster through its nodes. Every call has one deadline that covers all attempts and the pauses between
- * them. An attempt that cannot reach a node, or that a node could not serve, goes to another one; a refusal is never
- * repeated. Writes carry a request id, made here where the caller gave none, so that a repeated attempt has no second
- * effect and gets the first answer. A retry also states its age, so that the cluster rejects it beyond the deduplication window.
+ * Asynchronous client for a Nexus cluster. Create one per process, share it between threads, and close it at shutdown.
  *
- * <p>Thread-safe, never blocks, and keeps at most a set number of calls under way. Futures fail with
- * {@link NexusClientException} only; {@link Outcome#of} makes values of them. Who cancels one ends its call: a write may have
- * been carried out by then. They complete on a network thread or the client's timer: what follows them directly must not
- * block. {@link #blocking()} is for callers that wait.
+ * <p><b>Retries.</b> Each call has one deadline that covers all attempts and backoff. If a node is unreachable or
+ * cannot serve an attempt, the client tries another node. It never retries a rejected request. A write carries a
+ * request id, which the client generates if the request has none, so a retry has no second effect and returns the
+ * original response. A retry also states its age, so that the cluster rejects it beyond the deduplication window.
+ *
+ * <p><b>Failures.</b> Futures fail only with {@link NexusClientException}, which {@link Outcome#of} converts to a
+ * value. A call fails immediately with CLIENT_BUSY if {@link ClientSettings#underWayMax} calls are in flight, and with
+ * CLIENT_CLOSED after {@link #close}. Cancelling a future ends its call, but a write may already have been applied.
+ *
+ * <p><b>Threading.</b> The client is thread-safe and never blocks. Futures complete on a network thread or the client's
+ * timer, so continuations must not block. Use {@link #blocking()} to wait for a result.
  */
 public final class NexusClient implements AutoCloseable {
     private static final Duration RING_AGE_MAX = Duration.ofSeconds(10);
@@ -74,12 +78,21 @@ public final class NexusClient implements AutoCloseable {
     private final RequestNames requestNames = new RequestNames();
     private final RingCache ring;
 
-    /** A client that asks these nodes and no others. */
+    /**
+     * Creates a client that uses only the listed nodes, with {@link ClientSettings#only}.
+     *
+     * @throws IllegalArgumentException if there is no address, an address is not {@code host:port}, or the timeout is
+     *     not positive
+     */
     public NexusClient(List<String> servers, Duration timeout) {
         this(ClientSettings.only(servers, timeout));
     }
 
-    /** Returns at once: connections are made when calls need them. Throws IllegalArgumentException for a bad address. */
+    /**
+     * Creates a client without blocking. Connections open on first use.
+     *
+     * @throws IllegalArgumentException if an address is not {@code host:port}
+     */
     public NexusClient(ClientSettings settings) {
         List<HostAndPort> addresses =
                 settings.servers().stream().map(HostAndPort::parse).toList();
@@ -91,8 +104,12 @@ public final class NexusClient implements AutoCloseable {
         this.ring = new RingCache(caller, nodes, settings.ringAware(), settings.learnsNodes(), RING_AGE_MAX);
     }
 
-    /* --------------- allocations --------------- */
+    /* --------------- Allocations --------------- */
 
+    /**
+     * Allocates an address or prefix from a pool or pool group. If the holder (subscriber, DUID and IAID) already has
+     * an allocation there, the call returns it and extends its lease.
+     */
     public CompletableFuture<AllocateResponse> allocate(AllocateRequest request) {
         String id = requestNames.orNew(request.getRequestId());
         return write(
@@ -102,7 +119,10 @@ public final class NexusClient implements AutoCloseable {
                 id);
     }
 
-    /** Like {@link #allocate}, of something that ends by itself unless it is confirmed. */
+    /**
+     * Like {@link #allocate}, but the result expires unless it is {@linkplain #confirm confirmed}, as a DHCP offer
+     * does. An existing allocation is returned unchanged.
+     */
     public CompletableFuture<AllocateResponse> offer(AllocateRequest request) {
         String id = requestNames.orNew(request.getRequestId());
         return write(
@@ -112,6 +132,7 @@ public final class NexusClient implements AutoCloseable {
                 id);
     }
 
+    /** Turns an offer into an allocation. On an existing allocation it acts like {@link #renew}. */
     public CompletableFuture<RenewResponse> confirm(ConfirmRequest request) {
         String id = requestNames.orNew(request.getRequestId());
         return write(
@@ -121,7 +142,10 @@ public final class NexusClient implements AutoCloseable {
                 id);
     }
 
-    /** Like {@link #release}, of an address that was found in use elsewhere. */
+    /**
+     * Releases an address that was found in use elsewhere, as DHCPDECLINE does. The pool quarantines the address for
+     * its {@code decline_seconds}.
+     */
     public CompletableFuture<ReleaseResponse> decline(ReleaseRequest request) {
         String id = requestNames.orNew(request.getRequestId());
         return write(
@@ -131,6 +155,10 @@ public final class NexusClient implements AutoCloseable {
                 id);
     }
 
+    /**
+     * Releases the subscriber's allocation. Set {@code generation} so that a delayed request cannot release a later
+     * allocation.
+     */
     public CompletableFuture<ReleaseResponse> release(ReleaseRequest request) {
         String id = requestNames.orNew(request.getRequestId());
         return write(
@@ -140,6 +168,7 @@ public final class NexusClient implements AutoCloseable {
                 id);
     }
 
+    /** Extends a lease, and never shortens it. A permanent allocation is returned unchanged. */
     public CompletableFuture<RenewResponse> renew(RenewRequest request) {
         String id = requestNames.orNew(request.getRequestId());
         return write(
@@ -149,11 +178,16 @@ public final class NexusClient implements AutoCloseable {
                 id);
     }
 
+    /** Looks up a subscriber's allocations, at the consistency that the request specifies. */
     public CompletableFuture<LookupResponse> lookupBySubscriber(LookupRequest request) {
         return read(AllocationServiceGrpc.getLookupBySubscriberMethod(), request);
     }
 
-    /** What the subscriber holds in all pools. */
+    /**
+     * Looks up a subscriber's allocations in all pools.
+     *
+     * @param at the required consistency
+     */
     public CompletableFuture<LookupResponse> lookupBySubscriber(String subscriber, ReadAt at) {
         return lookupBySubscriber(LookupRequest.newBuilder()
                 .setSubscriberId(subscriber)
@@ -161,11 +195,19 @@ public final class NexusClient implements AutoCloseable {
                 .build());
     }
 
+    /**
+     * Looks up the holder of an address, or of the prefix that contains it, at the consistency that the request
+     * specifies.
+     */
     public CompletableFuture<LookupResponse> lookupByIp(LookupByIPRequest request) {
         return read(AllocationServiceGrpc.getLookupByIPMethod(), request);
     }
 
-    /** Who holds the address, or the prefix that contains it, in the default address space. */
+    /**
+     * Looks up the holder of an address, or of the prefix that contains it, in the default address space.
+     *
+     * @param at the required consistency
+     */
     public CompletableFuture<LookupResponse> lookupByIp(String ip, ReadAt at) {
         return lookupByIp(LookupByIPRequest.newBuilder()
                 .setIp(ip)
@@ -173,122 +215,155 @@ public final class NexusClient implements AutoCloseable {
                 .build());
     }
 
-    /** Who had an address or prefix at some time, as far as the node that answers knows. */
+    /**
+     * Returns the holders of an address or prefix at a time or during an interval, from the responding node's history.
+     */
     public CompletableFuture<WhoHadResponse> whoHad(WhoHadRequest request) {
         return read(HistoryServiceGrpc.getWhoHadMethod(), request);
     }
 
-    /** Why an address is as it is, or what a subscriber has and may come back to. */
+    /** Explains the state of an address, or lists a subscriber's allocations and the addresses that it can reclaim. */
     public CompletableFuture<ExplainResponse> explain(ExplainRequest request) {
         return read(HistoryServiceGrpc.getExplainMethod(), request);
     }
 
-    /* --------------- pools and cluster --------------- */
+    /* --------------- Pools and cluster --------------- */
 
+    /**
+     * Creates a pool. Returns the existing pool if the id and spec match, and fails with ALREADY_EXISTS if only the id
+     * does.
+     */
     public CompletableFuture<Pool> createPool(CreatePoolRequest request) {
         return ask(PoolServiceGrpc.getCreatePoolMethod(), request);
     }
 
+    /** Updates selected fields of a pool, which may be in use. */
     public CompletableFuture<Pool> updatePool(UpdatePoolRequest request) {
         return ask(PoolServiceGrpc.getUpdatePoolMethod(), request);
     }
 
+    /** Returns a pool from the responding node's replica. */
     public CompletableFuture<Pool> getPool(String id) {
         return getPool(GetPoolRequest.newBuilder().setId(id).build());
     }
 
+    /** Returns a pool, at the consistency that the request specifies. */
     public CompletableFuture<Pool> getPool(GetPoolRequest request) {
         return read(PoolServiceGrpc.getGetPoolMethod(), request);
     }
 
+    /**
+     * Lists the pools of an address space, from the responding node's replica.
+     *
+     * @param space the address space, or empty for all spaces
+     */
     public CompletableFuture<ListPoolsResponse> listPools(String space) {
         return listPools(ListPoolsRequest.newBuilder().setSpace(space).build());
     }
 
+    /** Lists pools, at the consistency that the request specifies. */
     public CompletableFuture<ListPoolsResponse> listPools(ListPoolsRequest request) {
         return read(PoolServiceGrpc.getListPoolsMethod(), request);
     }
 
+    /** Deletes a pool that has no allocations. The client does not retry after an unknown outcome. */
     public CompletableFuture<DeletePoolResponse> deletePool(String id) {
         return deletePool(DeletePoolRequest.newBuilder().setId(id).build());
     }
 
-    /** Not retried automatically after an unknown outcome; send it again with the same request id. */
+    /**
+     * Deletes a pool that has no allocations. The client does not retry after an unknown outcome; resend the request
+     * with the same request id.
+     */
     public CompletableFuture<DeletePoolResponse> deletePool(DeletePoolRequest request) {
         return once(PoolServiceGrpc.getDeletePoolMethod(), request);
     }
 
-    /** Addresses that only one gets. */
+    /** Returns the calls that reserve addresses and prefixes. */
     public NexusReservations reservations() {
         return new NexusReservations(this);
     }
 
-    /** Pool groups and ISP configurations. */
+    /** Returns the calls that manage pool groups and ISP configurations. */
     public NexusCatalogue catalogue() {
         return new NexusCatalogue(this);
     }
 
-    /** Records of subscribers, sessions and devices. */
+    /** Returns the calls that read and write subscriber, session and device records. */
     public NexusRecords records() {
         return new NexusRecords(this);
     }
 
-    /** All that a subscriber or a gateway has. */
+    /** Returns the calls that act on all allocations of a subscriber or a BNG. */
     public NexusBulk bulk() {
         return new NexusBulk(this);
     }
 
-    /** Any unary call of the API that may be repeated without a second effect: no write of a record is one. Sets a missing request id. */
+    /**
+     * Makes any unary call of the API and retries it even after an unknown outcome. The call must therefore be
+     * idempotent or deduplicated by request id, which record writes are not. The client generates a request id if the
+     * message has that field and it is empty.
+     */
     public <Q, R> CompletableFuture<R> ask(MethodDescriptor<Q, R> method, Q request) {
         return named(method, request, Repeat.SAFE);
     }
 
+    /** Returns the cluster's status as the responding node sees it. */
     public CompletableFuture<StatusResponse> status() {
         return read(ClusterServiceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
     }
 
+    /** Returns the hash ring: each segment with its pools, leader and voting replicas. */
     public CompletableFuture<HashringResponse> hashring() {
         return read(ClusterServiceGrpc.getGetHashringMethod(), HashringRequest.getDefaultInstance());
     }
 
-    /** One value of the store as readable keys. */
+    /** Returns the value of one key in the read-only {@code /nexus} keyspace. */
     public CompletableFuture<GetKeyResponse> getKey(GetKeyRequest request) {
         return read(KeyspaceServiceGrpc.getGetMethod(), request);
     }
 
-    /** What lies directly below a path. */
+    /** Lists the direct children of a path in the {@code /nexus} keyspace, one page at a time. */
     public CompletableFuture<ListKeysResponse> listKeys(ListKeysRequest request) {
         return read(KeyspaceServiceGrpc.getListMethod(), request);
     }
 
-    /* --------------- the client itself --------------- */
+    /* --------------- Views, watches and lifecycle --------------- */
 
-    /** The same calls for threads that wait. */
+    /** Returns a view of this client whose methods wait for their result. */
     public BlockingNexus blocking() {
         return new BlockingNexus(this);
     }
 
-    /** The same calls on streams, for whoever makes thousands a second. To be closed. */
+    /**
+     * Returns a new batching stream for applications that make thousands of calls per second. The caller must close it.
+     */
     public NexusStream stream() {
         return new NexusStream(this, nodes, caller, ring, timeout);
     }
 
-    /** Reads what it has written, on whatever node. */
+    /** Returns a new client session, which reads its own writes on any node. */
     public NexusSession session() {
         return new NexusSession(this);
     }
 
     /**
-     * Follows changes from now on, at one node after the other, beginning with what there is.
+     * Starts a watch that delivers a snapshot and then every change, and fails over between nodes. Does not block.
      *
-     * @param filter as in {@code watch.proto}; where to begin is not looked at
-     * @return to be closed; ends with the client at the latest
+     * @param filter the keys to watch, as defined in {@code watch.proto}; its resume token and snapshot flag are
+     *     ignored
+     * @param listener receives the events and must not block
+     * @return the watch, which runs until it or the client is closed
      */
     public WatchFeed watch(WatchRequest filter, WatchListener listener) {
         return watch(() -> filter, listener);
     }
 
-    /** The same of something that changes: asked for after all that is told, and followed from its beginning soon after. */
+    /**
+     * Like {@link #watch(WatchRequest, WatchListener)}, with a filter that can change. The client calls the supplier
+     * after each response, so it must not block. If the filter differs, the watch restarts with a new snapshot within
+     * five seconds.
+     */
     public WatchFeed watch(Supplier<WatchRequest> filter, WatchListener listener) {
         ring.inUse();
         WatchFeed feed = new WatchFeed(nodes, caller, filter, new ClientsListener(listener, ring::inUse));
@@ -296,21 +371,31 @@ public final class NexusClient implements AutoCloseable {
         return feed;
     }
 
-    /** The id that was given, or a new one where none was: to send a request more than once under. */
+    /**
+     * Returns {@code given}, or a new random request id if it is empty. Set the id on a request that you may need to
+     * resend.
+     */
     public String requestId(String given) {
         return requestNames.orNew(given);
     }
 
-    /** Runs a task that does not block on the client's timer; never, if the client is closed before. */
+    /**
+     * Runs a task on the client's timer after a delay. The task must not block, and does not run if the client is
+     * closed first.
+     */
     public void later(Runnable task, Duration delay) {
         caller.later(() -> BlockingNexus.onNetworkThread(task), delay.toNanos());
     }
 
+    /** Returns a snapshot of the client's counters and of each node's health. */
     public ClientStats stats() {
         return new ClientStats(caller.counters().totals(), caller.underWay(), ring.answers(), nodes.stats());
     }
 
-    /** Ends the connections; calls under way fail. Does not wait. Idempotent. */
+    /**
+     * Closes the connections without waiting. Calls in flight fail with CLIENT_CLOSED, and writes that were already
+     * sent have an unknown outcome. Idempotent.
+     */
     @Override
     public void close() {
         caller.close();
@@ -318,12 +403,13 @@ public final class NexusClient implements AutoCloseable {
         nodes.close();
     }
 
-    /* --------------- calls --------------- */
+    /* --------------- Call dispatch --------------- */
 
     <Q, R> CompletableFuture<R> read(MethodDescriptor<Q, R> method, Q request) {
         return call(new CallSpec<>(method, request, Repeat.READ, null), "");
     }
 
+    /** Makes a write that is retried only if the previous attempt certainly had no effect. */
     <Q, R> CompletableFuture<R> once(MethodDescriptor<Q, R> method, Q request) {
         return named(method, request, Repeat.IF_NOT_DONE);
     }

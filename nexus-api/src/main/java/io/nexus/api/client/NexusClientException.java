@@ -6,7 +6,10 @@ import io.nexus.api.client.call.Failure.Kind;
 import java.time.Duration;
 import java.util.Optional;
 
-/** A call that was not served: why, in the words of the node where it said so, and what is known of its effect. */
+/**
+ * The failure of a client call. {@link #kind} says whether a write may have been applied, and {@link #reason}
+ * identifies the cause. The message is for people and may change between releases.
+ */
 public final class NexusClientException extends RuntimeException {
     private final transient Failure failure;
     private final String requestId;
@@ -17,32 +20,38 @@ public final class NexusClientException extends RuntimeException {
         this.requestId = requestId;
     }
 
-    /** The gRPC status of the last attempt. */
+    /** Returns the gRPC status code of the attempt that this exception reports. */
     public Status.Code code() {
         return failure.code();
     }
 
-    /** What is known of the effect; of a lookup never UNKNOWN. */
+    /**
+     * Returns REJECTED if the cluster refused the request, NOT_DONE if the call had no effect and can be retried, or
+     * UNKNOWN if a write may have been applied. A read never fails as UNKNOWN.
+     */
     public Kind kind() {
         return failure.kind();
     }
 
-    /** A reason of {@code docs/reference/errors.md}, or one of the client's own; empty if nobody could say one. */
+    /**
+     * Returns a reason from {@code docs/reference/errors.md}, CLIENT_BUSY or CLIENT_CLOSED. Empty for a transport
+     * failure.
+     */
     public String reason() {
         return failure.reason();
     }
 
-    /** The request's field that is wrong; empty if none. */
+    /** Returns the name of the invalid request field, or an empty string. */
     public String field() {
         return failure.field();
     }
 
-    /** When the node says it is worth trying again. */
+    /** Returns the delay that the node suggested before a retry, if any. */
     public Optional<Duration> retryAfter() {
         return Optional.ofNullable(failure.retryAfter());
     }
 
-    /** To repeat the request with; empty for calls that have none. */
+    /** Returns the request id with which to resend the request, or an empty string if the call has none. */
     public String requestId() {
         return requestId;
     }

@@ -19,12 +19,13 @@ import io.nexus.api.v1.SubscriberSession;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Records of subscribers, their sessions and devices, which any node reads and writes. Calls, futures and threads are those
- * of {@link NexusClient}, to which this belongs; nothing of its own has to be closed.
+ * Reads and writes subscriber, session and device records, which any node can serve. Thread-safe. Timeouts, failures
+ * and threading are those of the {@link NexusClient} that returned this object, which needs no closing.
  *
- * <p>Writes have no request id and are never repeated where they may have happened: a repetition could undo what somebody
- * else wrote since. Each takes {@code ifMatch}: the version that the record must have, {@code *} for any, {@code none} if it
- * must not exist (ABORTED otherwise); empty: whatever there is.
+ * <p>Record writes have no request id. The client does not retry one after an unknown outcome, because the retry could
+ * overwrite a later write. Each write takes a precondition {@code ifMatch} and fails with ABORTED if it does not hold:
+ * the version that the record must have, {@code *} for any version, {@code none} if the record must not exist, or empty
+ * for no condition.
  */
 public final class NexusRecords {
     private final NexusClient client;
@@ -33,9 +34,9 @@ public final class NexusRecords {
         this.client = client;
     }
 
-    /* --------------- subscribers --------------- */
+    /* --------------- Subscribers --------------- */
 
-    /** Writes the whole record. */
+    /** Creates or replaces a subscriber record, if {@code ifMatch} holds. */
     public CompletableFuture<SubscriberConfig> putSubscriber(SubscriberConfig subscriber, String ifMatch) {
         return client.once(
                 RecordServiceGrpc.getPutSubscriberMethod(),
@@ -45,21 +46,24 @@ public final class NexusRecords {
                         .build());
     }
 
+    /** Returns a subscriber record from the responding node's replica. */
     public CompletableFuture<SubscriberConfig> getSubscriber(String id) {
         return client.read(RecordServiceGrpc.getGetSubscriberMethod(), get(id));
     }
 
+    /** Deletes a subscriber record, if {@code ifMatch} holds. */
     public CompletableFuture<DeleteRecordResponse> deleteSubscriber(String id, String ifMatch) {
         return client.once(RecordServiceGrpc.getDeleteSubscriberMethod(), delete(id, ifMatch));
     }
 
+    /** Lists one page of subscriber records. */
     public CompletableFuture<ListSubscribersResponse> listSubscribers(ListRecordsRequest request) {
         return client.read(RecordServiceGrpc.getListSubscribersMethod(), request);
     }
 
-    /* --------------- sessions --------------- */
+    /* --------------- Sessions --------------- */
 
-    /** Writes the whole record. */
+    /** Creates or replaces a session record, if {@code ifMatch} holds. */
     public CompletableFuture<SubscriberSession> putSession(SubscriberSession session, String ifMatch) {
         return client.once(
                 RecordServiceGrpc.getPutSessionMethod(),
@@ -69,21 +73,24 @@ public final class NexusRecords {
                         .build());
     }
 
+    /** Returns a session record from the responding node's replica. */
     public CompletableFuture<SubscriberSession> getSession(String id) {
         return client.read(RecordServiceGrpc.getGetSessionMethod(), get(id));
     }
 
+    /** Deletes a session record, if {@code ifMatch} holds. */
     public CompletableFuture<DeleteRecordResponse> deleteSession(String id, String ifMatch) {
         return client.once(RecordServiceGrpc.getDeleteSessionMethod(), delete(id, ifMatch));
     }
 
+    /** Lists one page of session records. */
     public CompletableFuture<ListSessionsResponse> listSessions(ListRecordsRequest request) {
         return client.read(RecordServiceGrpc.getListSessionsMethod(), request);
     }
 
-    /* --------------- devices --------------- */
+    /* --------------- Devices --------------- */
 
-    /** Writes the whole record. */
+    /** Creates or replaces a device record, if {@code ifMatch} holds. */
     public CompletableFuture<Device> putDevice(Device device, String ifMatch) {
         return client.once(
                 RecordServiceGrpc.getPutDeviceMethod(),
@@ -93,24 +100,27 @@ public final class NexusRecords {
                         .build());
     }
 
+    /** Returns a device record from the responding node's replica. */
     public CompletableFuture<Device> getDevice(String id) {
         return client.read(RecordServiceGrpc.getGetDeviceMethod(), get(id));
     }
 
+    /** Deletes a device record, if {@code ifMatch} holds. */
     public CompletableFuture<DeleteRecordResponse> deleteDevice(String id, String ifMatch) {
         return client.once(RecordServiceGrpc.getDeleteDeviceMethod(), delete(id, ifMatch));
     }
 
+    /** Lists one page of device records. */
     public CompletableFuture<ListDevicesResponse> listDevices(ListRecordsRequest request) {
         return client.read(RecordServiceGrpc.getListDevicesMethod(), request);
     }
 
-    /* --------------- conflicts --------------- */
+    /* --------------- Conflicts --------------- */
 
     /**
-     * What the node that answers saw overwritten by a write at the same time, the newest first.
+     * Lists the writes that the responding node saw lose to a concurrent write, newest first.
      *
-     * @param limit 1 to 1000; 0: 100
+     * @param limit from 1 to 1000, or 0 for the default of 100
      */
     public CompletableFuture<ListConflictsResponse> listConflicts(int limit) {
         return client.read(

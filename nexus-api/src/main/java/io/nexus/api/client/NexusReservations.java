@@ -9,8 +9,8 @@ import io.nexus.api.v1.UnreserveRequest;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Addresses and prefixes that only one gets. Calls, futures and threads are those of {@link NexusClient}, to which this
- * belongs; nothing of its own has to be closed.
+ * Manages reservations, which set an address or prefix aside for one claimant. Thread-safe. Timeouts, failures and
+ * threading are those of the {@link NexusClient} that returned this object, which needs no closing.
  */
 public final class NexusReservations {
     private final NexusClient client;
@@ -19,24 +19,28 @@ public final class NexusReservations {
         this.client = client;
     }
 
+    /** Reserves an address or prefix. Fails if another subscriber holds it. Idempotent. */
     public CompletableFuture<ReserveResponse> reserve(ReserveRequest request) {
         return client.ask(PoolServiceGrpc.getReserveMethod(), request);
     }
 
-    /** Who holds the address keeps it. */
+    /** Removes a reservation. The current holder keeps the address. Idempotent. */
     public CompletableFuture<ReserveResponse> unreserve(String poolId, String ip) {
         return unreserve(
                 UnreserveRequest.newBuilder().setPoolId(poolId).setIp(ip).build());
     }
 
+    /** Like {@link #unreserve(String, String)}, with all request fields. */
     public CompletableFuture<ReserveResponse> unreserve(UnreserveRequest request) {
         return client.ask(PoolServiceGrpc.getUnreserveMethod(), request);
     }
 
+    /** Lists a pool's reservations from the responding node's replica. */
     public CompletableFuture<ListReservationsResponse> list(String poolId) {
         return list(ListReservationsRequest.newBuilder().setPoolId(poolId).build());
     }
 
+    /** Like {@link #list(String)}, with all request fields. */
     public CompletableFuture<ListReservationsResponse> list(ListReservationsRequest request) {
         return client.read(PoolServiceGrpc.getListReservationsMethod(), request);
     }

@@ -19,23 +19,23 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads its own writes, on whatever node: keeps the token of the last write of each subscriber in each pool and passes
- * it on with lookups of that subscriber, or of an address that such a write gave, renewed or freed. Promises nothing
- * about the writes of others.
+ * A client session with read-your-writes consistency on any node. The session stores the consistency token of each
+ * subscriber's last write in each pool. It sends that token with lookups of the subscriber, or of an address that the
+ * write allocated, renewed or released. It guarantees nothing about other clients' writes.
  *
- * <p>A lookup of a subscriber over all pools carries the one token there is; where the session wrote in several pools it
- * asks the owners, because a lookup can carry one token only. A lookup after a write that was lost with its segment fails
- * once with WRITE_LOST. Of the least recently used of more than
- * {@value #TOKENS_MAX} subscribers or addresses nothing is known any more, and their lookups are local ones.
+ * <p>A lookup carries only one token. If the session wrote to several pools, a lookup of the subscriber across pools is
+ * therefore a linearizable read at the leaders. If a write was lost in disaster recovery, the next lookup fails once
+ * with WRITE_LOST. The session remembers the {@value #TOKENS_MAX} most recently used subscribers, and as many
+ * addresses. Lookups of others are local reads.
  *
- * <p>Thread-safe. Writes of one subscriber in one pool should follow each other: of two at once, the token of the one
- * that is answered last counts.
+ * <p>Thread-safe. Failures and threading are those of {@link NexusClient}. Do not overlap writes for one subscriber and
+ * pool, because the session keeps the token of the response that arrives last.
  */
 public final class NexusSession {
     static final int TOKENS_MAX = 10_000;
 
     private final NexusClient client;
-    /** Tokens by pool, by subscriber. */
+    /** Maps each subscriber to its consistency tokens by pool id. */
     private final Map<String, Map<String, String>> bySubscriber = lru();
 
     private final Map<String, String> byAddress = lru();
@@ -44,6 +44,7 @@ public final class NexusSession {
         this.client = client;
     }
 
+    /** Calls {@link NexusClient#allocate} and stores the write's consistency token. */
     public CompletableFuture<AllocateResponse> allocate(AllocateRequest request) {
         return kept(
                 client.allocate(request),
@@ -54,6 +55,7 @@ public final class NexusSession {
                         List.of(response.getAllocation())));
     }
 
+    /** Calls {@link NexusClient#renew} and stores the write's consistency token. */
     public CompletableFuture<RenewResponse> renew(RenewRequest request) {
         return kept(
                 client.renew(request),
@@ -64,6 +66,7 @@ public final class NexusSession {
                         List.of(response.getAllocation())));
     }
 
+    /** Calls {@link NexusClient#release} and stores the write's consistency token. */
     public CompletableFuture<ReleaseResponse> release(ReleaseRequest request) {
         return kept(
                 client.release(request),
@@ -82,20 +85,23 @@ public final class NexusSession {
         });
     }
 
-    /** The call for whoever asked: the session hears of its end first, and who cancels this cancels the call. */
+    /**
+     * Returns a future that completes after {@code observer} has seen the call's result. Cancelling it cancels the
+     * call.
+     */
     private static <R> CompletableFuture<R> heard(CompletableFuture<R> call, BiConsumer<R, @Nullable Throwable> hear) {
         CompletableFuture<R> heard = call.whenComplete(hear);
         var unused = heard.whenComplete((response, thrown) -> call.cancel(false));
         return heard;
     }
 
-    /** What the subscriber holds, this session's writes included. */
+    /** Looks up a subscriber's allocations in all pools, including this session's writes. */
     public CompletableFuture<LookupResponse> lookupBySubscriber(String subscriber) {
         ReadAt at = at(subscriber);
         return toldOnce(client.lookupBySubscriber(subscriber, at), at);
     }
 
-    /** What the subscriber holds in the pool, this session's writes included. */
+    /** Looks up a subscriber's allocations in one pool or pool group, including this session's writes. */
     public CompletableFuture<LookupResponse> lookupBySubscriber(String subscriber, String pool) {
         ReadAt at = at(subscriber, pool);
         LookupRequest request = LookupRequest.newBuilder()
@@ -106,13 +112,13 @@ public final class NexusSession {
         return toldOnce(client.lookupBySubscriber(request), at);
     }
 
-    /** Who holds the address in the default address space, this session's writes to it included. */
+    /** Looks up the holder of an address in the default address space, including this session's writes to it. */
     public CompletableFuture<LookupResponse> lookupByIp(String ip) {
         ReadAt at = atAddress(ip);
         return toldOnce(client.lookupByIp(ip, at), at);
     }
 
-    /** That a write is lost is told once: the next lookup does not ask for it any more. */
+    /** Discards a token whose write was lost or that the node rejects, so that only one lookup fails. */
     private CompletableFuture<LookupResponse> toldOnce(CompletableFuture<LookupResponse> lookup, ReadAt at) {
         return heard(lookup, (response, thrown) -> {
             if (thrown instanceof NexusClientException failure
@@ -134,7 +140,7 @@ public final class NexusSession {
             tokens.put(pool, token);
         }
         for (Allocation allocation : touched) {
-            String by = allocation.getPoolId(); // of a group the pool that answered
+            String by = allocation.getPoolId(); // For a pool group, this is the pool that served the write.
             tokens.put(by.isEmpty() ? pool : by, token);
             byAddress.put(allocation.getIp(), token);
         }

@@ -35,14 +35,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls that gateways make most, on one stream to each node instead of one by one: for whoever makes thousands a
- * second. A write goes to the owner of its pool where the client knows it. What a stream did not serve is asked again
- * as a call of its own, under the same request id, with all that {@link NexusClient} does for those; so the answers, and
- * the failures, are the same as there. They count towards the client's limit of calls under way; one that is given up once
- * it was sent does so until the node has answered.
+ * Batches the most frequent BNG calls on one gRPC stream per node, for applications that make thousands of calls per
+ * second. A write goes to its pool's leader if the client knows it. If the stream cannot serve a call, the call is
+ * retried as a unary call with the same request id, so responses and failures match those of {@link NexusClient}.
  *
- * <p>Thread-safe, never blocks. Futures fail with {@link NexusClientException} only, and complete on network threads. Ends
- * with {@link #close}, or with its client.
+ * <p>Streamed calls count towards the client's limit of calls in flight. A call that is cancelled after it was sent
+ * counts until the node responds or the attempt times out.
+ *
+ * <p>Thread-safe and non-blocking. Futures fail only with {@link NexusClientException}. They complete on a network
+ * thread or the client's timer, so continuations must not block. The streams end with {@link #close} or with the
+ * client.
  */
 public final class NexusStream implements AutoCloseable {
     private static final int OPEN_MAX = 8_192;
@@ -66,6 +68,7 @@ public final class NexusStream implements AutoCloseable {
         this.timeoutNanos = timeout.toNanos();
     }
 
+    /** Streamed version of {@link NexusClient#allocate}. */
     public CompletableFuture<AllocateResponse> allocate(AllocateRequest request) {
         String id = client.requestId(request.getRequestId());
         AllocateRequest named = request.toBuilder().setRequestId(id).build();
@@ -76,6 +79,7 @@ public final class NexusStream implements AutoCloseable {
                 Reply::getAllocated);
     }
 
+    /** Streamed version of {@link NexusClient#renew}. */
     public CompletableFuture<RenewResponse> renew(RenewRequest request) {
         String id = client.requestId(request.getRequestId());
         RenewRequest named = request.toBuilder().setRequestId(id).build();
@@ -85,6 +89,7 @@ public final class NexusStream implements AutoCloseable {
                 Reply::getRenewed);
     }
 
+    /** Streamed version of {@link NexusClient#release}. */
     public CompletableFuture<ReleaseResponse> release(ReleaseRequest request) {
         String id = client.requestId(request.getRequestId());
         ReleaseRequest named = request.toBuilder().setRequestId(id).build();
@@ -95,6 +100,7 @@ public final class NexusStream implements AutoCloseable {
                 Reply::getReleased);
     }
 
+    /** Streamed version of {@link NexusClient#lookupBySubscriber(LookupRequest)}. */
     public CompletableFuture<LookupResponse> lookupBySubscriber(LookupRequest request) {
         return call(
                 Call.newBuilder().setLookupBySubscriber(request),
@@ -102,6 +108,7 @@ public final class NexusStream implements AutoCloseable {
                 Reply::getLookedUp);
     }
 
+    /** Streamed version of {@link NexusClient#lookupByIp(LookupByIPRequest)}. */
     public CompletableFuture<LookupResponse> lookupByIp(LookupByIPRequest request) {
         return call(
                 Call.newBuilder().setLookupByIp(request),
@@ -109,7 +116,7 @@ public final class NexusStream implements AutoCloseable {
                 Reply::getLookedUp);
     }
 
-    /** The same as a call of its own. */
+    /** The unary equivalent of a streamed call, used as its fallback. */
     private record Alone<Q, R>(
             MethodDescriptor<Q, R> method,
             Q request,
@@ -117,7 +124,7 @@ public final class NexusStream implements AutoCloseable {
             @Nullable Route route,
             String requestId) {}
 
-    /** Ends the streams; what they did not answer is asked again as single calls. Idempotent. */
+    /** Closes the streams. Pending and later calls continue as unary calls. Idempotent. */
     @Override
     public void close() {
         closed = true;
@@ -143,7 +150,7 @@ public final class NexusStream implements AutoCloseable {
         }
         NodeStream stream = streams.computeIfAbsent(link, node -> new NodeStream(node.channel(), OPEN_MAX));
         if (closed) {
-            stream.close(); // it may have come after the others were
+            stream.close(); // A concurrent close() may have missed this stream.
         }
         ReplySink sink = new ReplySink() {
             private final long began = System.nanoTime();
@@ -169,14 +176,14 @@ public final class NexusStream implements AutoCloseable {
             public void lost(Throwable why, boolean sent) {
                 link.failed(System.nanoTime() - began);
                 Failure failure = Failure.of(why, sent);
-                // What the node has against the stream it need not have against the call.
+                // A node that rejects the stream may still accept the unary call.
                 boolean isOfTheCall = failure.kind() != Failure.Kind.REJECTED;
                 alone(alone, isOfTheCall ? new Earlier(link, failure, began) : null, deadline, end);
             }
         };
         call.setTimeoutMs((int) Math.min(Integer.MAX_VALUE, timeoutNanos / NANOS_PER_MILLI));
         link.began();
-        // Where there are others, a node that does not answer must leave time to ask them.
+        // With several nodes, an unresponsive one must leave time to try the others.
         long patience = nodes.all().size() == 1 ? timeoutNanos : Math.min(timeoutNanos, caller.attemptNanos());
         if (stream.call(call, sink, now + patience)) {
             sweepSoon();
@@ -187,10 +194,14 @@ public final class NexusStream implements AutoCloseable {
         return end.future();
     }
 
-    /** @param earlier what became of it on the stream; null: it was not sent there */
+    /**
+     * Continues a call as a unary call, which takes over its in-flight permit.
+     *
+     * @param earlier the failed attempt on the stream, or null if none counts
+     */
     private <Q, R> void alone(Alone<Q, R> alone, @Nullable Earlier earlier, long deadline, FutureAnswer<R> end) {
         if (end.future().isDone()) {
-            caller.leave(); // it was given up meanwhile
+            caller.leave(); // The application has cancelled the call.
             return;
         }
         long left = Math.max(1, deadline - System.nanoTime());
@@ -198,7 +209,7 @@ public final class NexusStream implements AutoCloseable {
         end.onEnd(caller.goOn(spec, left, end));
     }
 
-    /** Looks for late calls as long as there are any open. */
+    /** Schedules a check for timed-out calls. The check repeats while any call is in flight. */
     private void sweepSoon() {
         if (sweeping.compareAndSet(false, true)) {
             client.later(this::sweep, SWEEP);

@@ -7,36 +7,53 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** How a call ended, as a value: what to do next depends on which of these it is, and on nothing else. */
+/**
+ * The result of a call as a value: {@link Success}, {@link Rejected}, {@link NotDone} or {@link Unknown}. The variant
+ * alone determines whether and how to retry. Immutable.
+ */
 public sealed interface Outcome<R> {
 
-    /** Served. */
+    /**
+     * The cluster served the call.
+     *
+     * @param value the response
+     */
     record Success<R>(R value) implements Outcome<R> {}
 
     /**
-     * The cluster says no: nothing was changed, and the same request gets the same answer. Never repeated.
+     * The cluster rejected the request and changed nothing. The client does not retry it, because the same request
+     * would be rejected again.
      *
-     * @param reason of {@code docs/reference/errors.md}; empty if the transport refused it
-     * @param field the request's field that is wrong; empty if none
+     * @param reason a reason from {@code docs/reference/errors.md}, or empty if the transport rejected the request
+     * @param field the name of the invalid request field, or empty
+     * @param message a description for people
      */
     record Rejected<R>(String reason, String field, String message) implements Outcome<R> {}
 
     /**
-     * Nobody could serve it in time, and nothing was changed.
+     * No node served the call in time, and nothing changed. It is safe to retry.
      *
-     * @param retryAfter when a node said it is worth trying again
+     * @param reason a reason from {@code docs/reference/errors.md}, CLIENT_BUSY or CLIENT_CLOSED; empty for a transport
+     *     failure
+     * @param message a description for people
+     * @param retryAfter the delay that a node suggested before a retry, if any
      */
     record NotDone<R>(String reason, String message, Optional<Duration> retryAfter) implements Outcome<R> {}
 
     /**
-     * It may or may not have happened. Within the deduplication window, sending it again with the same request id has no
-     * second effect, and its answer says what happened. After the reason RETRY_EXPIRED, read the current state instead.
+     * The write may have been applied. Within the deduplication window, resending it with the same request id has no
+     * second effect and returns the original response. If the reason is RETRY_EXPIRED, read the current state instead.
      *
-     * @param requestId to repeat it with; empty for calls that have none
+     * @param reason a reason from {@code docs/reference/errors.md} or CLIENT_CLOSED; empty for a transport failure
+     * @param message a description for people
+     * @param requestId the id with which to resend the request, or empty if the call has none
      */
     record Unknown<R>(String reason, String message, String requestId) implements Outcome<R> {}
 
-    /** The future's end as a value; fails only with what is not {@link NexusClientException}. */
+    /**
+     * Converts a call's result to an outcome. The returned future fails only if {@code call} is cancelled or fails with
+     * an exception other than {@link NexusClientException}.
+     */
     static <R> CompletableFuture<Outcome<R>> of(CompletableFuture<R> call) {
         return call.handle(Outcome::of);
     }
@@ -61,7 +78,7 @@ public sealed interface Outcome<R> {
         return String.valueOf(failure.getMessage());
     }
 
-    /** One of the four, handled. */
+    /** Applies the function that matches this variant and returns its result. */
     default <T> T fold(
             Function<R, T> success,
             Function<Rejected<R>, T> rejected,
@@ -77,11 +94,15 @@ public sealed interface Outcome<R> {
         return unknown.apply((Unknown<R>) this);
     }
 
-    /** The answer of a call that was served; throws IllegalStateException that says how it ended otherwise. */
+    /**
+     * Returns the response of a successful call.
+     *
+     * @throws IllegalStateException if this is not a {@link Success}
+     */
     default R value() {
         if (this instanceof Success<R> success) {
             return success.value();
         }
-        throw new IllegalStateException("not served: " + this);
+        throw new IllegalStateException("The call did not succeed: " + this);
     }
 }

@@ -3,13 +3,13 @@ package io.nexus.api.client;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 
-/** Request ids: 96 bits at random, so that no two clients ever make the same. Thread-safe. */
+/** Generates request ids of 96 random bits, which makes collisions between clients negligible. Thread-safe. */
 final class RequestNames {
     private static final int BYTES = 12;
 
     private final SecureRandom random = new SecureRandom();
 
-    /** The id that was given, or a new one where none was. */
+    /** Returns {@code given}, or a new id if it is empty. */
     String orNew(String given) {
         if (!given.isEmpty()) {
             return given;

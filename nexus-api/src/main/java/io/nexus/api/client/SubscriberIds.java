@@ -4,7 +4,10 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** What the cluster makes of a subscriber's id, so that what it answers is recognised. */
+/**
+ * Normalizes subscriber ids and DUIDs as the cluster does, so that an application can match responses to its own ids.
+ * Stateless and thread-safe.
+ */
 public final class SubscriberIds {
     private static final int MAC_LENGTH = 17;
     private static final String SEPARATORS = ":-. ";
@@ -47,7 +50,10 @@ public final class SubscriberIds {
         return digits.toString();
     }
 
-    /** Six pairs of hex digits with colons in lower case, any other id as it is. */
+    /**
+     * Returns the id with only its case normalized: a MAC address written as six colon-separated pairs becomes lower
+     * case, and any other id is unchanged.
+     */
     public static String kept(String id) {
         boolean isMac = id.length() == MAC_LENGTH;
         for (int i = 0; isMac && i < MAC_LENGTH; i++) {

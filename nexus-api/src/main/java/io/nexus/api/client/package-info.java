@@ -1,7 +1,10 @@
 /**
- * The client library: the nodes of a cluster behind one object, one deadline per call, retries of what is safe, writes
- * straight to the owner. Depends on the wire types only. Thread-safe throughout; calls never block, and end on network
- * threads or the client's own timer ({@code nexus-client-timer}). Names are looked up on {@code nexus-client-names}.
+ * The Java client library. Start with {@link io.nexus.api.client.NexusClient}, which gives each call one deadline,
+ * retries where that is safe, and routes writes to the leader. The library depends only on gRPC, protobuf and the wire
+ * types.
+ *
+ * <p>All classes are thread-safe, and only {@code BlockingNexus} blocks. Futures complete on network threads or the
+ * client's timer ({@code nexus-client-timer}). Host names are resolved on {@code nexus-client-names}.
  */
 @NullMarked
 package io.nexus.api.client;

@@ -99,7 +99,7 @@ final class NexusClientTest extends ClientFixture {
                 outcome(keep(new NexusClient(List.of("127.0.0.1:" + closedPort()), Duration.ofMillis(700)))
                         .allocate(WALTER));
         assertThat(outcome).isInstanceOf(Outcome.NotDone.class);
-        assertThat(((Outcome.NotDone<AllocateResponse>) outcome).message()).startsWith("cannot reach a node");
+        assertThat(((Outcome.NotDone<AllocateResponse>) outcome).message()).startsWith("Cannot reach a node");
     }
 
     @Test

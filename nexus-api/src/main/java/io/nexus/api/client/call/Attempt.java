@@ -14,16 +14,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** A request on its way to one node. Notes whether it may have got there, and what that says about the node. */
+/**
+ * One attempt of a unary call on one node. Tracks whether the request may have reached the node, and updates the node's
+ * health with the result.
+ */
 final class Attempt<Q, R> implements StreamObserver<R> {
-    /** Hears of the end, once, on a network thread. */
+    /** Receives the attempt's result at most once, on a network thread. */
     interface End<Q, R> {
         void answered(Attempt<Q, R> attempt, R value);
 
         void failed(Attempt<Q, R> attempt, Failure failure);
     }
 
-    /** Nodes answer sooner while they are well. */
+    /** A healthy node responds within this time. */
     private static final long SILENT_NANOS = 100_000_000;
 
     final NodeLink link;
@@ -49,15 +52,18 @@ final class Attempt<Q, R> implements StreamObserver<R> {
         call.started(started);
     }
 
-    /** Another attempt answered first: this one is of no interest any more. */
+    /** Cancels the attempt without penalizing the node, because the call has finished without it. */
     void drop() {
         if (over.compareAndSet(false, true)) {
             link.dropped();
-            call.cancel("another node answered first");
+            call.cancel("The call finished without this attempt.");
         }
     }
 
-    /** The caller does not wait any longer. A node that had time to answer is silent, whoever set that time. */
+    /**
+     * Cancels the attempt for the application. If the node has had time to respond, this counts as its failure, so
+     * applications with short timeouts of their own also steer away from an unresponsive node.
+     */
     void giveUp() {
         if (over.compareAndSet(false, true)) {
             long took = tookNanos();
@@ -66,7 +72,7 @@ final class Attempt<Q, R> implements StreamObserver<R> {
             } else {
                 link.failed(took);
             }
-            call.cancel("the caller gave up");
+            call.cancel("The application cancelled the call.");
         }
     }
 
@@ -84,7 +90,7 @@ final class Attempt<Q, R> implements StreamObserver<R> {
         R answer = value;
         if (answer == null) {
             onError(Status.INTERNAL
-                    .withDescription("the node completed the call without an answer")
+                    .withDescription("The node completed the call without a response.")
                     .asRuntimeException());
         } else if (over.compareAndSet(false, true)) {
             link.answered(tookNanos());
@@ -106,7 +112,7 @@ final class Attempt<Q, R> implements StreamObserver<R> {
         end.failed(this, failure);
     }
 
-    /** Only a request that was put on a connection can have had an effect. */
+    /** Records when the request reaches a connection. Before that, it cannot have had an effect. */
     private final class SentTracer extends ClientStreamTracer.Factory {
         @Override
         public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {

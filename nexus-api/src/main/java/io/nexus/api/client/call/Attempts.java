@@ -12,24 +12,24 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call with its attempts. In rounds: each node is asked once, the owner first where there is one, then a growing
- * pause. What a node asks for is kept to: an overloaded owner is not asked through another node either.
+ * Runs one call through its attempts until it succeeds, is rejected or reaches its deadline. Attempts run in rounds:
+ * each node is tried once, starting with the leader if it is known, and exponential backoff separates the rounds. An
+ * OVERLOADED response ends the round at once, because other nodes would forward to the same leader.
  *
- * <p>The effect of a write is unknown from the first attempt whose effect is: a later "not done" does not make up for it.
+ * <p>Once one attempt of a write has an unknown outcome, a later attempt that had no effect does not change that: the
+ * call's outcome stays unknown.
  *
- * <p>Thread-safe: what happens comes from the caller, from the network and from the timer. The lock is never held while
- * foreign code runs.
+ * <p>Thread-safe: events arrive from the application, the network and the timer. The lock is never held while a
+ * callback runs.
  */
 final class Attempts<Q, R> implements Attempt.End<Q, R>, Runnable {
-    /** Reasons of a node that speak against asking that node, whatever for. */
+    /** Error reasons that concern the whole node, which is then avoided for all calls. */
     private static final Set<String> LEFT_ALONE = Set.of("OVERLOADED", "NODE_STARTING", "NODE_STOPPING");
 
-    /** Names are being looked up, no node is known yet. */
+    /** Polling interval while host names are being resolved and no node is known. */
     private static final long NAMES_NANOS = 20_000_000;
 
-    /**
-     * An attempt with less time than this would rarely be answered, and turn "not done" into "perhaps done".
-     */
+    /** A shorter attempt would rarely get a response, and would turn NOT_DONE into UNKNOWN. */
     private static final long ATTEMPT_NANOS_MIN = 20_000_000;
 
     private final Caller caller;
@@ -58,17 +58,17 @@ final class Attempts<Q, R> implements Attempt.End<Q, R>, Runnable {
         this.perhapsDone = spec.perhapsDone();
     }
 
-    /** What was sent before, by other means, counts as the first attempt. */
+    /** Starts the call. A prior attempt on a stream counts as the first attempt. */
     void begin() {
         CallSpec.Earlier earlier = spec.earlier();
         if (earlier == null) {
             run();
         } else {
-            failed(null, earlier.link(), earlier.failure());
+            handleFailure(null, earlier.link(), earlier.failure());
         }
     }
 
-    /** The next attempt: the first one, or one after a pause. */
+    /** Sends the next attempt. */
     @Override
     public void run() {
         Attempt<Q, R> attempt;
@@ -85,7 +85,7 @@ final class Attempts<Q, R> implements Attempt.End<Q, R>, Runnable {
                 return;
             }
             first = sent == 0;
-            attempt = begin(link);
+            attempt = newAttempt(link);
             nanos = attemptNanos(now);
         }
         start(attempt, nanos);
@@ -104,7 +104,7 @@ final class Attempts<Q, R> implements Attempt.End<Q, R>, Runnable {
         return isRetry ? RetryFields.aged(spec.request(), System.nanoTime() - startNanos) : spec.request();
     }
 
-    private synchronized Attempt<Q, R> begin(NodeLink link) {
+    private synchronized Attempt<Q, R> newAttempt(NodeLink link) {
         tried.add(link);
         Attempt<Q, R> attempt = new Attempt<>(link, this);
         running.add(attempt);
@@ -139,11 +139,11 @@ final class Attempts<Q, R> implements Attempt.End<Q, R>, Runnable {
             end(Failure.local(
                     Status.Code.UNAVAILABLE,
                     "",
-                    "cannot reach a node: " + caller.names().problem()));
+                    "Cannot reach a node: " + caller.names().problem()));
         }
     }
 
-    /* --------------- hedging --------------- */
+    /* --------------- Hedging --------------- */
 
     private void scheduleHedge() {
         caller.counters().lookups.increment();
@@ -164,7 +164,7 @@ final class Attempts<Q, R> implements Attempt.End<Q, R>, Runnable {
             if (link == null || link.avoidedNanos(now) > 0) {
                 return;
             }
-            second = begin(link);
+            second = newAttempt(link);
             hedge = second;
             nanos = attemptNanos(now);
         }
@@ -172,7 +172,7 @@ final class Attempts<Q, R> implements Attempt.End<Q, R>, Runnable {
         start(second, nanos);
     }
 
-    /* --------------- what comes back --------------- */
+    /* --------------- Attempt results --------------- */
 
     @Override
     public void answered(Attempt<Q, R> attempt, R value) {
@@ -194,11 +194,15 @@ final class Attempts<Q, R> implements Attempt.End<Q, R>, Runnable {
 
     @Override
     public void failed(Attempt<Q, R> attempt, Failure failure) {
-        failed(attempt, attempt.link, failure);
+        handleFailure(attempt, attempt.link, failure);
     }
 
-    /** @param attempt null: it was made by other means */
-    private void failed(@Nullable Attempt<Q, R> attempt, NodeLink link, Failure failure) {
+    /**
+     * Retries, backs off or fails the call after a failed attempt.
+     *
+     * @param attempt null for a prior attempt on a stream
+     */
+    private void handleFailure(@Nullable Attempt<Q, R> attempt, NodeLink link, Failure failure) {
         Failure verdict;
         long pause;
         Route route = spec.route();
@@ -214,7 +218,7 @@ final class Attempts<Q, R> implements Attempt.End<Q, R>, Runnable {
             wordOfANode = failure.byNode() ? failure : wordOfANode;
             perhapsDone |= failure.kind() == Kind.UNKNOWN;
             if (!running.isEmpty() && failure.isWorthRepeating()) {
-                return; // the other one may still be answered
+                return; // The other attempt may still succeed.
             }
             pause = pauseNanos(link, failure);
             verdict = verdict(failure, pause);
@@ -228,7 +232,10 @@ final class Attempts<Q, R> implements Attempt.End<Q, R>, Runnable {
         }
     }
 
-    /** How long to wait before the next attempt; counts the rounds. */
+    /**
+     * Returns the delay before the next attempt: 0 within a round, or else the backoff, in which case a new round
+     * starts. The caller holds the lock.
+     */
     private long pauseNanos(NodeLink link, Failure failure) {
         long hint = failure.retryAfter() == null ? 0 : failure.retryAfter().toNanos();
         long now = System.nanoTime();
@@ -248,7 +255,7 @@ final class Attempts<Q, R> implements Attempt.End<Q, R>, Runnable {
         return pause;
     }
 
-    /** How the call ends with this failure; null: it goes on. */
+    /** Returns the failure that ends the call, or null if the call should be retried. */
     private @Nullable Failure verdict(Failure failure, long pause) {
         if (!failure.isWorthRepeating()) {
             return failure;
@@ -258,7 +265,7 @@ final class Attempts<Q, R> implements Attempt.End<Q, R>, Runnable {
         return timeLeft && allowed ? null : summary(failure);
     }
 
-    /** The word of a node says more than that the time was over. */
+    /** Chooses the failure to report and its kind. A node's error is more informative than a local timeout. */
     private Failure summary(Failure failure) {
         Failure word = wordOfANode;
         Failure told = failure.byNode() || word == null || failure.kind() != Kind.NOT_DONE ? failure : word;
@@ -266,17 +273,17 @@ final class Attempts<Q, R> implements Attempt.End<Q, R>, Runnable {
             return told.as(Kind.NOT_DONE, "");
         }
         return perhapsDone && told.kind() != Kind.UNKNOWN
-                ? told.as(Kind.UNKNOWN, " (an earlier attempt may have been carried out)")
+                ? told.as(Kind.UNKNOWN, " (An earlier attempt may have been applied.)")
                 : told;
     }
 
-    /* --------------- the end --------------- */
+    /* --------------- Completion --------------- */
 
-    /** Ends the call with this failure unless it has ended. */
+    /** Fails the call unless it has already finished. */
     void end(Failure failure) {
         Failure summary;
         synchronized (this) {
-            // What is under way when the client is closed may still be carried out.
+            // An attempt that is in flight when the client closes may still be applied.
             perhapsDone |= !running.isEmpty();
             summary = failure.kind() == Kind.REJECTED ? failure : summary(failure);
         }
@@ -285,15 +292,16 @@ final class Attempts<Q, R> implements Attempt.End<Q, R>, Runnable {
         }
     }
 
-    /** Nobody wants to know its end any more. */
+    /** Cancels the call without notifying its callback. */
     void giveUp() {
         finish(Attempt::giveUp);
     }
 
     /**
-     * True for the first who ends it.
+     * Marks the call as finished and releases its permit.
      *
-     * @param leave what is still under way
+     * @param leave stops each attempt that is still in flight
+     * @return false if the call had already finished
      */
     private boolean finish(Consumer<Attempt<Q, R>> leave) {
         List<Attempt<Q, R>> others;

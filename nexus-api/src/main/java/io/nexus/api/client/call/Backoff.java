@@ -3,19 +3,19 @@ package io.nexus.api.client.call;
 import java.util.function.DoubleSupplier;
 
 /**
- * The pause after a round of attempts that asked every node: doubling from one to the next, and drawn at random between
- * half of it and all of it, so that clients which failed together do not return together. Immutable; any thread.
+ * Exponential backoff between rounds of attempts. The delay doubles with each round and is drawn from the upper half of
+ * its range, so that clients that failed together do not retry together. Immutable.
  *
- * @param random from 0 to below 1
+ * @param random supplies values from 0 (inclusive) to 1 (exclusive)
  */
 record Backoff(long firstNanos, long maxNanos, DoubleSupplier random) {
     private static final int DOUBLINGS_MAX = 20;
 
     /**
-     * The pause before the next round.
+     * Returns the delay before the next round.
      *
-     * @param rounds that are over, from 1
-     * @param hintNanos what the nodes asked for; never undercut
+     * @param rounds the number of failed rounds, at least 1
+     * @param hintNanos the delay that the nodes requested, which is a lower bound
      */
     long pauseNanos(int rounds, long hintNanos) {
         long full = Math.min(maxNanos, firstNanos << Math.min(DOUBLINGS_MAX, rounds - 1));

@@ -2,7 +2,7 @@ package io.nexus.api.client.call;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** What the calls of a client did, since it was made. Thread-safe. */
+/** Counts a client's attempts, retries and hedges since its creation. Thread-safe. */
 public final class CallCounters {
     final LongAdder attempts = new LongAdder();
     final LongAdder retries = new LongAdder();
@@ -14,15 +14,15 @@ public final class CallCounters {
     final LongAdder refused = new LongAdder();
 
     /**
-     * The numbers so far.
+     * A snapshot of a client's call counters.
      *
-     * @param attempts requests sent to a node one by one; what went on streams is counted by node
-     * @param retries of them, those that were not the first of their call
-     * @param direct writes sent to the node that was believed to own the segment
-     * @param fallback writes sent to another node, which forwards them
-     * @param hedges second lookups sent because the first was slow
-     * @param hedgesWon of them, those that answered first
-     * @param refused calls refused because too many were under way
+     * @param attempts unary requests sent; streamed calls are counted only per node
+     * @param retries attempts other than the first of their call, including hedges
+     * @param direct write attempts sent to the presumed leader of the segment
+     * @param fallback write attempts sent to another node, which forwards them
+     * @param hedges reads also sent to a second node because the first was slow
+     * @param hedgesWon hedges that responded first
+     * @param refused calls that failed with CLIENT_BUSY because too many were in flight
      */
     public record Totals(
             long attempts, long retries, long direct, long fallback, long hedges, long hedgesWon, long refused) {}

@@ -2,9 +2,13 @@ package io.nexus.api.client.call;
 
 import io.nexus.api.client.node.NodeLink;
 
-/** Hears how a call ended: one of the two, once. Must not block. */
+/** Receives the result of a call: exactly one method is called once, unless the call is cancelled. Must not block. */
 public interface CallEnd<R> {
-    /** @param by the node that answered */
+    /**
+     * Receives the response.
+     *
+     * @param by the node that responded
+     */
     void answered(R value, NodeLink by);
 
     void failed(Failure failure);

@@ -4,15 +4,14 @@ import io.grpc.ClientCall;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cancels a call from any thread. gRPC permits that only once the call has been started: earlier, it throws, and the
- * thread that happened to cancel dies of it with what it had to tell. What is cancelled too early is cancelled as soon
- * as it has been started.
+ * Lets any thread cancel a gRPC call at any time. gRPC throws if a call is cancelled before it has started, so this
+ * class defers an early cancellation until the start.
  */
 public final class CallHandle {
     private volatile @Nullable ClientCall<?, ?> call;
     private volatile @Nullable String why;
 
-    /** To be told after the call's start has returned. */
+    /** Registers the call. Invoke this after the call's {@code start} has returned. */
     public void started(ClientCall<?, ?> started) {
         call = started;
         String reason = why;
@@ -21,7 +20,7 @@ public final class CallHandle {
         }
     }
 
-    /** Idempotent. */
+    /** Cancels the call now, or as soon as it has started. Idempotent. */
     public void cancel(String reason) {
         why = reason;
         ClientCall<?, ?> started = call;

@@ -3,10 +3,10 @@ package io.nexus.api.client.call;
 import java.time.Duration;
 
 /**
- * How calls are tried.
+ * The limits that apply to all calls of a client.
  *
- * @param attemptTimeout for one node to answer before the next is asked, where there are others
- * @param underWayMax calls at a time; more are refused at once
- * @param hedgeShare of the lookups that may be sent to a second node when the first is slow, 0 to 1; 0: none
+ * @param attemptTimeout the time limit of one attempt, if several nodes are known
+ * @param underWayMax the maximum number of calls in flight; further calls fail immediately
+ * @param hedgeShare the maximum fraction of reads that may be hedged, from 0 (none) to 1
  */
 public record CallRules(Duration attemptTimeout, int underWayMax, double hedgeShare) {}

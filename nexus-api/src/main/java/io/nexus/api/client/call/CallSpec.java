@@ -5,11 +5,11 @@ import io.nexus.api.client.node.NodeLink;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is asked, and what may be done about it.
+ * Describes a unary call and how to route and retry it.
  *
- * @param repeat what may be sent again
- * @param route null for calls that any node serves alike
- * @param earlier how it went when it was sent before, by other means; null: it was not
+ * @param repeat when the request may be resent
+ * @param route the preferred node, or null if any node serves the call equally well
+ * @param earlier a failed attempt on a stream, or null if there was none
  */
 public record CallSpec<Q, R>(
         MethodDescriptor<Q, R> method,
@@ -22,9 +22,9 @@ public record CallSpec<Q, R>(
     }
 
     /**
-     * An attempt that was not served.
+     * A failed attempt that was made before the unary call began.
      *
-     * @param sentNanos of {@link System#nanoTime}
+     * @param sentNanos the {@link System#nanoTime} at which it was sent
      */
     public record Earlier(NodeLink link, Failure failure, long sentNanos) {
         public Earlier(NodeLink link, Failure failure) {
@@ -32,18 +32,20 @@ public record CallSpec<Q, R>(
         }
     }
 
-    /** It may have been carried out before. */
+    /** Returns true if the prior attempt may have been applied. */
     boolean perhapsDone() {
         return earlier != null && earlier.failure.kind() == Failure.Kind.UNKNOWN;
     }
 
-    /** What may be sent again. */
+    /** Specifies when a request may be resent. */
     public enum Repeat {
-        /** Has no effect: may be sent again, and to two nodes at once. */
+        /** The request has no effect, so it may be retried and hedged. */
         READ,
-        /** Named by a request id, or idempotent by its body: a repetition gets the first answer. */
+        /**
+         * The request is idempotent or deduplicated by its request id, so it may be retried after an unknown outcome.
+         */
         SAFE,
-        /** A repetition would be another request: only where the first surely was not served. */
+        /** A duplicate could have a second effect, so the request is retried only if it certainly was not applied. */
         IF_NOT_DONE
     }
 }

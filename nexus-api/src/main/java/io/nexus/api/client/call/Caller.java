@@ -15,9 +15,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes calls: each with one deadline for all its attempts and the pauses between them. Thread-safe, never blocks. The
- * end of a call is told once, on a network thread, on the client's timer, or on the calling thread where it is refused
- * at once.
+ * Starts a client's unary calls and owns what they share: the in-flight limit, the timer, backoff and counters.
+ *
+ * <p>Thread-safe and non-blocking. A call's callback runs once: on a network thread, on the timer, or on the calling
+ * thread if the call is refused immediately.
  */
 public final class Caller implements AutoCloseable {
     private static final long PAUSE_NANOS_FIRST = 50_000_000;
@@ -48,10 +49,10 @@ public final class Caller implements AutoCloseable {
     }
 
     /**
-     * Makes one call.
+     * Starts a call.
      *
-     * @param timeoutNanos for all attempts and the pauses between them
-     * @return gives the call up: nothing more is sent for it, and nobody is told of its end
+     * @param timeoutNanos the time limit for all attempts and backoff
+     * @return an action that cancels the call, after which nothing more is sent and the callback does not run
      */
     public <Q, R> Runnable call(CallSpec<Q, R> spec, long timeoutNanos, CallEnd<R> end) {
         Failure refusal = enter();
@@ -62,7 +63,10 @@ public final class Caller implements AutoCloseable {
         return goOn(spec, timeoutNanos, end);
     }
 
-    /** The same for what has {@link #enter entered} already: its place is given back with the end of the call. */
+    /**
+     * Like {@link #call}, for a call that already holds a permit from {@link #enter}. The permit is released when the
+     * call finishes.
+     */
     public <Q, R> Runnable goOn(CallSpec<Q, R> spec, long timeoutNanos, CallEnd<R> end) {
         Attempts<Q, R> attempts = new Attempts<>(this, spec, System.nanoTime() + timeoutNanos, end);
         open.add(attempts);
@@ -75,7 +79,11 @@ public final class Caller implements AutoCloseable {
         return attempts::giveUp;
     }
 
-    /** Takes a place among the calls under way, to be given back with {@link #leave}; if there is none, says why. */
+    /**
+     * Acquires an in-flight permit, which must be returned with {@link #leave}.
+     *
+     * @return null on success, or the failure if the client is closed or at its limit
+     */
     public @Nullable Failure enter() {
         if (closed) {
             return closedFailure();
@@ -88,7 +96,8 @@ public final class Caller implements AutoCloseable {
         return Failure.local(
                 Status.Code.UNAVAILABLE,
                 Failure.CLIENT_BUSY,
-                "this client has " + rules.underWayMax() + " calls under way, its limit; nothing was sent");
+                "The client has reached its limit of " + rules.underWayMax()
+                        + " calls in flight. The request was not sent.");
     }
 
     public void leave() {
@@ -99,12 +108,12 @@ public final class Caller implements AutoCloseable {
         return counters;
     }
 
-    /** Calls that were not answered yet. */
+    /** Returns the number of calls in flight. */
     public int underWay() {
         return underWay.get();
     }
 
-    /** Ends all calls with CLIENT_CLOSED. Idempotent. Does not wait. */
+    /** Fails all unary calls with CLIENT_CLOSED. Idempotent and non-blocking. */
     @Override
     public void close() {
         closed = true;
@@ -112,7 +121,7 @@ public final class Caller implements AutoCloseable {
         List.copyOf(open).forEach(attempts -> attempts.end(closedFailure()));
     }
 
-    /* --------------- for the attempts --------------- */
+    /* --------------- Shared by calls and watches --------------- */
 
     NodeSet nodes() {
         return nodes;
@@ -126,7 +135,7 @@ public final class Caller implements AutoCloseable {
         return lookupLatencies;
     }
 
-    /** For one node to answer before the next is asked. */
+    /** Returns the time limit of one attempt. */
     public long attemptNanos() {
         return rules.attemptTimeout().toNanos();
     }
@@ -135,7 +144,10 @@ public final class Caller implements AutoCloseable {
         return backoff;
     }
 
-    /** No known node could help: perhaps the names have others by now, and those that are back need not wait to be found. */
+    /**
+     * Resolves host names again and retries failed connections, in the background. Called after every known node has
+     * failed.
+     */
     public void lookAround() {
         later(
                 () -> {
@@ -145,12 +157,12 @@ public final class Caller implements AutoCloseable {
                 0);
     }
 
-    /** The pause after so many rounds in which no node could help, from 1; jittered. */
+    /** Returns the jittered backoff after the given number of failed rounds, which is at least 1. */
     public long pauseNanos(int rounds) {
         return backoff.pauseNanos(rounds, 0);
     }
 
-    /** When to ask a second node too; 0: not at all. */
+    /** Returns the delay after which a read is hedged, or 0 if it must not be hedged. */
     long hedgeNanos() {
         if (rules.hedgeShare() == 0 || counters.hedges.sum() > rules.hedgeShare() * counters.lookups.sum()) {
             return 0;
@@ -158,7 +170,10 @@ public final class Caller implements AutoCloseable {
         return lookupLatencies.p95Nanos();
     }
 
-    /** Runs a task that does not block on the timer. Nothing happens where the client was closed meanwhile: its calls have ended. */
+    /**
+     * Schedules a non-blocking task on the timer. Does nothing once the client is closed, because its calls have then
+     * finished.
+     */
     public void later(Runnable task, long nanos) {
         try {
             timer.schedule(task, nanos, TimeUnit.NANOSECONDS);
@@ -175,6 +190,6 @@ public final class Caller implements AutoCloseable {
     }
 
     private static Failure closedFailure() {
-        return Failure.local(Status.Code.CANCELLED, Failure.CLIENT_CLOSED, "the client was closed");
+        return Failure.local(Status.Code.CANCELLED, Failure.CLIENT_CLOSED, "The client is closed.");
     }
 }

@@ -10,12 +10,13 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why an attempt, or a whole call, was not served.
+ * The classified failure of an attempt or a call. Classification uses status codes and error reasons, never a node's
+ * message text, which can change between releases.
  *
- * @param reason of {@code docs/reference/errors.md}, or one of the client's own; empty if nobody said one
- * @param field the request's field that is wrong; empty if none
- * @param retryAfter when the node says it is worth trying again; null if it did not say
- * @param byNode the node itself said so; false: the network or the clock did
+ * @param reason a reason from {@code docs/reference/errors.md} or one of the client's own; empty if there is none
+ * @param field the name of the invalid request field, or empty
+ * @param retryAfter the delay that the node suggested before a retry, or null
+ * @param byNode true if the node reported the error, false for a transport failure or a local timeout
  */
 public record Failure(
         Status.Code code,
@@ -26,29 +27,29 @@ public record Failure(
         @Nullable Duration retryAfter,
         boolean byNode,
         Throwable cause) {
-    /** The caller has too many calls under way already. */
+    /** The client has reached its limit of calls in flight. */
     public static final String CLIENT_BUSY = "CLIENT_BUSY";
 
-    /** The client was closed. */
+    /** The client is closed. */
     public static final String CLIENT_CLOSED = "CLIENT_CLOSED";
 
-    /** The cluster may have forgotten the first attempt, so no retry can find out what became of it. */
+    /** The first attempt may have left the deduplication window, so a retry cannot determine its outcome. */
     public static final String RETRY_EXPIRED = "RETRY_EXPIRED";
 
-    /** What is known of the effect. */
+    /** Says whether a failed request had an effect. */
     public enum Kind {
-        /** The cluster says no. Nothing was changed, and asking again gives the same answer. */
+        /** The cluster rejected the request and changed nothing. A retry would be rejected too. */
         REJECTED,
-        /** Nobody could serve it, and nothing was changed. */
+        /** No node served the request, and nothing changed. It is safe to retry. */
         NOT_DONE,
-        /** It may or may not have happened. */
+        /** The request may have been applied. */
         UNKNOWN
     }
 
     /**
-     * What the end of an attempt means.
+     * Classifies the error that ended an attempt.
      *
-     * @param sent the request may have reached the node
+     * @param sent whether the request may have reached the node
      */
     public static Failure of(Throwable cause, boolean sent) {
         Status status = Status.fromThrowable(cause);
@@ -68,10 +69,10 @@ public record Failure(
                 }
             }
         } catch (InvalidProtocolBufferException e) {
-            reason = ""; // details that cannot be read say nothing; the status itself does
+            reason = ""; // The details are malformed, so only the status counts.
         }
         boolean byNode = !reason.isEmpty();
-        // The only sign that gRPC gives of a connection that the other side closed because too much came on it.
+        // This text is gRPC's only sign that the peer closed the connection, for example for excessive traffic.
         boolean isClosed = !byNode && String.valueOf(status.getDescription()).contains("GOAWAY");
         Kind kind = kind(isClosed ? Status.Code.UNAVAILABLE : status.getCode(), byNode, sent);
         return new Failure(status.getCode(), kind, reason, field, message(status), retryAfter, byNode, cause);
@@ -89,7 +90,7 @@ public record Failure(
                 Status.fromCode(code).withDescription(message).asRuntimeException());
     }
 
-    /** The same with another word on its effect. */
+    /** Returns a copy with another kind and a suffix on its message. */
     Failure as(Kind other, String addition) {
         return new Failure(code, other, reason, field, message + addition, retryAfter, byNode, cause);
     }
@@ -108,23 +109,24 @@ public record Failure(
                     OUT_OF_RANGE,
                     UNIMPLEMENTED,
                     DATA_LOSS -> Kind.REJECTED;
-            // A node that says so has changed nothing; a connection that breaks may have carried the request.
+            // A node that reports UNAVAILABLE has changed nothing, but a broken connection may have delivered the
+            // request.
             case UNAVAILABLE -> byNode || !sent ? Kind.NOT_DONE : Kind.UNKNOWN;
             case DEADLINE_EXCEEDED -> byNode || sent ? Kind.UNKNOWN : Kind.NOT_DONE;
             case CANCELLED, UNKNOWN, INTERNAL -> sent ? Kind.UNKNOWN : Kind.NOT_DONE;
         };
     }
 
-    /** What the node said; where no node spoke, what the network said. */
+    /** Returns the transport's error message if there is one, or else the status description. */
     private static String message(Status status) {
         String description = status.getDescription() == null ? status.getCode().name() : status.getDescription();
         Throwable network = status.getCause();
         return network == null || network.getMessage() == null
                 ? description
-                : "cannot reach a node: " + network.getMessage();
+                : "Cannot reach a node: " + network.getMessage();
     }
 
-    /** True where another attempt, at another node or later, may be served. */
+    /** Returns true if an attempt on another node or at a later time could succeed. */
     boolean isWorthRepeating() {
         return kind != Kind.REJECTED && !reason.equals(RETRY_EXPIRED);
     }

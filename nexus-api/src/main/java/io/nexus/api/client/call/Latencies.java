@@ -2,12 +2,12 @@ package io.nexus.api.client.call;
 
 import java.util.Arrays;
 
-/** The latencies of the last lookups, to tell a slow one. Thread-safe, of constant size. */
+/** Estimates the 95th percentile of read latency from a fixed window of recent samples, for hedging. Thread-safe. */
 final class Latencies {
     private static final int KEPT = 256;
-    /** Fewer say nothing about the slow ones. */
+    /** Fewer samples give no useful percentile. */
     private static final int KEPT_MIN = 64;
-    /** The quantile is worked out anew after so many. */
+    /** The percentile is recomputed after this many samples. */
     private static final int STEP = 32;
 
     private final long[] nanos = new long[KEPT];
@@ -26,7 +26,7 @@ final class Latencies {
         }
     }
 
-    /** 0 while too few are known. */
+    /** Returns the percentile, or 0 while there are too few samples. */
     long p95Nanos() {
         return p95Nanos;
     }

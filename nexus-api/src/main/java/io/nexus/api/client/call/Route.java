@@ -3,16 +3,16 @@ package io.nexus.api.client.call;
 import io.nexus.api.client.node.NodeLink;
 import org.jspecify.annotations.Nullable;
 
-/** Where a call should go first. Thread-safe; must not block. */
+/** Chooses the node that a call tries first. Implementations are thread-safe and must not block. */
 public interface Route {
-    /** Asked before each attempt; null: any node. */
+    /** Returns the preferred node, or null for any node. Called before each attempt. */
     @Nullable
     NodeLink first();
 
-    /** An attempt was not served: what is known may be out of date. */
+    /** Reports a failed attempt, which suggests that the route is out of date. */
     void doubtful();
 
-    /** To this node first, whatever happens. */
+    /** Returns a route that always prefers the given node. */
     static Route to(NodeLink link) {
         return new Route() {
             @Override
@@ -22,7 +22,7 @@ public interface Route {
 
             @Override
             public void doubtful() {
-                // It is this node that is meant.
+                // A fixed route has nothing to refresh.
             }
         };
     }

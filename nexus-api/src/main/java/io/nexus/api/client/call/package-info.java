@@ -1,6 +1,7 @@
 /**
- * One call with all its attempts: what each failure means, which may be repeated, and when. Attempts run on the caller's
- * thread or the client's timer, their ends come on network threads; nothing blocks.
+ * Runs unary calls with retries: classifies failures, decides which requests may be resent, and applies backoff and
+ * hedging. Attempts start on the calling thread, the client's timer or a network thread, and their results arrive on
+ * network threads. Nothing blocks.
  */
 @NullMarked
 package io.nexus.api.client.call;

@@ -20,22 +20,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The allocations of the watched pools, and the groups, as they were last heard of, from the watch and from the answers to own writes.
- * The two may cross: of one address the higher generation counts, and within a generation the lease that ends later,
- * because neither ever goes back. A pool that was deleted and created again begins its generations anew: of two of its
- * lives the later one counts. A lease that is over by this machine's clock is not given out any more: the cluster may
- * have given its address to somebody else.
+ * Caches the allocations of the watched pools. Updates come from the watch and from responses to this gateway's writes,
+ * and can arrive out of order. For one address, the later pool instance wins, then the higher generation, then the
+ * later expiry. None of these ever decreases, except that a recreated pool restarts its generations. The cache never
+ * returns a lease that has expired by the local clock, because the cluster may have reallocated its address.
  *
- * <p>A group's id stands for a pool's: what the subscriber was given last when it asked the group, else what it has in one
- * of the group's pools.
+ * <p>A pool group's id can replace a pool id. It resolves to the allocation that the holder last got from the group, or
+ * else to one in any of the group's pools.
  *
- * <p>Thread-safe. The clock must be right to within the time that a lease may be used beyond its end.
+ * <p>Thread-safe. Any error of the local clock shifts the time at which the cache stops serving a lease.
  */
 final class AllocationCache implements WatchListener {
     private static final String ALLOCATIONS = "/nexus/allocations/";
     private static final long ANY_GENERATION = Long.MAX_VALUE;
     private static final int ENDINGS_MAX = 10_000;
-    /** No answer is under way for longer. */
+    /** No response stays in flight for longer than this. */
     private static final long REMEMBERED_NANOS = 60_000_000_000L;
 
     private final InstantSource clock;
@@ -47,7 +46,7 @@ final class AllocationCache implements WatchListener {
 
     /** By {@link Holder#canonical}, for the MAC addresses that are stored in another notation. */
     private final Map<Holder, String> byCanonicalHolder = new HashMap<>();
-    /** What ended lately, so that an answer on its way does not bring it back. */
+    /** Recently removed allocations by key, so that a delayed response does not restore one. */
     private final Map<String, Ending> endings = new LinkedHashMap<>() {
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, Ending> eldest) {
@@ -56,7 +55,7 @@ final class AllocationCache implements WatchListener {
     };
 
     private long round;
-    /** There is something that the last snapshot did not name. */
+    /** True while the cache has entries that the last snapshot did not contain. */
     private boolean unconfirmed;
 
     private boolean complete;
@@ -66,7 +65,11 @@ final class AllocationCache implements WatchListener {
 
     private record Ending(int instance, long generation, long nanos) {}
 
-    /** @param onBack told when the cluster is heard of again, under no lock; must not block */
+    /**
+     * Creates an empty cache.
+     *
+     * @param onBack runs without the lock when the watch delivers its first event after a disconnect; must not block
+     */
     AllocationCache(PoolGroups groups, InstantSource clock, LongSupplier nanoClock, Runnable onBack) {
         this.groups = groups;
         this.clock = clock;
@@ -74,7 +77,7 @@ final class AllocationCache implements WatchListener {
         this.onBack = onBack;
     }
 
-    /* --------------- what is in it --------------- */
+    /* --------------- Lookups --------------- */
 
     synchronized @Nullable Cached find(Holder holder) {
         Cached exact = first(holder.pool(), pool -> byHolder.get(holder.in(pool)));
@@ -91,7 +94,7 @@ final class AllocationCache implements WatchListener {
         return byHolder.getOrDefault(canonical, byCanonicalHolder.get(canonical));
     }
 
-    /** Of an exact address, or the base address of a prefix. */
+    /** Finds the allocation of an exact address, or of the prefix with that base address. */
     synchronized @Nullable Cached findByAddress(String poolOrGroup, String ip) {
         return first(poolOrGroup, pool -> key(pool, ip));
     }
@@ -104,7 +107,7 @@ final class AllocationCache implements WatchListener {
         return found;
     }
 
-    /** The ids by which the holder may be known: its own, its pool's, and the group's that it asked last. */
+    /** Returns the holder as given, and also under its allocation's pool id and the pool group that it last used. */
     synchronized Set<Holder> names(Holder holder) {
         Set<Holder> names = new HashSet<>(Set.of(holder));
         Row row = row(holder);
@@ -115,13 +118,13 @@ final class AllocationCache implements WatchListener {
         return names;
     }
 
-    /** The holder by the id of the pool where it has something; as given while nothing is known. */
+    /** Returns the holder under the id of the pool that has its allocation, or unchanged if none is cached. */
     synchronized Holder inPool(Holder holder) {
         Row row = row(holder);
         return row == null ? holder : row.holder();
     }
 
-    /** What the holder has; else what it had until the end of its lease, while nobody said that this is over. */
+    /** Returns the holder's valid entry, or else an expired one whose removal the cluster has not reported yet. */
     synchronized @Nullable Row row(Holder holder) {
         Cached found = find(holder);
         if (found != null) {
@@ -157,23 +160,27 @@ final class AllocationCache implements WatchListener {
         return byKey.size();
     }
 
-    /** True while a watch is followed and a snapshot has been complete. */
+    /** Returns true while the watch is connected and has completed a snapshot. */
     synchronized boolean isCurrent() {
         return connected && complete;
     }
 
-    /* --------------- own writes --------------- */
+    /* --------------- Responses to this gateway's writes --------------- */
 
     /**
-     * The cluster answered so.
+     * Stores an allocation from a response.
      *
-     * @param asked pool or group that was asked
+     * @param asked the pool or pool group in the request
      */
     synchronized void given(Allocation allocation, String asked) {
         given(allocation, asked, false);
     }
 
-    /** @param isNew its holder did not have it before */
+    /**
+     * Stores an allocation from a response.
+     *
+     * @param isNew whether the request created the allocation
+     */
     synchronized void given(Allocation allocation, String asked, boolean isNew) {
         groups.gave(allocation.getPoolId());
         String group = asked.equals(allocation.getPoolId()) ? "" : asked;
@@ -191,12 +198,12 @@ final class AllocationCache implements WatchListener {
                         .build();
     }
 
-    /** The cluster says that this holding is over. */
+    /** Removes an allocation that the cluster reports as released or expired. */
     synchronized void ended(Allocation allocation) {
         remove(key(allocation.getPoolId(), allocation.getIp()), 0, allocation.getGeneration());
     }
 
-    /* --------------- the watch --------------- */
+    /* --------------- Watch events --------------- */
 
     @Override
     public synchronized void snapshotBegins() {
@@ -251,7 +258,11 @@ final class AllocationCache implements WatchListener {
         });
     }
 
-    /** @param news done under the lock */
+    /**
+     * Applies a watch event and marks the watch as connected.
+     *
+     * @param news runs under the lock
+     */
     private void heard(Runnable news) {
         boolean isBack;
         synchronized (this) {
@@ -269,11 +280,12 @@ final class AllocationCache implements WatchListener {
         connected = false;
     }
 
-    /* --------------- rows --------------- */
+    /* --------------- Entries and indexes --------------- */
 
     /**
-     * What the last snapshot did not name is gone. But what this gateway was answered a node that is behind may not know yet:
-     * that is gone once the node's copy is younger than the answer, and it is not there.
+     * Removes the entries that the last snapshot did not contain and that {@code isConfirmedAbsent} accepts. A lagging
+     * node may not have an allocation from a recent response yet. Such an entry is removed only once the node's replica
+     * is fresher than that response and still lacks it.
      */
     private void dropUnnamed(Predicate<Row> isSure) {
         unconfirmed = false;
@@ -291,7 +303,7 @@ final class AllocationCache implements WatchListener {
     private void store(Row told) {
         String key = key(told.allocation());
         if (isOvertaken(endings.get(key), told.allocation(), told.instance())) {
-            return; // an answer that was overtaken by the news of its end
+            return; // The removal of this allocation arrived before this update.
         }
         Row known = byKey.get(key);
         Row kept = known == null ? told : told.with(known);
@@ -301,7 +313,7 @@ final class AllocationCache implements WatchListener {
         }
         byKey.put(key, kept);
         Row other = byKey.get(byHolder.getOrDefault(kept.holder(), key));
-        // The watch may still tell of what its holder had before.
+        // The watch may still deliver the holder's previous allocation.
         if (other == null || !other.isLater(kept)) {
             index(kept.holder(), key);
         }

@@ -4,15 +4,17 @@ import io.nexus.api.v1.Allocation;
 import java.time.Duration;
 
 /**
- * An allocation from the cache.
+ * An allocation from a {@link Gateway}'s cache, with its staleness at the time of the lookup. Immutable.
  *
- * @param ageMillis the cluster may have changed it since so long; -1: nobody said how old what was heard is
- * @param connected false: the cluster is away, and this is the last that was heard
- * @param left of the lease, by this machine's clock; negative: permanent
+ * @param allocation the allocation as the cluster last reported it
+ * @param ageMillis an upper bound on the cache's staleness, or -1 if unknown
+ * @param connected false if the watch is disconnected, so that the cache receives no changes
+ * @param left the remaining lease time by the local clock; negative for a permanent allocation
  */
 public record Cached(Allocation allocation, long ageMillis, boolean connected, Duration left) {
     static final Duration PERMANENT = Duration.ofSeconds(-1);
 
+    /** Returns true if the allocation never expires. */
     public boolean isPermanent() {
         return left.isNegative();
     }

@@ -21,24 +21,27 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster as a broadband gateway wants it: answers what it knows when the cluster is away, says how old that is,
- * keeps leases alive, and does later what could not be done now.
+ * Runs inside a BNG and keeps subscribers online while the cluster is unreachable.
  *
  * <ul>
- *   <li>Lookups come from a cache that a watch feeds: see {@link #find}.
- *   <li>{@link #allocate} and {@link #release} ask the cluster. If that is away, or takes longer than the settings'
- *       patience, an allocate is answered from the cache where the subscriber has something there. Everything else is
- *       queued, to be replayed in order of each holder under the same request ids. A full queue is a clear refusal.
- *   <li>{@link #keep} renews leases in time.
+ *   <li>{@link #find} reads a local cache that a watch keeps up to date, and reports its staleness.
+ *   <li>{@link #allocate} and {@link #release} call the cluster. If the cluster is unreachable or slower than
+ *       {@link GatewaySettings#patience}, an allocate returns the holder's cached allocation, if any. Other requests
+ *       that the cluster cannot serve are queued, and replayed in order for each holder with their original request
+ *       ids. A full queue refuses requests.
+ *   <li>{@link #keep} renews leases.
  * </ul>
  *
- * <p>The id of a pool group stands for a pool's everywhere here; what is answered names the pool.
+ * <p>A pool group's id can replace a pool id in every method. Returned allocations name the actual pool.
  *
- * <p>The queue is in memory: a gateway that is restarted has lost it. A lease is never used beyond the end that the
- * cluster gave it. Thread-safe; nothing blocks; futures complete on network threads or the client's timer.
+ * <p>The queue is in memory, so a restart loses it. The cache never serves a lease beyond its expiry.
+ *
+ * <p>Thread-safe and non-blocking. Futures complete on network threads or the client's timer, so continuations must not
+ * block. A failed request is a {@link Reply}, not an exception. Cancelling a future does not withdraw its request.
  */
 public final class Gateway implements AutoCloseable {
-    private static final Reply CLOSED = new Reply.Refused(Failure.CLIENT_CLOSED, "the gateway was closed");
+    private static final String CLOSED_MESSAGE = "The gateway is closed.";
+    private static final Reply CLOSED = new Reply.Refused(Failure.CLIENT_CLOSED, CLOSED_MESSAGE);
 
     private final NexusClient client;
     private final GatewaySettings settings;
@@ -46,7 +49,7 @@ public final class Gateway implements AutoCloseable {
     private final OfflineQueue queue;
     private final LeaseKeeper keeper;
     private final WatchFeed feed;
-    /** Allocates that were answered from the cache while they go on. */
+    /** Allocate calls that are still in flight after the cache supplied their reply. */
     private final UnderWay goingOn = new UnderWay();
 
     private final HolderOrder order = new HolderOrder();
@@ -54,7 +57,10 @@ public final class Gateway implements AutoCloseable {
     private final LongAdder refused = new LongAdder();
     private volatile boolean closed;
 
-    /** Begins to fill its cache at once. The client stays the caller's to close, after the gateway. */
+    /**
+     * Creates a gateway and starts filling its cache in the background. The caller still owns the client, and closes it
+     * after the gateway.
+     */
     public Gateway(NexusClient client, GatewaySettings settings) {
         this(client, settings, InstantSource.system());
     }
@@ -74,31 +80,45 @@ public final class Gateway implements AutoCloseable {
         look();
     }
 
-    /* --------------- what is known --------------- */
+    /* --------------- Cache lookups --------------- */
 
-    /** What the holder has, as it was last heard of; empty if nothing was, or its lease is over. */
+    /**
+     * Returns the holder's cached allocation, or empty if there is none or its lease has expired. Makes no network
+     * call.
+     */
     public Optional<Cached> find(Holder holder) {
         return Optional.ofNullable(cache.find(holder));
     }
 
-    /** Who has the address, or the prefix that begins with it. */
+    /**
+     * Returns the cached, unexpired allocation of an address, or of the prefix with that base address. Makes no network
+     * call.
+     *
+     * @param pool a pool or pool group id
+     */
     public Optional<Cached> findByAddress(String pool, String ip) {
         return Optional.ofNullable(cache.findByAddress(pool, ip));
     }
 
-    /** True while a watch is followed and the cache is complete. */
+    /** Returns true while the watch is connected and has completed a snapshot. */
     public boolean isCurrent() {
         return cache.isCurrent();
     }
 
+    /** Returns a snapshot of the cache, renewal and queue counters. */
     public GatewayStats stats() {
         return new GatewayStats(
                 cache.size(), cache.isCurrent(), cache.ageMillis(), keeper.kept(), queue.size(), refused.sum());
     }
 
-    /* --------------- what is asked for --------------- */
+    /* --------------- Requests --------------- */
 
-    /** Gives the subscriber an address: a new one, or what it has. */
+    /**
+     * Allocates an address or prefix, or returns the holder's existing one. A holder's requests run in order, and a
+     * request equal to its latest pending one shares that reply.
+     *
+     * @return a future of any of the four {@link Reply} variants
+     */
     public CompletableFuture<Reply> allocate(AllocateRequest given) {
         Holder holder = line(Holder.of(given));
         return order.next(holder, given, () -> allocate(given, holder));
@@ -122,7 +142,7 @@ public final class Gateway implements AutoCloseable {
         Cached known = known(asked);
         boolean mustWait = mustWait(holder);
         if (known != null && (mustWait || goingOn.has(holder))) {
-            return CompletableFuture.completedFuture(new Reply.FromCache(known)); // at once, a customer waits
+            return CompletableFuture.completedFuture(new Reply.FromCache(known)); // Do not keep the subscriber waiting.
         }
         if (mustWait) {
             return CompletableFuture.completedFuture(later(asked));
@@ -131,11 +151,14 @@ public final class Gateway implements AutoCloseable {
         if (known == null) {
             return outcome.thenApply(end -> now(end, asked));
         }
-        // With no node to follow the cluster is probably away; if it is not, the lease is extended all the same.
+        // Without a watch the cluster is probably unreachable, so do not wait. The call can still extend the lease.
         return inTime(outcome, asked, known.connected() ? settings.patience() : Duration.ZERO);
     }
 
-    /** The cluster's answer, or the cache's if the cluster lets the customer wait. The call goes on all the same. */
+    /**
+     * Replies with the cluster's response, or from the cache once the timeout has passed. The call continues either
+     * way.
+     */
     private CompletableFuture<Reply> inTime(
             CompletableFuture<Outcome<List<Allocation>>> outcome, Asked asked, Duration patience) {
         CompletableFuture<Boolean> isOver = new CompletableFuture<>();
@@ -152,8 +175,11 @@ public final class Gateway implements AutoCloseable {
     }
 
     /**
-     * Frees what the subscriber has. Names the generation that the cache knows, and at which gateway it is, where the
-     * caller names none: however late it is replayed, it never frees what was given later, or is used elsewhere since.
+     * Releases the holder's allocation and stops renewing it. If the request has no generation or gateway id, they are
+     * taken from the cached allocation. A delayed release therefore never frees a later allocation, or one that has
+     * moved to another BNG.
+     *
+     * @return a future of {@link Reply.Done}, {@link Reply.Queued} or {@link Reply.Refused}
      */
     public CompletableFuture<Reply> release(ReleaseRequest given) {
         keeper.leave(Holder.of(given));
@@ -186,8 +212,9 @@ public final class Gateway implements AutoCloseable {
     }
 
     /**
-     * What a release means once the allocates before it are done: what they gave. What the subscriber had already when they
-     * were, it may have from another gateway, where it is now: then it is what was known when the release was asked for.
+     * Chooses the target of a release that waited behind the holder's allocates. If this gateway created the cached
+     * allocation, or it is still the original target, the release targets it. Any other allocation may belong to a
+     * session on another BNG, so the release keeps the target that it had when it was submitted.
      */
     private ReleaseRequest behind(ReleaseRequest given, ReleaseRequest asked) {
         Row now = cache.row(Holder.of(given));
@@ -200,14 +227,19 @@ public final class Gateway implements AutoCloseable {
                 && asked.getPoolId().equals(allocation.getPoolId());
     }
 
-    /** For a release that comes late: without a generation it could free what another gateway gave meanwhile. */
+    /**
+     * Sends a delayed release only if it has a generation. Without one it could free a later allocation of another BNG.
+     */
     private CompletableFuture<Outcome<List<Allocation>>> freedIfNamed(ReleaseRequest request) {
         return request.getGeneration() == 0
                 ? CompletableFuture.completedFuture(new Outcome.Success<>(List.of()))
                 : freed(request);
     }
 
-    /** The release of what is known: by its pool's id, because generations of different pools do not compare. */
+    /**
+     * Pins a release to the cached allocation. It uses the pool's id, because generations are comparable only within a
+     * pool.
+     */
     private static ReleaseRequest exactly(ReleaseRequest given, String requestId, @Nullable Row known) {
         ReleaseRequest.Builder request = given.toBuilder().setRequestId(requestId);
         long asked = given.getGeneration();
@@ -226,42 +258,43 @@ public final class Gateway implements AutoCloseable {
     }
 
     /**
-     * Renews the lease that the holder has, or is asking for just now, whenever half of it is over, until it ends. What the
-     * holder is given later by another gateway is that one's to renew.
+     * Keeps renewing the holder's current lease, or the one that it is requesting, whenever half of the lease time has
+     * passed. A later allocation that the holder gets through another BNG is not renewed.
      *
-     * @param ttlSeconds of each renewal; 0: the pool's default
-     * @return completes when the lease was lost: its time was over, or somebody else ended it; also if there is none.
-     *     Cancelled when this gateway releases or leaves it, or is closed
+     * @param ttlSeconds the lease time of each renewal, or 0 for the pool's default
+     * @return a future that completes when the lease has expired, another client has released it, or there is none; the
+     *     BNG should then end the subscriber's session. {@link #release}, {@link #leave} and {@link #close} cancel it.
      */
     public CompletableFuture<Void> keep(Holder holder, long ttlSeconds) {
         CompletableFuture<Void> lost = keeper.keep(holder, ttlSeconds);
         if (closed) {
-            keeper.close(); // it may have come after the others were left
+            keeper.close(); // A concurrent close() may have missed this lease.
         }
         return lost;
     }
 
-    /** Leaves the holder's lease to end by itself. */
+    /** Stops renewing the holder's lease without releasing it, and cancels the future from {@link #keep}. */
     public void leave(Holder holder) {
         keeper.leave(holder);
     }
 
     /**
-     * Ends the watch and the renewals; what is queued ends as not done, or as unknown where it was sent. Requests that come
-     * later are refused. The client stays open. Does not wait.
+     * Stops the watch and the renewals without waiting. Queued requests end as {@link Outcome.NotDone}, or as
+     * {@link Outcome.Unknown} if they may have been applied. Later requests are refused with CLIENT_CLOSED. The client
+     * stays open.
      */
     @Override
     public void close() {
         closed = true;
         feed.close();
-        cache.interrupted("the gateway was closed");
+        cache.interrupted(CLOSED_MESSAGE);
         keeper.close();
-        queue.close("the gateway was closed");
+        queue.close(CLOSED_MESSAGE);
     }
 
-    /* --------------- now or later --------------- */
+    /* --------------- Ordering and queueing --------------- */
 
-    /** Under which name its requests follow each other, by whatever id it asks. */
+    /** Returns the key that orders a holder's requests, whether they name the pool or a pool group. */
     private Holder line(Holder asked) {
         return cache.names(asked).stream().filter(this::isBusy).findFirst().orElseGet(() -> cache.inPool(asked));
     }
@@ -270,7 +303,7 @@ public final class Gateway implements AutoCloseable {
         return order.has(line) || goingOn.has(line) || queue.holds(line);
     }
 
-    /** True while it is not known what the holder will have. */
+    /** Returns true while the holder has a pending request, which may change its allocation. */
     private boolean isAsking(Holder holder) {
         return cache.names(holder).stream().anyMatch(this::isBusy);
     }
@@ -289,14 +322,17 @@ public final class Gateway implements AutoCloseable {
         return known == null ? later(asked) : new Reply.FromCache(known);
     }
 
-    /** What the cache can answer an allocate with. */
+    /** Returns the cached allocation that can serve an allocate. Returns null for a release, or if one is queued. */
     private @Nullable Cached known(Asked asked) {
         return asked.given() instanceof ReleaseRequest || queue.releases(asked.holder())
                 ? null
                 : cache.find(asked.holder());
     }
 
-    /** Behind what the holder asked for before; or because the cluster, or the pool, is known to be away. */
+    /**
+     * Returns true if a request must queue, because the holder has queued requests or the pool or cluster is
+     * unavailable.
+     */
     private boolean mustWait(Holder holder) {
         return queue.holds(holder) || queue.isAway(holder.pool()) || (!cache.isCurrent() && queue.size() > 0);
     }
@@ -307,12 +343,13 @@ public final class Gateway implements AutoCloseable {
             refused.increment();
             return new Reply.Refused(
                     Reply.QUEUE_FULL,
-                    "the cluster is away and " + settings.queueMax() + " requests wait for it already");
+                    "The cluster is unreachable and the offline queue is full (" + settings.queueMax()
+                            + " requests). Retry later, or raise queueMax.");
         }
         return queued;
     }
 
-    /** From time to time: what waits is tried, what is due is renewed. */
+    /** Replays queued requests and renews due leases, then schedules the next run. */
     private void look() {
         if (!closed) {
             queue.pump();

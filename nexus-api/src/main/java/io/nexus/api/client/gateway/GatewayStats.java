@@ -1,13 +1,13 @@
 package io.nexus.api.client.gateway;
 
 /**
- * A gateway as it is now.
+ * A snapshot of a {@link Gateway}'s state.
  *
- * @param cached allocations in the cache
- * @param current a watch is followed and the cache is complete
- * @param ageMillis what is cached is at most so old; -1: nobody said
- * @param kept leases that are renewed
- * @param queued requests that wait for the cluster
- * @param refused requests refused since the start because the queue was full
+ * @param cached the number of cached allocations
+ * @param current whether the watch is connected and has completed a snapshot
+ * @param ageMillis an upper bound on the cache's staleness, or -1 if unknown
+ * @param kept the number of leases that the gateway keeps renewing
+ * @param queued the number of queued requests
+ * @param refused the total number of requests refused because the queue was full
  */
 public record GatewayStats(int cached, boolean current, long ageMillis, int kept, int queued, long refused) {}

@@ -6,9 +6,12 @@ import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.ReleaseRequest;
 
 /**
- * Who holds something in a pool: what makes an allocation one's own.
+ * Identifies the holder of an allocation. A holder has at most one allocation in a pool. Immutable.
  *
- * @param pool or the group by whose id it was asked for
+ * @param subscriber the subscriber id, normalized with {@link SubscriberIds#kept}
+ * @param pool the id of the pool, or of the pool group in the request
+ * @param duid the DHCPv6 DUID in any notation, normalized to hex digits; empty if there is none
+ * @param iaid the DHCPv6 identity association id, or 0
  */
 public record Holder(String subscriber, String pool, String duid, int iaid) {
     public Holder {
@@ -16,12 +19,12 @@ public record Holder(String subscriber, String pool, String duid, int iaid) {
         duid = duid.isEmpty() ? duid : SubscriberIds.bareHex(duid);
     }
 
-    /** A subscriber that is known by its id alone. */
+    /** Returns the holder for a subscriber without a DUID or IAID. */
     public static Holder of(String subscriber, String pool) {
         return new Holder(subscriber, pool, "", 0);
     }
 
-    /** The same with another pool or group. */
+    /** Returns a copy for another pool or pool group. */
     Holder in(String other) {
         return new Holder(subscriber, other, duid, iaid);
     }

@@ -7,15 +7,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * One request after the other of each holder: the next is begun once the one before it was replied to, however it ended.
- * Who asks for the same again while that waits gets the same reply. Thread-safe; no lock is held while a request begins.
+ * Runs each holder's requests one at a time: a request starts once the previous one has a reply or has failed. A
+ * request equal to the holder's latest pending one shares its reply. Thread-safe. No lock is held while a request
+ * starts.
  */
 final class HolderOrder {
     private final Map<Holder, Turn> last = new HashMap<>();
 
     private record Turn(Message given, CompletableFuture<Reply> reply) {}
 
-    /** @param given what is asked for, as the caller gave it */
+    /**
+     * Runs a request after the holder's earlier ones.
+     *
+     * @param given the application's message, used to detect duplicates
+     */
     CompletableFuture<Reply> next(Holder holder, Message given, Supplier<CompletableFuture<Reply>> request) {
         Turn turn = new Turn(given, new CompletableFuture<>());
         Turn before;
@@ -41,7 +46,7 @@ final class HolderOrder {
         return turn.reply.copy();
     }
 
-    /** True while a request of the holder was not replied to. */
+    /** Returns true while a request of the holder has no reply yet. */
     synchronized boolean has(Holder holder) {
         return last.containsKey(holder);
     }

@@ -15,12 +15,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
- * Renews the leases that it is told to keep once half of their time is over (T1 of RFC 2131, 4.4.5), and again at each
- * look until it works: the other half is there for that. What is kept is one generation: another one that the holder was
- * given since is kept in its place only if this gateway asked for it. A lease that is over is kept no longer. Thread-safe.
+ * Renews tracked leases once half of their time has passed (T1 in RFC 2131, section 4.4.5), and retries at every poll
+ * during the second half. It tracks one allocation generation per holder, and switches to a later one only if this
+ * gateway requested it. Tracking ends when the lease is lost. Thread-safe.
  */
 final class LeaseKeeper {
-    /** So many are renewed at a time: after a long absence all leases are due at once. */
+    /** Limits concurrent renewals, because all leases are due at once after a long outage. */
     private static final int UNDER_WAY_MAX = 64;
 
     private final NexusClient client;
@@ -31,11 +31,11 @@ final class LeaseKeeper {
     private final RenewalTurns turns = new RenewalTurns(UNDER_WAY_MAX);
 
     /**
-     * What is kept.
+     * A lease that is being renewed.
      *
-     * @param ttl in seconds; 0: the pool's default
-     * @param generation in its pool; 0: what the holder is asking for
-     * @param lost completes when it is over, is cancelled when it is left
+     * @param ttl the lease time in seconds, or 0 for the pool's default
+     * @param generation the allocation's generation in its pool, or 0 while the holder's request is pending
+     * @param lost completes when the lease is lost, and is cancelled when tracking stops
      */
     private record Kept(long ttl, String pool, long generation, CompletableFuture<Void> lost) {
         boolean is(Allocation allocation) {
@@ -47,7 +47,11 @@ final class LeaseKeeper {
         }
     }
 
-    /** @param isAsking whether requests of the holder are under way or wait: what it has may be something else soon */
+    /**
+     * Creates a renewer without leases.
+     *
+     * @param isAsking tests whether a holder has a request in flight or queued, which may change its allocation
+     */
     LeaseKeeper(NexusClient client, AllocationCache cache, InstantSource clock, Predicate<Holder> isAsking) {
         this.client = client;
         this.cache = cache;
@@ -56,9 +60,9 @@ final class LeaseKeeper {
     }
 
     /**
-     * Who keeps what is kept already hears of the same end.
+     * Starts tracking the holder's lease. If it is already tracked, this returns the same future.
      *
-     * @param ttl in seconds; 0: the pool's default
+     * @param ttl the lease time in seconds, or 0 for the pool's default
      */
     CompletableFuture<Void> keep(Holder holder, long ttl) {
         Cached cached = isAsking.test(holder) ? null : cache.find(holder);
@@ -70,13 +74,13 @@ final class LeaseKeeper {
         return now.lost;
     }
 
-    /** An allocate of this gateway was answered so. */
+    /** Switches a tracked holder to the allocation that this gateway has just received. */
     void given(Allocation allocation) {
         cache.names(Holder.of(allocation))
                 .forEach(name -> kept.computeIfPresent(name, (holder, keep) -> keep.now(allocation)));
     }
 
-    /** Whether it is kept by the pool's id or by a group's. */
+    /** Stops tracking the holder's lease, whether it is tracked under a pool id or a pool group id. */
     void leave(Holder holder) {
         cache.names(holder).forEach(this::forget);
     }
@@ -94,7 +98,7 @@ final class LeaseKeeper {
         }
     }
 
-    /** Renews nothing any more. */
+    /** Stops all renewals. */
     void close() {
         kept.keySet().forEach(this::forget);
         turns.plan(List.of());
@@ -104,7 +108,7 @@ final class LeaseKeeper {
         return kept.size();
     }
 
-    /** Renews what is due, as fast as the cluster answers. Does not wait. */
+    /** Starts the due renewals without blocking. Each response starts the next one. */
     void look() {
         List<Allocated> due = new ArrayList<>();
         kept.forEach((holder, keep) -> {
@@ -119,11 +123,11 @@ final class LeaseKeeper {
         begin();
     }
 
-    /** The holder has something else than what is kept, or nothing. */
+    /** Handles a tracked lease that does not match a valid allocation in the cache. */
     private void follow(Holder holder, Kept keep) {
         Row row = cache.row(holder);
         if (isAsking.test(holder) || (row != null && keep.is(row.allocation()))) {
-            return; // it may be given the same again
+            return; // The holder may get the same allocation again.
         }
         if (row != null && keep.generation == 0) {
             kept.replace(holder, keep, keep.now(row.allocation()));
@@ -145,15 +149,15 @@ final class LeaseKeeper {
     }
 
     private boolean isDue(Allocation allocation) {
-        long now = clock.instant().getEpochSecond();
+        long nowSeconds = clock.instant().getEpochSecond();
         long half = (allocation.getExpiresAt() - allocation.getLastRenewed()) / 2;
-        return allocation.getExpiresAt() != 0 && allocation.getExpiresAt() - now <= half;
+        return allocation.getExpiresAt() != 0 && allocation.getExpiresAt() - nowSeconds <= half;
     }
 
     private void renew(Holder holder, Allocation allocation, long ttl) {
         RenewRequest request = RenewRequest.newBuilder()
                 .setSubscriberId(holder.subscriber())
-                .setPoolId(allocation.getPoolId()) // generations of different pools do not compare
+                .setPoolId(allocation.getPoolId()) // Generations are per pool.
                 .setDuid(holder.duid())
                 .setIaid(holder.iaid())
                 .setTtlSeconds(ttl)

@@ -18,43 +18,49 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests that could not be done, in their order for each holder; between holders there is none, nor between the pools of
- * one subscriber. The first of a holder is sent until its outcome is known or its retry has expired, always under the same request id, then the
- * next. A pool that could not be served last is asked with one request at a time, each time another holder's, to see
- * whether it is back: pools have different owners, and one that is lost must not hold up the others.
+ * Queues requests that the cluster could not serve, and replays them in order for each holder. There is no order
+ * between holders, or between the pools of one subscriber. A holder's first request is resent with the same request id
+ * until its outcome is known or its retry has expired.
  *
- * <p>Bounded by a number of requests. In memory: what is queued is lost with the process. Thread-safe; nothing blocks, and
- * no lock is held while a request is sent or a future completed.
+ * <p>An unavailable pool is probed with one request at a time, rotating between holders. Pools have different leaders,
+ * so one unavailable pool must not delay the others.
+ *
+ * <p>The queue is bounded and in memory, so it is lost with the process. Thread-safe and non-blocking. No lock is held
+ * while a request is sent or a future completes.
  */
 final class OfflineQueue {
     private final int requestsMax;
     private final int parallelMax;
     private final Map<Holder, Deque<Entry>> byHolder = new LinkedHashMap<>();
-    /** Whether the last request of a pool was served. */
+    /** Records for each pool whether its last request was served. */
     private final Map<String, Boolean> served = new HashMap<>();
 
     private final Map<String, Integer> underWayByPool = new HashMap<>();
     private final Map<String, Integer> waitingByPool = new HashMap<>();
     private int size;
     private int underWay;
-    /** Why nothing is taken in or sent any more; null while it is. */
+    /** The message with which the queue was closed, or null while it is open. */
     private @Nullable String closed;
 
-    /** @param parallelMax requests sent at a time, once the cluster is back */
+    /**
+     * Creates an empty queue.
+     *
+     * @param parallelMax the maximum number of requests in flight
+     */
     OfflineQueue(int requestsMax, int parallelMax) {
         this.requestsMax = requestsMax;
         this.parallelMax = parallelMax;
     }
 
-    /** Sends the request, under the same id each time. */
+    /** Sends a request, with the same request id each time. */
     interface Request extends Supplier<CompletableFuture<Outcome<List<Allocation>>>> {}
 
     /**
-     * Something that was asked for.
+     * A request that can be queued.
      *
-     * @param given the message as the caller gave it
-     * @param requestId under which it is sent
-     * @param perhapsDone it was sent before, and nobody knows what came of it
+     * @param given the application's message, used to detect duplicates
+     * @param requestId the id that every attempt uses
+     * @param perhapsDone whether an earlier attempt had an unknown outcome
      */
     record Asked(Holder holder, Message given, String requestId, Request request, boolean perhapsDone) {
         Asked(Holder holder, Message given, String requestId, Request request) {
@@ -83,10 +89,10 @@ final class OfflineQueue {
     }
 
     /**
-     * Takes the request in. A customer that asks again and again is one request: what waits as its last is not taken a
-     * second time. After the end it is not taken in, and its outcome is there at once.
+     * Queues a request. A request equal to the holder's last queued one shares that entry, so a subscriber's
+     * retransmissions take one slot. A closed queue returns a reply whose outcome is already complete.
      *
-     * @return null if there is no room
+     * @return null if the queue is full
      */
     synchronized Reply.@Nullable Queued offer(Asked asked) {
         String why = closed;
@@ -111,22 +117,22 @@ final class OfflineQueue {
         return new Reply.Queued(entry.asked.requestId, entry.outcome);
     }
 
-    /** A request for the pool was not served just now. */
+    /** Records that a request for the pool was not served. */
     synchronized void notServed(String pool) {
         served.put(pool, false);
     }
 
-    /** True while requests for the pool wait because it could not be served last. */
+    /** Returns true if the pool has queued requests and its last request was not served. */
     synchronized boolean isAway(String pool) {
         return waitingByPool.containsKey(pool) && Boolean.FALSE.equals(served.get(pool));
     }
 
-    /** True while requests of the holder wait: a further one must wait behind them. */
+    /** Returns true if the holder has queued requests, so that a new one must queue behind them. */
     synchronized boolean holds(Holder holder) {
         return byHolder.containsKey(holder);
     }
 
-    /** True while one of them is a release: what the holder has is not given out again. */
+    /** Returns true if the holder has a queued release, so that the cache must not serve its allocation. */
     synchronized boolean releases(Holder holder) {
         Deque<Entry> requests = byHolder.get(holder);
         return requests != null && requests.stream().anyMatch(entry -> entry.asked.given instanceof ReleaseRequest);
@@ -136,7 +142,9 @@ final class OfflineQueue {
         return size;
     }
 
-    /** Sends what may be sent now. Called when the cluster may be back, and from time to time. */
+    /**
+     * Sends every request that may be sent now. Called periodically and whenever the cluster may have become reachable.
+     */
     void pump() {
         for (Entry entry : begin()) {
             entry.asked.request.get().whenComplete((outcome, thrown) -> settled(entry, outcome));
@@ -161,7 +169,11 @@ final class OfflineQueue {
         return begun;
     }
 
-    /** @param outcome null: the request failed on a fault of ours, and counts as not done */
+    /**
+     * Removes a finished request, or moves its holder to the back for a retry.
+     *
+     * @param outcome null after an internal error, which counts as not served
+     */
     private void settled(Entry entry, @Nullable Outcome<List<Allocation>> outcome) {
         boolean done = outcome instanceof Outcome.Success
                 || outcome instanceof Outcome.Rejected
@@ -208,7 +220,7 @@ final class OfflineQueue {
         counts.computeIfPresent(pool, (id, count) -> count == 1 ? null : count - 1);
     }
 
-    /** What still waits ends as not done, or as unknown where it may be: nobody sends it any more. */
+    /** Stops sending. Queued requests end as NotDone, or as Unknown if they may have been applied. */
     void close(String why) {
         List<Entry> left = new ArrayList<>();
         synchronized (this) {

@@ -10,13 +10,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Which pools groups stand for, as the watch tells it, and so what a gateway watches: its pools, those of the groups among
- * them, and the groups themselves. A pool that left its group is watched on: what subscribers have there they keep. So is one
- * that gave this gateway something, whatever it was asked by: nobody else would tell of its end. Thread-safe.
+ * Tracks pool group definitions from the watch, and derives the gateway's watch filter: the configured pools, the pools
+ * of the configured groups, and all group definitions. A pool that leaves a group stays watched, because subscribers
+ * keep their allocations in it. Any pool that this gateway allocates from is watched too, or the cache would miss the
+ * release. Thread-safe.
  */
 final class PoolGroups {
     private static final String GROUPS = "/nexus/groups";
-    /** With the groups as many names as a watch takes; beyond that everything is watched. */
+    /** A watch accepts this many pools besides the groups prefix. With more pools, the gateway watches all of them. */
     private static final int POOLS_MAX = 999;
 
     private static final WatchRequest EVERYTHING = WatchRequest.newBuilder()
@@ -30,31 +31,35 @@ final class PoolGroups {
     private final Set<String> further = new LinkedHashSet<>();
     private volatile WatchRequest filter = EVERYTHING;
 
-    /** @param named pools and groups; empty: all */
+    /**
+     * Creates a tracker that knows no groups yet.
+     *
+     * @param named the configured pools and pool groups, or empty for all
+     */
     PoolGroups(List<String> named) {
         this.named = new LinkedHashSet<>(named);
         learnt();
     }
 
-    /** What is to be watched as far as groups are known: the same object while it is the same. */
+    /** Returns the current watch filter, which is the same object until it changes. */
     WatchRequest filter() {
         return filter;
     }
 
-    /** The group's pools in their order; none: there is no such group. */
+    /** Returns a group's pools in order, or an empty list if the group is unknown. */
     synchronized List<String> pools(String group) {
         Group known = byId.get(group);
         return known == null ? List.of() : known.getPoolsList();
     }
 
-    /** The pool gave this gateway something. */
+    /** Adds a pool that this gateway has allocated from to the filter. */
     synchronized void gave(String pool) {
         if (!named.isEmpty() && !named.contains(pool) && further.add(pool)) {
             learnt();
         }
     }
 
-    /* --------------- the watch --------------- */
+    /* --------------- Watch events --------------- */
 
     synchronized void snapshotBegins() {
         toldInSnapshot.clear();

@@ -12,22 +12,26 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whose lease is renewed next. Pools take turns, and in each the lease that ends first comes first. A pool that was not served
- * last has one renewal at a time, to see whether it is back: its owner's absence must not cost the customers of other pools
- * their leases. Thread-safe.
+ * Chooses the next lease to renew: round-robin between pools, and earliest expiry first within a pool. An unavailable
+ * pool is probed with one renewal at a time, so that it cannot use up the in-flight limit and let other pools' leases
+ * expire. Thread-safe.
  */
 final class RenewalTurns {
     private final int underWayMax;
     private final Map<Holder, Pool> underWay = new HashMap<>();
-    /** The one that had its turn last at the end. */
+    /** Pools in round-robin order, with the most recently chosen last. */
     private final Map<String, Pool> pools = new LinkedHashMap<>();
 
-    /** @param underWayMax renewals at a time */
+    /**
+     * Creates an empty scheduler.
+     *
+     * @param underWayMax the maximum number of renewals in flight
+     */
     RenewalTurns(int underWayMax) {
         this.underWayMax = underWayMax;
     }
 
-    /** Who has what. */
+    /** A lease that is due for renewal. */
     record Allocated(Holder holder, Allocation allocation) {}
 
     private static final class Pool {
@@ -41,7 +45,7 @@ final class RenewalTurns {
         }
     }
 
-    /** What is due, in the place of what was. */
+    /** Replaces the set of due leases. Renewals in flight are not scheduled again. */
     synchronized void plan(List<Allocated> due) {
         pools.values().forEach(pool -> pool.due.clear());
         due.stream()
@@ -53,7 +57,10 @@ final class RenewalTurns {
         pools.values().removeIf(pool -> pool.due.isEmpty() && pool.underWay == 0);
     }
 
-    /** Null if nothing may be renewed now. Each is to be {@link #ended}. */
+    /**
+     * Returns the next holder to renew, or null if none may start now. The caller must report each result to
+     * {@link #ended}.
+     */
     synchronized @Nullable Holder next() {
         Iterator<Pool> turns = underWay.size() < underWayMax
                 ? pools.values().iterator()
@@ -72,7 +79,11 @@ final class RenewalTurns {
         return null;
     }
 
-    /** @param isServed the cluster answered, if only with a no */
+    /**
+     * Records the end of a renewal.
+     *
+     * @param isServed whether the cluster responded, even with a rejection
+     */
     synchronized void ended(Holder holder, boolean isServed) {
         Pool pool = underWay.remove(holder);
         if (pool != null) {

@@ -3,13 +3,13 @@ package io.nexus.api.client.gateway;
 import io.nexus.api.v1.Allocation;
 
 /**
- * What the cache knows of an address. Immutable.
+ * The cached state of one address. Immutable.
  *
- * @param instance life of the pool; 0: not known, an own answer does not say it
- * @param round of the last snapshot, or own answer during it, that named the key
- * @param group by whose id its holder got it last; empty: by the pool's, or not known
- * @param isOwn an allocate of this gateway made it; else the holder may have it from another one
- * @param answeredNanos when this gateway was told of it in an answer; 0: it was only watched
+ * @param instance the pool instance, or 0 if unknown; responses do not include it
+ * @param round the number of the snapshot during or after which the entry was last updated
+ * @param group the pool group through which the holder last got the address; empty if none or unknown
+ * @param isOwn whether an allocate of this gateway created the allocation; otherwise it may belong to another BNG
+ * @param answeredNanos when a response last reported the allocation, or 0 if only the watch did
  */
 record Row(Allocation allocation, int instance, long round, String group, boolean isOwn, long answeredNanos) {
     Holder holder() {
@@ -20,7 +20,7 @@ record Row(Allocation allocation, int instance, long round, String group, boolea
         return group.isEmpty() ? holder() : holder().in(group);
     }
 
-    /** This, which was told now, with what was known. */
+    /** Merges this incoming entry with the cached entry for the same address. */
     Row with(Row known) {
         Row newer = isNewer(known) ? this : known;
         boolean isSame = holder().equals(known.holder());
@@ -35,7 +35,7 @@ record Row(Allocation allocation, int instance, long round, String group, boolea
                 answeredNanos == 0 ? known.answeredNanos : answeredNanos);
     }
 
-    /** Of another address of the same holder. */
+    /** Returns true if this allocation is newer than the same holder's allocation of another address. */
     boolean isLater(Row other) {
         int lives = compareLives(instance, other.instance);
         return lives > 0 || (lives == 0 && allocation.getGeneration() > other.allocation.getGeneration());
@@ -53,7 +53,7 @@ record Row(Allocation allocation, int instance, long round, String group, boolea
         return told.getExpiresAt() == 0 || (known.getExpiresAt() != 0 && told.getExpiresAt() >= known.getExpiresAt());
     }
 
-    /** Equal, too, if one of them is not known. */
+    /** Compares two pool instances. An unknown instance (0) equals any other. */
     static int compareLives(int one, int other) {
         return one == 0 || other == 0 ? 0 : Integer.compareUnsigned(one, other);
     }

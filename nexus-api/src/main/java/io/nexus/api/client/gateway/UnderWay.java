@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What has not come to its end yet, by holder. Thread-safe. */
+/** Tracks each holder's calls that continue in the background after the cache supplied their reply. Thread-safe. */
 final class UnderWay {
     private final Map<Holder, CompletableFuture<?>> ends = new ConcurrentHashMap<>();
 
@@ -15,10 +15,10 @@ final class UnderWay {
 
     boolean has(Holder holder) {
         CompletableFuture<?> all = ends.get(holder);
-        return all != null && !all.isDone(); // whoever waited for the end may look before it is taken out
+        return all != null && !all.isDone(); // A continuation can run before the entry is removed.
     }
 
-    /** Completes when nothing of the holder's is under way of what is now, however it ended. */
+    /** Returns a future that completes once the holder's current calls have finished, with any result. */
     CompletableFuture<Boolean> end(Holder holder) {
         CompletableFuture<?> all = ends.get(holder);
         return all == null ? CompletableFuture.completedFuture(true) : all.handle((value, thrown) -> true);

@@ -1,7 +1,9 @@
 /**
- * What a gateway keeps of the cluster so that its customers do not notice when the cluster is away: a cache that a watch
- * feeds, leases that are renewed in time, and a bounded queue of what could not be done. Thread-safe; nothing blocks.
- * State is touched under the lock of its class, which is never held while foreign code runs.
+ * Keeps a BNG's subscribers online during a cluster outage, with an allocation cache fed by a watch, lease renewal and
+ * a bounded offline queue. Start with {@link io.nexus.api.client.gateway.Gateway}.
+ *
+ * <p>All classes are thread-safe and non-blocking. Each guards its state with its own lock, and never holds it while
+ * application code runs.
  */
 @NullMarked
 package io.nexus.api.client.gateway;

@@ -13,9 +13,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the names that the caller gave into nodes, each address of a name into one, on a thread of its own because the
- * system's resolver blocks. Looks again when a call found no node that answers, at most every few seconds. An address
- * that a name has lost stays known: its node is asked last as long as it does not answer. Thread-safe.
+ * Resolves the configured host names and adds one node per address. It uses its own thread, because the system resolver
+ * blocks. When all nodes fail, it resolves again, at most every five seconds. An address that disappears from DNS stays
+ * known, but its node is tried last while it fails. Thread-safe.
  */
 public final class NameLookup implements AutoCloseable {
     private static final long AGAIN_SECONDS = 5;
@@ -26,7 +26,7 @@ public final class NameLookup implements AutoCloseable {
     private final @Nullable ScheduledExecutorService thread;
     private volatile String problem = "";
 
-    /** @param servers literal addresses are known when this returns, names a little later */
+    /** Adds literal addresses to {@code nodes} immediately, and starts resolving host names in the background. */
     public NameLookup(List<HostAndPort> servers, NodeSet nodes) {
         this.nodes = nodes;
         servers.stream().filter(HostAndPort::isLiteral).forEach(nodes::add);
@@ -41,12 +41,12 @@ public final class NameLookup implements AutoCloseable {
         again(0);
     }
 
-    /** No node that is known answers: perhaps the names have others by now. Does not wait. */
+    /** Schedules another resolution unless one is pending. Does not block. */
     public void again() {
         again(AGAIN_SECONDS);
     }
 
-    /** What went wrong last; empty if nothing did. */
+    /** Returns the error of the last resolution, or an empty string. */
     public String problem() {
         return problem;
     }
@@ -57,7 +57,7 @@ public final class NameLookup implements AutoCloseable {
             try {
                 on.schedule(this::lookUp, seconds, TimeUnit.SECONDS);
             } catch (RejectedExecutionException closed) {
-                problem = "the client is closed";
+                problem = "The client is closed.";
             }
         }
     }
@@ -68,13 +68,13 @@ public final class NameLookup implements AutoCloseable {
         for (HostAndPort name : names) {
             try {
                 InetAddress[] addresses = InetAddress.getAllByName(name.host());
-                // Stable order, the shorter family first: what listens on one family only is mostly IPv4.
+                // A stable sort puts IPv4 first, because a single-stack node usually listens on IPv4.
                 Arrays.sort(addresses, Comparator.comparingInt(address -> address.getAddress().length));
                 for (InetAddress address : addresses) {
                     nodes.add(new HostAndPort(address.getHostAddress(), name.port()));
                 }
             } catch (UnknownHostException e) {
-                failed = "no address for the name " + name.host();
+                failed = "The host name " + name.host() + " does not resolve.";
             }
         }
         problem = failed;

@@ -3,18 +3,18 @@ package io.nexus.api.client.node;
 import java.util.function.DoubleSupplier;
 
 /**
- * How a node has been doing for this client: a moving average of its latency, and after failures in a row a time during
- * which others are asked first, doubling with each failure and jittered so that many clients do not come back together
- * (exponential back-off with jitter: AWS Architecture Blog, "Exponential Backoff And Jitter", 2015).
+ * Tracks one node's health as this client sees it: a moving average of its latency, and a period after a failure during
+ * which other nodes are preferred. The period doubles with each consecutive failure, and is jittered so that clients do
+ * not return together (AWS Architecture Blog, "Exponential Backoff And Jitter", 2015).
  *
- * <p>Times are of {@link System#nanoTime}. Thread-safe; nothing blocks.
+ * <p>Times are {@link System#nanoTime} values. Thread-safe and non-blocking.
  */
 final class NodeHealth {
     private static final long AVOID_NANOS_MIN = 100_000_000L;
     private static final long AVOID_NANOS_MAX = 10_000_000_000L;
     private static final int DOUBLINGS_MAX = 7;
     private static final long HALVED_NANOS = 10_000_000_000L;
-    /** Weight of the newest latency. */
+    /** The weight of the newest sample in the moving average. */
     private static final double NEWEST = 0.2;
 
     private final DoubleSupplier random;
@@ -25,12 +25,16 @@ final class NodeHealth {
     private long answeredNanos;
     private double latencyNanos;
 
-    /** @param random from 0 to below 1 */
+    /**
+     * Creates the state of a healthy node.
+     *
+     * @param random supplies values from 0 (inclusive) to 1 (exclusive)
+     */
     NodeHealth(DoubleSupplier random) {
         this.random = random;
     }
 
-    /** The node answered, if only with a refusal. */
+    /** Records a response, which may be an error. */
     synchronized void answered(long nowNanos, long tookNanos) {
         failuresInARow = 0;
         avoided = false;
@@ -39,9 +43,9 @@ final class NodeHealth {
     }
 
     /**
-     * The node did not answer: no connection, or no word in time. While it is avoided, what was asked before the last
-     * failure failed with it: a connection that breaks with a thousand calls is one failure. What times out later is
-     * another one: the node is still silent.
+     * Records a connection failure or a timeout. While the node is avoided, calls that began before the last failure
+     * are ignored, so a connection that breaks with a thousand calls counts once. A call that times out after that
+     * period counts again, because the node is still unresponsive.
      */
     synchronized void failed(long nowNanos, long tookNanos) {
         boolean askedBefore = failuresInARow > 0 && nowNanos - tookNanos - failedNanos < 0;
@@ -54,7 +58,7 @@ final class NodeHealth {
         avoid(nowNanos, nanos / 2 + (long) (nanos / 2.0 * random.getAsDouble()));
     }
 
-    /** The node itself asked to be left alone for so long. */
+    /** Avoids the node for at least the given time. */
     synchronized void avoid(long nowNanos, long nanos) {
         long until = nowNanos + nanos;
         if (!avoided || until - avoidUntilNanos > 0) {
@@ -63,12 +67,15 @@ final class NodeHealth {
         }
     }
 
-    /** For how long others are asked first; 0: it is as good as any. */
+    /** Returns the remaining time for which other nodes are preferred, or 0. */
     synchronized long avoidedNanos(long nowNanos) {
         return avoided ? Math.max(0, avoidUntilNanos - nowNanos) : 0;
     }
 
-    /** 0 before the first answer. Halves every ten seconds without one: who was slow once gets another chance. */
+    /**
+     * Returns the average latency, or 0 before the first response. The value halves every ten seconds without a
+     * response, so that a node that was slow is tried again.
+     */
     synchronized long latencyNanos(long nowNanos) {
         long halvings = (nowNanos - answeredNanos) / HALVED_NANOS;
         return (long) latencyNanos >> Math.min(40, Math.max(0, halvings));

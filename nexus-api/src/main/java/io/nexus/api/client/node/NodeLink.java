@@ -9,17 +9,22 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** One node as this client meets it: one connection, made when first needed and given up when idle. Thread-safe. */
+/**
+ * The client's channel to one node, with that node's health and counters. The channel connects on first use and
+ * disconnects when idle. Thread-safe.
+ */
 public final class NodeLink {
-    /** Message size that the nodes may answer with: a long list of pools. */
+    /** The maximum response size, which must fit a long list of pools. */
     private static final int ANSWER_BYTES_MAX = 16 << 20;
 
     private static final long IDLE_MINUTES = 5;
-    /** The nodes permit no shorter one; attempts have deadlines of their own, so this only clears dead connections. */
+    /**
+     * Nodes reject more frequent pings. Attempts have their own deadlines, so keepalive only clears dead connections.
+     */
     private static final long KEEPALIVE_SECONDS = 35;
 
     private static final long KEEPALIVE_TIMEOUT_SECONDS = 5;
-    /** Stands in for a latency that is not known yet: such a node is worth a try. */
+    /** The minimum latency in the cost estimate. A node without samples gets this low value, so that it is tried. */
     private static final long LATENCY_FLOOR_NANOS = 200_000;
 
     private static final int LOST_FAILURES = 3;
@@ -53,7 +58,9 @@ public final class NodeLink {
         return address;
     }
 
-    /** As the node said itself, or as others said of its address; null while nobody did. */
+    /**
+     * Returns the node id, as reported by this node or by another node for this address, or null while it is unknown.
+     */
     public @Nullable String nodeId() {
         return nodeId;
     }
@@ -62,51 +69,51 @@ public final class NodeLink {
         nodeId = id;
     }
 
-    /** A call begins. */
+    /** Records the start of an attempt. */
     public void began() {
         underWay.incrementAndGet();
         calls.incrementAndGet();
     }
 
-    /** The call ended with an answer of the node, be it a refusal. */
+    /** Records that an attempt ended with a response, which may be an error. */
     public void answered(long tookNanos) {
         underWay.decrementAndGet();
         health.answered(System.nanoTime(), tookNanos);
     }
 
-    /** The call ended without an answer of the node. */
+    /** Records that an attempt ended without a response. */
     public void failed(long tookNanos) {
         underWay.decrementAndGet();
         failures.incrementAndGet();
         health.failed(System.nanoTime(), tookNanos);
     }
 
-    /** The call was given up because another one answered first: says nothing about the node. */
+    /** Records that an attempt was abandoned, which does not affect the node's health. */
     public void dropped() {
         underWay.decrementAndGet();
     }
 
-    /** The node asked to be left alone for so long. */
+    /** Prefers other nodes for at least the given time. */
     public void avoid(long nowNanos, long nanos) {
         health.avoid(nowNanos, nanos);
     }
 
-    /** For how long others are asked first; 0: it is as good as any. */
+    /** Returns the remaining time for which other nodes are preferred, or 0. */
     public long avoidedNanos(long nowNanos) {
         return health.avoidedNanos(nowNanos);
     }
 
-    /** Calls that the node did not answer since it last did. */
+    /** Returns the number of failures since the node's last response. */
     int failuresInARow() {
         return health.failuresInARow();
     }
 
-    /** How long a further call would take, more or less; only good for comparing nodes. */
+    /** Estimates the latency of one more call. The value is meaningful only for comparing nodes. */
     double cost(long nowNanos) {
         return (underWay.get() + 1.0) * Math.max(LATENCY_FLOOR_NANOS, health.latencyNanos(nowNanos));
     }
 
-    /** What the client has seen of this node. */
+    /** Returns a snapshot of this node's counters and health. */
     public NodeStats stats(long nowNanos) {
         String id = nodeId;
         return new NodeStats(
@@ -118,24 +125,24 @@ public final class NodeLink {
                 avoidedNanos(nowNanos) > 0);
     }
 
-    /** False while nobody has called it of late, too. */
+    /** Returns true if the channel is connected. An idle channel is not. */
     public boolean isConnected() {
         return channel.getState(false) == ConnectivityState.READY;
     }
 
-    /** Whoever waits before it connects again does so now: after a long outage gRPC waits for two minutes. */
+    /** Reconnects a failed channel now. After a long outage, gRPC's own backoff reaches two minutes. */
     void reconnect() {
         if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
             channel.resetConnectBackoff();
         }
     }
 
-    /** The node did not answer when it was asked last. */
+    /** Returns true if the node did not respond to its last attempt. */
     public boolean isFailing() {
         return failuresInARow() > 0;
     }
 
-    /** The node has not answered for several calls: it may be somewhere else by now. */
+    /** Returns true after several consecutive failures, which suggests that the node has moved. */
     boolean isLost() {
         return failuresInARow() >= LOST_FAILURES;
     }

@@ -11,14 +11,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes that may be asked: those that the caller named, those that their names resolve to, and those that the
- * cluster told of, up to a limit. Thread-safe; nothing blocks.
+ * The bounded set of nodes that a client can use: configured addresses, resolved host names and nodes discovered from
+ * the cluster. It also balances calls between them. Thread-safe and non-blocking.
  */
 public final class NodeSet implements AutoCloseable {
-    /** So many failures in a row, over half a minute of being asked less and less, and nobody relies on a node. */
+    /** A node can be evicted after this many consecutive failures, which take about half a minute with backoff. */
     private static final int DEAD_FAILURES = 10;
 
-    /** Costs that differ less are alike: nodes that are equally good share the calls. */
+    /** Costs within this ratio count as equal, so that similar nodes share the calls. */
     private static final double ALIKE = 1.5;
 
     private static final long RECONNECT_NANOS = 1_000_000_000;
@@ -29,16 +29,19 @@ public final class NodeSet implements AutoCloseable {
     private volatile List<NodeLink> all = List.of();
     private boolean closed;
 
-    /** @param nodesMax connections at most, at least one */
+    /**
+     * Creates an empty set.
+     *
+     * @param nodesMax the maximum number of nodes, at least 1
+     */
     public NodeSet(int nodesMax) {
         this.nodesMax = nodesMax;
     }
 
     /**
-     * Adds the node unless it is known. At the limit it takes the place of one that has not answered for long: names
-     * lose addresses, and nodes go for good.
+     * Adds a node unless it is known. A full set evicts a dead node, because DNS records change and nodes are removed.
      *
-     * @return null if there is no room
+     * @return the node's link, or null if the node is new and the set is full or closed
      */
     public synchronized @Nullable NodeLink add(HostAndPort address) {
         NodeLink known = links.get(address);
@@ -67,17 +70,17 @@ public final class NodeSet implements AutoCloseable {
     }
 
     /**
-     * A node of the cluster, by the word of one of them.
+     * Records a cluster member that a node reported.
      *
-     * @param grpcAddress as the cluster spells it; one that nobody can connect to is left out
-     * @param mayAdd false: only to know which of the known ones it is
+     * @param grpcAddress the advertised address, which is ignored if it is malformed or a wildcard
+     * @param mayAdd false to only set the id of an address that is already known
      */
     public void learn(String nodeId, String grpcAddress, boolean mayAdd) {
         HostAndPort address;
         try {
             address = HostAndPort.parse(grpcAddress);
         } catch (IllegalArgumentException e) {
-            return; // a node without an address for clients is none for us
+            return; // The node advertises no usable client address.
         }
         if (reaches(nodeId) || address.isWildcard()) {
             return;
@@ -93,9 +96,9 @@ public final class NodeSet implements AutoCloseable {
     }
 
     /**
-     * The node at this link said who it is.
+     * Records the id that a node reported for itself.
      *
-     * @param nodeId empty: it did not
+     * @param nodeId empty if the response had none
      */
     public void identify(NodeLink link, String nodeId) {
         if (!nodeId.isEmpty() && !nodeId.equals(link.nodeId())) {
@@ -103,23 +106,23 @@ public final class NodeSet implements AutoCloseable {
         }
     }
 
-    /** The link to the node with this id; null if none is known. */
+    /** Returns the healthiest link to the node with this id, or null if there is none. */
     public @Nullable NodeLink byId(String nodeId) {
         long now = System.nanoTime();
         return all.stream()
                 .filter(link -> nodeId.equals(link.nodeId()))
-                // It may have come back somewhere else: then there is a link to where it was, too.
+                // A node that has moved also has a link to its old address.
                 .min(Comparator.comparing(NodeLink::isLost).thenComparing(link -> link.avoidedNanos(now)))
                 .orElse(null);
     }
 
-    /** True if a node with this id is known, and has answered of late as far as it was asked. */
+    /** Returns true if the node has a link that is not considered unreachable. */
     public boolean reaches(String nodeId) {
         NodeLink link = byId(nodeId);
         return link != null && !link.isLost();
     }
 
-    /** Connections that are waiting to be tried again are tried now; at most once a second. */
+    /** Reconnects all failed channels now, at most once per second. */
     public void reconnect(long nowNanos) {
         long last = reconnectedNanos.get();
         if (nowNanos - last >= RECONNECT_NANOS && reconnectedNanos.compareAndSet(last, nowNanos)) {
@@ -132,11 +135,11 @@ public final class NodeSet implements AutoCloseable {
     }
 
     /**
-     * The node to ask next: the cheaper of two at random ("power of two choices", Mitzenmacher 2001), leaving out those
-     * that are having a bad time while there are others.
+     * Picks the cheaper of two random nodes ("power of two choices", Mitzenmacher 2001). An avoided node is picked only
+     * if all candidates are avoided.
      *
-     * @param tried not these
-     * @return null if all were tried
+     * @param tried the nodes to exclude
+     * @return null if all nodes are excluded
      */
     public @Nullable NodeLink pick(Set<NodeLink> tried, long nowNanos) {
         List<NodeLink> good = new ArrayList<>();
@@ -167,13 +170,13 @@ public final class NodeSet implements AutoCloseable {
         return first.cost(nowNanos) <= ALIKE * second.cost(nowNanos) ? first : second;
     }
 
-    /** What was seen of each node. */
+    /** Returns a snapshot of each node's counters and health. */
     public List<NodeStats> stats() {
         long now = System.nanoTime();
         return all.stream().map(link -> link.stats(now)).toList();
     }
 
-    /** Ends the connections; calls under way fail. Does not wait. */
+    /** Closes all channels without waiting. Calls in flight fail. */
     @Override
     public synchronized void close() {
         closed = true;

@@ -1,6 +1,6 @@
 /**
- * The nodes that a client knows: one connection each, how they have been doing, and which one to ask next. Thread-safe;
- * nothing here blocks but the look-up of names, which has a thread of its own.
+ * The nodes that a client knows: one channel each, health tracking and load balancing. Thread-safe. Only DNS resolution
+ * blocks, and it has its own thread.
  */
 @NullMarked
 package io.nexus.api.client.node;

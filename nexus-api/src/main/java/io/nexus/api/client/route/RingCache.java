@@ -19,9 +19,10 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the ring at hand. Asked for again when a pool is not in it, when an owner did not answer or sent the caller
- * away, and when it has not been asked for a while, whatever calls are made: it also tells which nodes there are; one question at a time, with a least time between two, however many
- * calls want it. A call never waits for it: until the answer is there it goes to any node. Thread-safe.
+ * Caches the hash ring to route writes to their leaders, and discovers the cluster's nodes. It refreshes the ring when
+ * a pool's leader is unknown or avoided, when a routed attempt fails, and when any call finds the ring too old.
+ * Refreshes run one at a time and are rate-limited. A call never waits for a refresh; without a known leader it goes to
+ * any node. Thread-safe.
  */
 public final class RingCache {
     private static final long TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
@@ -39,11 +40,11 @@ public final class RingCache {
     private volatile boolean asked;
 
     /**
-     * A cache that knows nothing yet.
+     * Creates an empty cache.
      *
-     * @param isAware false: asks for nothing, and has no routes
-     * @param learnsNodes whether nodes that the cluster tells of may be asked too
-     * @param maxAge after which a ring that is in use is asked for again: owners also change without a failure
+     * @param isAware false to disable fetching and routing
+     * @param learnsNodes whether to add discovered nodes to {@code nodes}
+     * @param maxAge the age at which a ring in use is refreshed, because leadership also moves without failures
      */
     public RingCache(Caller caller, NodeSet nodes, boolean isAware, boolean learnsNodes, Duration maxAge) {
         this.caller = caller;
@@ -53,7 +54,7 @@ public final class RingCache {
         this.maxAgeNanos = maxAge.toNanos();
     }
 
-    /** The way of a write for the pool; null: by any node. */
+    /** Returns the route for a write to the pool, or null if routing is disabled. */
     public @Nullable Route to(String poolId) {
         return !isAware
                 ? null
@@ -70,7 +71,10 @@ public final class RingCache {
                 };
     }
 
-    /** Somebody makes calls: those that go to any node need to know the nodes, too. Does not wait. */
+    /**
+     * Starts a refresh if the ring is missing or too old. Every call invokes this, because reads also depend on node
+     * discovery. Does not block.
+     */
     public void inUse() {
         if (isAware && (ring == RingView.UNKNOWN || isOld(System.nanoTime()))) {
             refresh();
@@ -92,7 +96,7 @@ public final class RingCache {
         return link;
     }
 
-    /** What is known may be out of date. Asks for it again, without waiting. */
+    /** Fetches the ring in the background, unless a refresh is in flight or began too recently. */
     private void refresh() {
         long now = System.nanoTime();
         boolean tooSoon = asked && now - askedNanos < BETWEEN_NANOS;
@@ -117,12 +121,12 @@ public final class RingCache {
 
             @Override
             public void failed(Failure failure) {
-                asking.set(false); // the next call that wants it asks again
+                asking.set(false); // The next call that needs the ring retries.
             }
         });
     }
 
-    /** Rings that were answered so far. */
+    /** Returns the number of successful refreshes. */
     public long answers() {
         return answers.sum();
     }
@@ -131,7 +135,10 @@ public final class RingCache {
         return ring;
     }
 
-    /** Asks the nodes that did not say yet who they are, or, if all did, any for those that are not known. */
+    /**
+     * Asks each unidentified node for its id. If there is none, asks any node for the addresses of missing ring
+     * members.
+     */
     private void meetNodes() {
         List<NodeLink> strangers = nodes.all().stream()
                 .filter(link -> link.nodeId() == null && !link.isFailing())
@@ -145,11 +152,11 @@ public final class RingCache {
     }
 
     /**
-     * Asks for the cluster's nodes.
+     * Fetches the cluster status to learn node ids and addresses.
      *
-     * @param link null: any
-     * @param mayAdd a node that is already known under another address would be added a second time: not before all
-     *     known ones that answer said who they are
+     * @param link the node to ask first, or null for any
+     * @param mayAdd whether to add new nodes right away. Otherwise they are added only once every responsive node is
+     *     identified, so that a node that is known under another address is not added twice.
      */
     private void askWho(@Nullable NodeLink link, boolean mayAdd) {
         CallSpec<StatusRequest, StatusResponse> question = new CallSpec<>(
@@ -170,7 +177,7 @@ public final class RingCache {
 
             @Override
             public void failed(Failure failure) {
-                // Those that do not answer are met when they do: with one of the next rings.
+                // A later ring refresh retries the identification.
             }
         });
     }

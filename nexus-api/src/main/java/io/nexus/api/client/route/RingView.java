@@ -9,12 +9,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ring as a node told it. Immutable.
+ * An immutable snapshot of the hash ring, as one node reported it.
  *
- * @param version of the placement
- * @param owners node id by segment; segments without a known owner are missing
- * @param segments by pool id
- * @param nodes ids of all nodes with a seat
+ * @param version the placement version
+ * @param owners the leader's node id by segment, for segments with a known leader
+ * @param segments the segment by pool id
+ * @param nodes the ids of all nodes with a voting replica
  */
 public record RingView(long version, Map<Integer, String> owners, Map<String, Integer> segments, Set<String> nodes) {
     static final RingView UNKNOWN = new RingView(0, Map.of(), Map.of(), Set.of());
@@ -33,11 +33,7 @@ public record RingView(long version, Map<Integer, String> owners, Map<String, In
         return new RingView(ring.getVersion(), Map.copyOf(owners), Map.copyOf(segments), Set.copyOf(nodes));
     }
 
-    boolean knows(String poolId) {
-        return segments.containsKey(poolId);
-    }
-
-    /** Node id; null while unknown. */
+    /** Returns the node id of the pool's leader, or null if it is unknown. */
     @Nullable
     String ownerOf(String poolId) {
         Integer segment = segments.get(poolId);

@@ -1,6 +1,6 @@
 /**
- * Who owns what: the client's copy of pool, segment and owner, so that a write goes to the owner without a detour. Only
- * a hint: a wrong one costs a forwarded call, never a wrong answer. Thread-safe, never blocks.
+ * Routes writes directly to the leader of their pool's segment, using a cached hash ring. The cache is only a hint: a
+ * stale entry costs a forwarded call and never causes a wrong result. Thread-safe and non-blocking.
  */
 @NullMarked
 package io.nexus.api.client.route;

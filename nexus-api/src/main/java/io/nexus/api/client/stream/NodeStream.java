@@ -20,20 +20,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stream of calls to one node: opened with the first call, and again with the first one after it broke. Calls leave
- * at once while the connection takes them and nothing else is going on; those that are made while a message of answers is
- * being told, or while the connection is busy, leave together.
+ * Multiplexes calls on one bidirectional gRPC stream to a node. The stream opens with the first call, and reopens with
+ * the first call after a failure. A call is sent immediately if the stream is ready and idle. Calls made while replies
+ * are being dispatched, or while the stream is busy, are sent as one batch. Thread-safe and non-blocking.
  */
 public final class NodeStream implements AutoCloseable {
     private static final int CALLS_IN_MESSAGE = 256;
-    /** The node takes messages of 64 KB. */
+    /** Leaves room below the node's message limit of 64 KB. */
     private static final int MESSAGE_BYTES = 48 << 10;
 
     private final Channel channel;
     private final int openMax;
     private final Object lock = new Object();
 
-    /* All of this is guarded by the lock. */
+    /* The following fields are guarded by the lock. */
     private final ArrayDeque<Pending> waiting = new ArrayDeque<>();
     private @Nullable Connection connection;
     private int open;
@@ -45,8 +45,10 @@ public final class NodeStream implements AutoCloseable {
     private record Sent(ReplySink sink, long deadlineNanos) {}
 
     /**
-     * @param channel not owned
-     * @param openMax calls that are not answered; one more is refused
+     * Creates a stream that is not open yet.
+     *
+     * @param channel the node's channel, which the caller owns
+     * @param openMax the maximum number of calls in flight
      */
     public NodeStream(Channel channel, int openMax) {
         this.channel = channel;
@@ -54,11 +56,11 @@ public final class NodeStream implements AutoCloseable {
     }
 
     /**
-     * Makes a call.
+     * Submits a call.
      *
-     * @param call without id; the caller does not use it any more
-     * @param deadlineNanos of {@link System#nanoTime}: {@link #expire} gives it up afterwards
-     * @return false, and nothing happens, if there are too many calls open already, or this is closed
+     * @param call the call without an id; the caller must not use the builder afterwards
+     * @param deadlineNanos the {@link System#nanoTime} after which {@link #expire} fails the call
+     * @return false, without any effect, if the stream is closed or has too many calls in flight
      */
     public boolean call(Call.Builder call, ReplySink sink, long deadlineNanos) {
         Connection current;
@@ -78,7 +80,9 @@ public final class NodeStream implements AutoCloseable {
         return true;
     }
 
-    /** Gives up the calls whose deadline is over, in the order in which they were made: to be called now and then. */
+    /**
+     * Fails the calls whose deadline has passed, in submission order. The stream's user must call this periodically.
+     */
     public void expire(long nowNanos) {
         List<ReplySink> sent = new ArrayList<>();
         List<ReplySink> unsent = new ArrayList<>();
@@ -92,20 +96,20 @@ public final class NodeStream implements AutoCloseable {
             open -= sent.size() + unsent.size();
         }
         Throwable why = Status.DEADLINE_EXCEEDED
-                .withDescription("the node did not answer in time")
+                .withDescription("The node did not respond in time.")
                 .asRuntimeException();
         sent.forEach(sink -> sink.lost(why, true));
         unsent.forEach(sink -> sink.lost(why, false));
     }
 
-    /** Calls that were made and are not answered. */
+    /** Returns the number of submitted calls without a reply. */
     public int open() {
         synchronized (lock) {
             return open;
         }
     }
 
-    /** Ends the stream; calls that are open are lost. Idempotent. */
+    /** Closes the stream and fails its pending calls. Idempotent. */
     @Override
     public void close() {
         Connection current;
@@ -118,16 +122,18 @@ public final class NodeStream implements AutoCloseable {
         }
     }
 
-    /** One stream, from its first message to its end. */
+    /** One gRPC stream, from its start to its end. */
     private final class Connection implements ClientResponseObserver<CallBatch, ReplyBatch> {
         private final Map<Long, Sent> unanswered = new LinkedHashMap<>();
-        /** Null until the stream has been started: gRPC lets nobody send, cancel or even ask before. */
+        /**
+         * Null until the stream has started, because gRPC forbids sending, cancelling and readiness checks before that.
+         */
         private volatile @Nullable ClientCallStreamObserver<CallBatch> out;
 
         private @Nullable ClientCallStreamObserver<CallBatch> starting;
         private boolean started;
         private boolean sending;
-        /** Answers are being told: the calls that they lead to leave together afterwards. */
+        /** True while replies are being dispatched. Calls made by their callbacks are sent afterwards as one batch. */
         private boolean telling;
 
         private boolean over;
@@ -149,14 +155,17 @@ public final class NodeStream implements AutoCloseable {
             }
         }
 
-        /** On the thread that starts it. */
+        /** Runs on the thread that starts the stream. */
         @Override
         public void beforeStart(ClientCallStreamObserver<CallBatch> stream) {
             starting = stream;
             stream.setOnReadyHandler(this::send);
         }
 
-        /** One thread at a time; who comes meanwhile leaves its call to that one. */
+        /**
+         * Sends the queued calls. Only one thread sends at a time, and it also sends the calls that others queue
+         * meanwhile.
+         */
         void send() {
             while (true) {
                 CallBatch batch;
@@ -173,7 +182,7 @@ public final class NodeStream implements AutoCloseable {
                 } catch (IllegalStateException e) {
                     if (!isOver()) {
                         throw e;
-                    } // cancelled just now: these calls were lost with the others
+                    } // The stream was just cancelled, which has already failed these calls.
                 } finally {
                     synchronized (lock) {
                         sending = false;
@@ -235,16 +244,16 @@ public final class NodeStream implements AutoCloseable {
 
         @Override
         public void onCompleted() {
-            end(Status.UNAVAILABLE.withDescription("the node ended the stream").asRuntimeException());
+            end(Status.UNAVAILABLE.withDescription("The node ended the stream.").asRuntimeException());
         }
 
-        /** Under the lock. */
+        /** Moves timed-out calls to {@code expired}. The caller holds the lock. */
         void expire(long nowNanos, List<ReplySink> late) {
             Iterator<Sent> each = unanswered.values().iterator();
             while (each.hasNext()) {
                 Sent call = each.next();
                 if (call.deadlineNanos - nowNanos > 0) {
-                    return; // those that were made later have later deadlines, or wait for these
+                    return; // Later calls have later deadlines, or expire together with this one.
                 }
                 each.remove();
                 late.add(call.sink);
@@ -252,7 +261,9 @@ public final class NodeStream implements AutoCloseable {
         }
 
         void cancel() {
-            end(Status.CANCELLED.withDescription("the client was closed").asRuntimeException());
+            end(Status.CANCELLED
+                    .withDescription("The client closed the stream.")
+                    .asRuntimeException());
             cancelStream();
         }
 

@@ -2,15 +2,15 @@ package io.nexus.api.client.stream;
 
 import io.nexus.api.v1.Reply;
 
-/** Hears the end of one call on a stream: one of the two, once. Must not block. */
+/** Receives the result of a streamed call: exactly one method is called, once. Must not block. */
 public interface ReplySink {
-    /** The node's answer, which may be an error of this call alone. */
+    /** Receives the node's reply, which may be an error for this call alone. */
     void replied(Reply reply);
 
     /**
-     * The stream ended before.
+     * Reports that the stream ended or the call timed out before a reply arrived.
      *
-     * @param sent false: the call never left, and has had no effect
+     * @param sent false if the call was never sent and so had no effect
      */
     void lost(Throwable why, boolean sent);
 }

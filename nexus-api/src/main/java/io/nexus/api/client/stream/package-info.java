@@ -1,6 +1,6 @@
 /**
- * Many calls on one stream to a node, for callers that make thousands a second. Thread-safe; nothing blocks; answers come
- * on network threads.
+ * Batches calls on one gRPC stream per node, for applications that make thousands per second. Thread-safe and
+ * non-blocking. Replies arrive on network threads.
  */
 @NullMarked
 package io.nexus.api.client.stream;

@@ -15,12 +15,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * While the node that is followed says that its copy grows old, asks the others how old theirs are, one at each sign of
- * life. A node that is cut off is left so; where a segment has no majority all are equally old, and nothing moves.
- * Thread-safe, never blocks.
+ * Looks for a fresher node while the watched node reports high staleness, by probing one other node at each progress
+ * event. This moves a watch off a partitioned node. If a segment has lost its quorum, all nodes are equally stale and
+ * the watch stays. Thread-safe and non-blocking.
  */
 final class FresherNode {
-    /** Copies of a cluster that is well are a second old. */
+    /** The threshold for probing. Replicas in a healthy cluster are about one second stale. */
     private static final long OLD_MILLIS = 5_000;
 
     private static final long ANSWER_SECONDS = 2;
@@ -30,17 +30,21 @@ final class FresherNode {
     private final Set<NodeLink> asked = new HashSet<>();
     private boolean asking;
 
-    /** @param filter what is watched: the age is that of the copies that it lies in */
+    /**
+     * Creates a probe for one watch.
+     *
+     * @param filter the watch's filter, which selects the replicas whose staleness counts
+     */
     FresherNode(NodeSet nodes, WatchRequest filter) {
         this.nodes = nodes;
         this.question = filter.toBuilder().clearResumeToken().setSnapshot(false).build();
     }
 
     /**
-     * Looks for another node if this one is old.
+     * Probes another node if the watched node is stale and no probe is in flight.
      *
-     * @param stalenessMillis of the followed node; -1: it does not know
-     * @param onFound told on a network thread of a node whose copy is at most half as old
+     * @param stalenessMillis the watched node's staleness, or -1 if unknown
+     * @param onFound called on a network thread if the probed node is at most half as stale
      */
     void lookFor(NodeLink followed, long stalenessMillis, Consumer<NodeLink> onFound) {
         NodeLink other;
@@ -52,7 +56,7 @@ final class FresherNode {
             asked.add(followed);
             other = nodes.pick(asked, System.nanoTime());
             if (other == null) {
-                asked.clear(); // from the beginning at the next sign of life
+                asked.clear(); // Start a new round at the next progress event.
                 return;
             }
             asked.add(other);
@@ -66,7 +70,7 @@ final class FresherNode {
             @Override
             public void onNext(WatchResponse response) {
                 long age = response.hasProgress() ? response.getProgress().getStalenessMs() : -1;
-                call.cancel("that was the answer", null);
+                call.cancel("The staleness probe is complete.", null);
                 if (age >= 0 && (stalenessMillis < 0 || age <= stalenessMillis / 2)) {
                     onFound.accept(other);
                 }

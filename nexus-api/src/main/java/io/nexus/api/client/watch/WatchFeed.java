@@ -23,24 +23,28 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch that lasts: begins with a snapshot, and when a node ends it, falls silent or cannot go on from where it was,
- * goes on at another one, by the rules in {@code watch.proto}. Tries every known node, then pauses, growing and
- * jittered. Leaves a node whose copy grows old for one whose copy is fresher.
+ * A long-lived watch, obtained from {@code NexusClient.watch}. It delivers a snapshot and then changes to a
+ * {@link WatchListener}. If a node ends the stream, stops responding or cannot resume, the watch continues on another
+ * node, following the protocol in {@code watch.proto}. After trying every known node, it backs off exponentially. It
+ * also moves from a stale node to a fresher one.
  *
- * <p>Thread-safe; the listener is called under no lock but never from two calls at once: what an old call still brings is
- * dropped.
+ * <p>Thread-safe and non-blocking. The listener is called without a lock and never concurrently. Events from an
+ * abandoned stream are dropped.
  */
 public final class WatchFeed implements AutoCloseable {
-    /** Nodes say something every few seconds; one that does not is dead, whatever its connection says. */
+    /** Nodes send an event every few seconds, so a longer silence means failure even if the connection is open. */
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
 
-    /** Connecting takes no longer. A node that hangs, or behind a network that swallows all, never refuses it. */
+    /** Detects a hung node or a network that drops packets, neither of which refuses the connection. */
     private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** A watch that ends sooner counts as a failure: others are tried, and then there is a pause. */
+    /** A stream that ends sooner counts as a failed attempt, and does not reset the backoff. */
     private static final long SHORT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** News that change what is wanted come to all watchers at once: they must not all ask for a snapshot at once. */
+    /**
+     * Spreads restarts after a filter change. The event that causes one reaches all watchers at once, and they must not
+     * all request a snapshot together.
+     */
     private static final long SPREAD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final NodeSet nodes;
@@ -55,10 +59,10 @@ public final class WatchFeed implements AutoCloseable {
     private @Nullable Following current;
 
     /**
-     * A watch that is not started yet.
+     * Creates a watch that has not started. Applications use {@code NexusClient.watch} instead.
      *
-     * @param filter what to watch; its token and snapshot flag are not looked at. Asked after everything that was told:
-     *     another one than before is followed from its beginning, within seconds. Must not block
+     * @param filter supplies the keys to watch, and must not block. Its resume token and snapshot flag are ignored. It
+     *     is called after each response, and a changed filter restarts the watch with a snapshot within five seconds.
      */
     public WatchFeed(NodeSet nodes, Caller caller, Supplier<WatchRequest> filter, WatchListener listener) {
         this.nodes = nodes;
@@ -67,7 +71,9 @@ public final class WatchFeed implements AutoCloseable {
         this.listener = listener;
     }
 
-    /** Begins to follow. Does not wait. */
+    /**
+     * Starts the watch without blocking. {@code NexusClient.watch} has already called this, so do not call it again.
+     */
     public void start() {
         connect();
     }
@@ -102,7 +108,7 @@ public final class WatchFeed implements AutoCloseable {
         following.start(from);
     }
 
-    /** All nodes were tried: later again. */
+    /** Schedules a new round after every node has been tried. The caller holds the lock. */
     private void pause() {
         rounds++;
         tried.clear();
@@ -110,7 +116,7 @@ public final class WatchFeed implements AutoCloseable {
         caller.later(this::connect, caller.pauseNanos(rounds));
     }
 
-    /** The node that is followed ended it, or is left; another one is tried. */
+    /** Ends the stream, notifies the listener and tries another node. */
     private void leave(Following following, String why) {
         end(following, why, () -> {
             listener.interrupted(why);
@@ -118,12 +124,16 @@ public final class WatchFeed implements AutoCloseable {
         });
     }
 
-    /** The listener hears of it only if the other one does not answer. */
+    /** Moves the watch to the given node. The listener sees an interruption only if that node fails. */
     private void move(Following following, NodeLink to, String why) {
         end(following, why, () -> follow(to));
     }
 
-    /** @param then waits until what the node says just now has been told: the listener hears one at a time */
+    /**
+     * Ends the stream if it is still the current one.
+     *
+     * @param then runs after any response that is being dispatched, so that listener calls never overlap
+     */
     private void end(Following following, String why, Runnable then) {
         boolean isTelling;
         synchronized (this) {
@@ -140,6 +150,9 @@ public final class WatchFeed implements AutoCloseable {
         }
     }
 
+    /**
+     * Stops the watch without waiting. A response that is being dispatched may still reach the listener. Idempotent.
+     */
     @Override
     public void close() {
         Following following;
@@ -149,11 +162,11 @@ public final class WatchFeed implements AutoCloseable {
             current = null;
         }
         if (following != null) {
-            following.cancel("the watch was closed");
+            following.cancel("The watch was closed.");
         }
     }
 
-    /** One call to one node. */
+    /** One watch stream on one node. */
     private final class Following implements StreamObserver<WatchResponse> {
         private final NodeLink link;
         private final WatchRequest wanted;
@@ -164,7 +177,7 @@ public final class WatchFeed implements AutoCloseable {
         private boolean isLeaving;
         private volatile long heardNanos = System.nanoTime();
 
-        /* Both are guarded by the feed. */
+        /* Both fields are guarded by the WatchFeed's lock. */
         private boolean telling;
         private @Nullable Runnable then;
 
@@ -175,7 +188,7 @@ public final class WatchFeed implements AutoCloseable {
         }
 
         void start(String from) {
-            // Without a token everything that comes first is the snapshot, even if nothing comes.
+            // Without a resume token the stream starts with a snapshot, which may be empty.
             if (from.isEmpty()) {
                 snapshotBegins();
             }
@@ -196,7 +209,7 @@ public final class WatchFeed implements AutoCloseable {
         private void checkConnection() {
             if (isCurrent() && !link.isConnected()) {
                 link.avoid(System.nanoTime(), CONNECT_NANOS);
-                leave(this, "the node does not take the connection");
+                leave(this, "The node did not accept the connection in time.");
             }
         }
 
@@ -206,7 +219,7 @@ public final class WatchFeed implements AutoCloseable {
             }
             if (System.nanoTime() - heardNanos > SILENCE_NANOS) {
                 link.avoid(System.nanoTime(), SILENCE_NANOS);
-                leave(this, "the node fell silent");
+                leave(this, "The node stopped sending events.");
             } else {
                 caller.later(this::checkSilence, SILENCE_NANOS / 2);
             }
@@ -249,9 +262,9 @@ public final class WatchFeed implements AutoCloseable {
             synchronized (WatchFeed.this) {
                 token = isOther ? "" : place.isEmpty() ? token : place;
             }
-            Runnable begin = () -> move(this, link, "something else is wanted");
+            Runnable begin = () -> move(this, link, "The watch filter changed.");
             if (isOther && inSnapshot) {
-                begin.run(); // what it says is no news: only this watcher hears it now
+                begin.run(); // Only this watcher receives this snapshot, so the restart needs no jitter.
             } else if (isOther && !isLeaving) {
                 isLeaving = true;
                 caller.later(begin, ThreadLocalRandom.current().nextLong(SPREAD_NANOS));
@@ -285,10 +298,11 @@ public final class WatchFeed implements AutoCloseable {
                 case PROGRESS -> {
                     long staleness = response.getProgress().getStalenessMs();
                     listener.progress(staleness);
-                    fresher.lookFor(link, staleness, other -> move(this, other, "another node is fresher"));
+                    fresher.lookFor(link, staleness, other -> move(this, other, "Another node has fresher replicas."));
                 }
                 case RESYNC -> resync(response.getResync());
-                case EVENT_NOT_SET -> listener.progress(-1); // of a later version: a sign of life
+                case EVENT_NOT_SET ->
+                    listener.progress(-1); // An event type from a newer server still shows that it is alive.
             }
         }
 
@@ -328,7 +342,7 @@ public final class WatchFeed implements AutoCloseable {
 
         @Override
         public void onCompleted() {
-            leave(this, "the node ended the watch");
+            leave(this, "The node ended the watch.");
         }
     }
 }

@@ -4,34 +4,46 @@ import io.nexus.api.v1.KeyValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hears what a {@link WatchFeed} hears, one call after the other, on network threads. Must not block. What it throws
- * goes to its thread's handler of uncaught exceptions, and the watch goes on. The same may be told twice, never out of
- * order for one key.
+ * Receives the events of a {@link WatchFeed}. Calls never overlap and must not block. They run on network threads or
+ * the client's timer, except that the first can run on the thread that starts the watch. An exception goes to the
+ * thread's uncaught exception handler, and the watch continues. An event can be delivered twice, but the events of one
+ * key are never reordered.
  */
 public interface WatchListener {
-    /** What follows up to {@link #snapshotEnds} names everything there is. */
+    /**
+     * Starts a snapshot: every existing key is delivered before {@link #snapshotEnds}. A watch that cannot resume
+     * starts another snapshot.
+     */
     void snapshotBegins();
 
-    /** What was there before and was not named since {@link #snapshotBegins} is gone. */
+    /** Ends a snapshot. Discard every cached key that was not delivered since {@link #snapshotBegins}. */
     void snapshotEnds();
 
     /**
-     * The key has this value.
+     * Reports a key's current value.
      *
-     * @param previous what was there, where an address changed hands; null otherwise
+     * @param previous the previous value if an address changed its holder, or else null
      */
     void put(KeyValue entry, @Nullable KeyValue previous);
 
     /**
-     * The key is gone.
+     * Reports that a key was deleted.
      *
-     * @param previous what was there; null if the node did not say
+     * @param previous the deleted value, or null if the node did not send it
      */
     void delete(String key, @Nullable KeyValue previous);
 
-    /** @param stalenessMillis what was told so far is at most so old; -1: unknown */
+    /**
+     * Reports every few seconds that the watch is alive.
+     *
+     * @param stalenessMillis an upper bound on the staleness of the events delivered so far, or -1 if unknown
+     */
     void progress(long stalenessMillis);
 
-    /** The node that was followed does not answer any more; another one is tried. */
+    /**
+     * Reports that the stream to the current node has ended. The watch tries another node automatically.
+     *
+     * @param why a description for people
+     */
     void interrupted(String why);
 }

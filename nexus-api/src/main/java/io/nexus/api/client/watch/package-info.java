@@ -1,6 +1,6 @@
 /**
- * Follows the cluster's changes from any node and goes on elsewhere when that one ends. What is heard is told on one
- * network thread at a time; nothing may block there.
+ * Watches the cluster's changes on any node, and fails over when that node ends the stream. Listener calls never
+ * overlap and must not block.
  */
 @NullMarked
 package io.nexus.api.client.watch;

@@ -127,7 +127,7 @@ final class WatchFeedTest {
         hears("begins", "put a");
         first.to().onCompleted();
         assertThat(next().request().getResumeToken()).isEmpty();
-        hears("interrupted the node ended the watch", "begins");
+        hears("interrupted The node ended the watch.", "begins");
     }
 
     @Test
