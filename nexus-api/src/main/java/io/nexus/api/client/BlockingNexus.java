@@ -38,7 +38,7 @@ import java.util.function.Function;
  */
 public final class BlockingNexus {
     /** True while a client runs an application callback on this thread. */
-    private static final ThreadLocal<Boolean> COMPLETING = ThreadLocal.withInitial(() -> false);
+    private static final ThreadLocal<Boolean> IN_CALLBACK = ThreadLocal.withInitial(() -> false);
 
     private final NexusClient client;
 
@@ -178,7 +178,7 @@ public final class BlockingNexus {
      * @throws IllegalStateException if called from a client callback
      */
     public <R> Outcome<R> await(Function<NexusClient, CompletableFuture<R>> call) {
-        if (COMPLETING.get()) {
+        if (IN_CALLBACK.get()) {
             throw new IllegalStateException(
                     "A blocking call from a client callback (a future's continuation, a watch listener or a"
                             + " scheduled task) would deadlock. Continue on your own executor, for example with"
@@ -192,16 +192,16 @@ public final class BlockingNexus {
      * exception goes to the thread's uncaught exception handler, because gRPC would end a watch for it and the timer
      * would swallow it.
      */
-    static void onNetworkThread(Runnable completion) {
-        boolean before = COMPLETING.get();
-        COMPLETING.set(true);
+    static void runCallback(Runnable callback) {
+        boolean wasInCallback = IN_CALLBACK.get();
+        IN_CALLBACK.set(true);
         try {
-            completion.run();
+            callback.run();
         } catch (RuntimeException | Error e) {
             Thread thread = Thread.currentThread();
             thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
         } finally {
-            COMPLETING.set(before);
+            IN_CALLBACK.set(wasInCallback);
         }
     }
 }

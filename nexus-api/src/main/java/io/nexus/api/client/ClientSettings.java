@@ -26,9 +26,9 @@ public record ClientSettings(
         int nodesMax,
         int underWayMax,
         double hedgeShare) {
-    private static final Duration ATTEMPT_MAX = Duration.ofSeconds(2);
-    private static final int NODES_MAX = 64;
-    private static final int UNDER_WAY_MAX = 10_000;
+    private static final Duration MAX_DEFAULT_ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
+    private static final int DEFAULT_MAX_NODES = 64;
+    private static final int DEFAULT_MAX_IN_FLIGHT = 10_000;
 
     /**
      * Validates the settings.
@@ -53,7 +53,14 @@ public record ClientSettings(
      */
     public static ClientSettings of(List<String> servers, Duration timeout) {
         return new ClientSettings(
-                servers, timeout, attempt(timeout), true, true, Math.max(NODES_MAX, servers.size()), UNDER_WAY_MAX, 0);
+                servers,
+                timeout,
+                defaultAttemptTimeout(timeout),
+                true,
+                true,
+                Math.max(DEFAULT_MAX_NODES, servers.size()),
+                DEFAULT_MAX_IN_FLIGHT,
+                0);
     }
 
     /**
@@ -64,11 +71,11 @@ public record ClientSettings(
         return new ClientSettings(
                 servers,
                 timeout,
-                attempt(timeout),
+                defaultAttemptTimeout(timeout),
                 false,
                 false,
-                Math.max(NODES_MAX, servers.size()),
-                UNDER_WAY_MAX,
+                Math.max(DEFAULT_MAX_NODES, servers.size()),
+                DEFAULT_MAX_IN_FLIGHT,
                 0);
     }
 
@@ -99,14 +106,14 @@ public record ClientSettings(
     }
 
     /** Returns a timeout that lets a node find a new leader and still leaves time to try two more nodes. */
-    private static Duration attempt(Duration timeout) {
+    private static Duration defaultAttemptTimeout(Duration timeout) {
         Duration third = timeout.dividedBy(3);
-        return third.compareTo(ATTEMPT_MAX) > 0 ? ATTEMPT_MAX : third.plusNanos(1);
+        return third.compareTo(MAX_DEFAULT_ATTEMPT_TIMEOUT) > 0 ? MAX_DEFAULT_ATTEMPT_TIMEOUT : third.plusNanos(1);
     }
 
-    private static void require(boolean holds, String problem) {
-        if (!holds) {
-            throw new IllegalArgumentException(problem);
+    private static void require(boolean condition, String message) {
+        if (!condition) {
+            throw new IllegalArgumentException(message);
         }
     }
 }

@@ -40,7 +40,7 @@ public final class NexusBulk {
      * can resend it after an unknown outcome.
      */
     public CompletableFuture<ReleaseResponse> releaseSubscriber(ReleaseAllRequest request) {
-        return client.once(AllocationServiceGrpc.getReleaseAllMethod(), request);
+        return client.writeAtMostOnce(AllocationServiceGrpc.getReleaseAllMethod(), request);
     }
 
     /** Extends all of a subscriber's leases, and fails with NO_SUCH_ALLOCATION if there are none. */

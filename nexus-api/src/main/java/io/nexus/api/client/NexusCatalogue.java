@@ -89,7 +89,7 @@ public final class NexusCatalogue {
      * request id.
      */
     public CompletableFuture<DeleteGroupResponse> deleteGroup(DeleteGroupRequest request) {
-        return client.once(GroupServiceGrpc.getDeleteGroupMethod(), request);
+        return client.writeAtMostOnce(GroupServiceGrpc.getDeleteGroupMethod(), request);
     }
 
     /* --------------- ISPs --------------- */

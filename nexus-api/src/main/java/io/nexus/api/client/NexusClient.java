@@ -1,13 +1,13 @@
 package io.nexus.api.client;
 
 import io.grpc.MethodDescriptor;
-import io.nexus.api.client.call.CallRules;
+import io.nexus.api.client.call.CallLimits;
 import io.nexus.api.client.call.CallSpec;
-import io.nexus.api.client.call.CallSpec.Repeat;
+import io.nexus.api.client.call.CallSpec.RetryMode;
 import io.nexus.api.client.call.Caller;
 import io.nexus.api.client.call.RetryFields;
 import io.nexus.api.client.node.HostAndPort;
-import io.nexus.api.client.node.NameLookup;
+import io.nexus.api.client.node.HostResolver;
 import io.nexus.api.client.node.NodeSet;
 import io.nexus.api.client.route.RingCache;
 import io.nexus.api.client.watch.WatchFeed;
@@ -69,13 +69,13 @@ import java.util.function.Supplier;
  * timer, so continuations must not block. Use {@link #blocking()} to wait for a result.
  */
 public final class NexusClient implements AutoCloseable {
-    private static final Duration RING_AGE_MAX = Duration.ofSeconds(10);
+    private static final Duration MAX_RING_AGE = Duration.ofSeconds(10);
 
     private final Duration timeout;
     private final NodeSet nodes;
-    private final NameLookup names;
+    private final HostResolver resolver;
     private final Caller caller;
-    private final RequestNames requestNames = new RequestNames();
+    private final RequestIdGenerator requestIds = new RequestIdGenerator();
     private final RingCache ring;
 
     /**
@@ -98,10 +98,12 @@ public final class NexusClient implements AutoCloseable {
                 settings.servers().stream().map(HostAndPort::parse).toList();
         this.timeout = settings.timeout();
         this.nodes = new NodeSet(settings.nodesMax());
-        this.names = new NameLookup(addresses, nodes);
+        this.resolver = new HostResolver(addresses, nodes);
         this.caller = new Caller(
-                nodes, names, new CallRules(settings.attemptTimeout(), settings.underWayMax(), settings.hedgeShare()));
-        this.ring = new RingCache(caller, nodes, settings.ringAware(), settings.learnsNodes(), RING_AGE_MAX);
+                nodes,
+                resolver,
+                new CallLimits(settings.attemptTimeout(), settings.underWayMax(), settings.hedgeShare()));
+        this.ring = new RingCache(caller, nodes, settings.ringAware(), settings.learnsNodes(), MAX_RING_AGE);
     }
 
     /* --------------- Allocations --------------- */
@@ -111,7 +113,7 @@ public final class NexusClient implements AutoCloseable {
      * an allocation there, the call returns it and extends its lease.
      */
     public CompletableFuture<AllocateResponse> allocate(AllocateRequest request) {
-        String id = requestNames.orNew(request.getRequestId());
+        String id = requestIds.generateIfEmpty(request.getRequestId());
         return write(
                 AllocationServiceGrpc.getAllocateMethod(),
                 request.toBuilder().setRequestId(id).build(),
@@ -124,7 +126,7 @@ public final class NexusClient implements AutoCloseable {
      * does. An existing allocation is returned unchanged.
      */
     public CompletableFuture<AllocateResponse> offer(AllocateRequest request) {
-        String id = requestNames.orNew(request.getRequestId());
+        String id = requestIds.generateIfEmpty(request.getRequestId());
         return write(
                 AllocationServiceGrpc.getOfferMethod(),
                 request.toBuilder().setRequestId(id).build(),
@@ -134,7 +136,7 @@ public final class NexusClient implements AutoCloseable {
 
     /** Turns an offer into an allocation. On an existing allocation it acts like {@link #renew}. */
     public CompletableFuture<RenewResponse> confirm(ConfirmRequest request) {
-        String id = requestNames.orNew(request.getRequestId());
+        String id = requestIds.generateIfEmpty(request.getRequestId());
         return write(
                 AllocationServiceGrpc.getConfirmMethod(),
                 request.toBuilder().setRequestId(id).build(),
@@ -147,7 +149,7 @@ public final class NexusClient implements AutoCloseable {
      * its {@code decline_seconds}.
      */
     public CompletableFuture<ReleaseResponse> decline(ReleaseRequest request) {
-        String id = requestNames.orNew(request.getRequestId());
+        String id = requestIds.generateIfEmpty(request.getRequestId());
         return write(
                 AllocationServiceGrpc.getDeclineMethod(),
                 request.toBuilder().setRequestId(id).build(),
@@ -160,7 +162,7 @@ public final class NexusClient implements AutoCloseable {
      * allocation.
      */
     public CompletableFuture<ReleaseResponse> release(ReleaseRequest request) {
-        String id = requestNames.orNew(request.getRequestId());
+        String id = requestIds.generateIfEmpty(request.getRequestId());
         return write(
                 AllocationServiceGrpc.getReleaseMethod(),
                 request.toBuilder().setRequestId(id).build(),
@@ -170,7 +172,7 @@ public final class NexusClient implements AutoCloseable {
 
     /** Extends a lease, and never shortens it. A permanent allocation is returned unchanged. */
     public CompletableFuture<RenewResponse> renew(RenewRequest request) {
-        String id = requestNames.orNew(request.getRequestId());
+        String id = requestIds.generateIfEmpty(request.getRequestId());
         return write(
                 AllocationServiceGrpc.getRenewMethod(),
                 request.toBuilder().setRequestId(id).build(),
@@ -276,7 +278,7 @@ public final class NexusClient implements AutoCloseable {
      * with the same request id.
      */
     public CompletableFuture<DeletePoolResponse> deletePool(DeletePoolRequest request) {
-        return once(PoolServiceGrpc.getDeletePoolMethod(), request);
+        return writeAtMostOnce(PoolServiceGrpc.getDeletePoolMethod(), request);
     }
 
     /** Returns the calls that reserve addresses and prefixes. */
@@ -305,7 +307,7 @@ public final class NexusClient implements AutoCloseable {
      * message has that field and it is empty.
      */
     public <Q, R> CompletableFuture<R> ask(MethodDescriptor<Q, R> method, Q request) {
-        return named(method, request, Repeat.SAFE);
+        return callWithRequestId(method, request, RetryMode.IDEMPOTENT);
     }
 
     /** Returns the cluster's status as the responding node sees it. */
@@ -365,8 +367,8 @@ public final class NexusClient implements AutoCloseable {
      * five seconds.
      */
     public WatchFeed watch(Supplier<WatchRequest> filter, WatchListener listener) {
-        ring.inUse();
-        WatchFeed feed = new WatchFeed(nodes, caller, filter, new ClientsListener(listener, ring::inUse));
+        ring.refreshIfStale();
+        WatchFeed feed = new WatchFeed(nodes, caller, filter, new GuardedWatchListener(listener, ring::refreshIfStale));
         feed.start();
         return feed;
     }
@@ -376,7 +378,7 @@ public final class NexusClient implements AutoCloseable {
      * resend.
      */
     public String requestId(String given) {
-        return requestNames.orNew(given);
+        return requestIds.generateIfEmpty(given);
     }
 
     /**
@@ -384,12 +386,12 @@ public final class NexusClient implements AutoCloseable {
      * closed first.
      */
     public void later(Runnable task, Duration delay) {
-        caller.later(() -> BlockingNexus.onNetworkThread(task), delay.toNanos());
+        caller.schedule(() -> BlockingNexus.runCallback(task), delay.toNanos());
     }
 
     /** Returns a snapshot of the client's counters and of each node's health. */
     public ClientStats stats() {
-        return new ClientStats(caller.counters().totals(), caller.underWay(), ring.answers(), nodes.stats());
+        return new ClientStats(caller.counters().totals(), caller.inFlight(), ring.refreshCount(), nodes.stats());
     }
 
     /**
@@ -399,36 +401,37 @@ public final class NexusClient implements AutoCloseable {
     @Override
     public void close() {
         caller.close();
-        names.close();
+        resolver.close();
         nodes.close();
     }
 
     /* --------------- Call dispatch --------------- */
 
     <Q, R> CompletableFuture<R> read(MethodDescriptor<Q, R> method, Q request) {
-        return call(new CallSpec<>(method, request, Repeat.READ, null), "");
+        return call(new CallSpec<>(method, request, RetryMode.READ, null), "");
     }
 
     /** Makes a write that is retried only if the previous attempt certainly had no effect. */
-    <Q, R> CompletableFuture<R> once(MethodDescriptor<Q, R> method, Q request) {
-        return named(method, request, Repeat.IF_NOT_DONE);
+    <Q, R> CompletableFuture<R> writeAtMostOnce(MethodDescriptor<Q, R> method, Q request) {
+        return callWithRequestId(method, request, RetryMode.AT_MOST_ONCE);
     }
 
     /** Sets the request id once for all attempts, if the message has that field. */
-    private <Q, R> CompletableFuture<R> named(MethodDescriptor<Q, R> method, Q request, Repeat repeat) {
+    private <Q, R> CompletableFuture<R> callWithRequestId(
+            MethodDescriptor<Q, R> method, Q request, RetryMode retryMode) {
         String given = RetryFields.requestId(request);
-        String id = given == null ? "" : requestNames.orNew(given);
-        return call(new CallSpec<>(method, RetryFields.withRequestId(request, id), repeat, null), id);
+        String id = given == null ? "" : requestIds.generateIfEmpty(given);
+        return call(new CallSpec<>(method, RetryFields.withRequestId(request, id), retryMode, null), id);
     }
 
     private <Q, R> CompletableFuture<R> write(MethodDescriptor<Q, R> method, Q request, String poolId, String id) {
-        return call(new CallSpec<>(method, request, Repeat.SAFE, ring.to(poolId)), id);
+        return call(new CallSpec<>(method, request, RetryMode.IDEMPOTENT, ring.routeFor(poolId)), id);
     }
 
     private <Q, R> CompletableFuture<R> call(CallSpec<Q, R> spec, String requestId) {
-        ring.inUse();
-        FutureAnswer<R> answer = new FutureAnswer<>(new CompletableFuture<>(), nodes, requestId);
-        answer.onEnd(caller.call(spec, timeout.toNanos(), answer));
-        return answer.future();
+        ring.refreshIfStale();
+        FutureCallback<R> callback = new FutureCallback<>(new CompletableFuture<>(), nodes, requestId);
+        callback.cancelWhenDone(caller.call(spec, timeout.toNanos(), callback));
+        return callback.future();
     }
 }

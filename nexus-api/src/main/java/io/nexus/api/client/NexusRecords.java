@@ -38,7 +38,7 @@ public final class NexusRecords {
 
     /** Creates or replaces a subscriber record, if {@code ifMatch} holds. */
     public CompletableFuture<SubscriberConfig> putSubscriber(SubscriberConfig subscriber, String ifMatch) {
-        return client.once(
+        return client.writeAtMostOnce(
                 RecordServiceGrpc.getPutSubscriberMethod(),
                 PutSubscriberRequest.newBuilder()
                         .setSubscriber(subscriber)
@@ -48,12 +48,12 @@ public final class NexusRecords {
 
     /** Returns a subscriber record from the responding node's replica. */
     public CompletableFuture<SubscriberConfig> getSubscriber(String id) {
-        return client.read(RecordServiceGrpc.getGetSubscriberMethod(), get(id));
+        return client.read(RecordServiceGrpc.getGetSubscriberMethod(), getRequest(id));
     }
 
     /** Deletes a subscriber record, if {@code ifMatch} holds. */
     public CompletableFuture<DeleteRecordResponse> deleteSubscriber(String id, String ifMatch) {
-        return client.once(RecordServiceGrpc.getDeleteSubscriberMethod(), delete(id, ifMatch));
+        return client.writeAtMostOnce(RecordServiceGrpc.getDeleteSubscriberMethod(), deleteRequest(id, ifMatch));
     }
 
     /** Lists one page of subscriber records. */
@@ -65,7 +65,7 @@ public final class NexusRecords {
 
     /** Creates or replaces a session record, if {@code ifMatch} holds. */
     public CompletableFuture<SubscriberSession> putSession(SubscriberSession session, String ifMatch) {
-        return client.once(
+        return client.writeAtMostOnce(
                 RecordServiceGrpc.getPutSessionMethod(),
                 PutSessionRequest.newBuilder()
                         .setSession(session)
@@ -75,12 +75,12 @@ public final class NexusRecords {
 
     /** Returns a session record from the responding node's replica. */
     public CompletableFuture<SubscriberSession> getSession(String id) {
-        return client.read(RecordServiceGrpc.getGetSessionMethod(), get(id));
+        return client.read(RecordServiceGrpc.getGetSessionMethod(), getRequest(id));
     }
 
     /** Deletes a session record, if {@code ifMatch} holds. */
     public CompletableFuture<DeleteRecordResponse> deleteSession(String id, String ifMatch) {
-        return client.once(RecordServiceGrpc.getDeleteSessionMethod(), delete(id, ifMatch));
+        return client.writeAtMostOnce(RecordServiceGrpc.getDeleteSessionMethod(), deleteRequest(id, ifMatch));
     }
 
     /** Lists one page of session records. */
@@ -92,7 +92,7 @@ public final class NexusRecords {
 
     /** Creates or replaces a device record, if {@code ifMatch} holds. */
     public CompletableFuture<Device> putDevice(Device device, String ifMatch) {
-        return client.once(
+        return client.writeAtMostOnce(
                 RecordServiceGrpc.getPutDeviceMethod(),
                 PutDeviceRequest.newBuilder()
                         .setDevice(device)
@@ -102,12 +102,12 @@ public final class NexusRecords {
 
     /** Returns a device record from the responding node's replica. */
     public CompletableFuture<Device> getDevice(String id) {
-        return client.read(RecordServiceGrpc.getGetDeviceMethod(), get(id));
+        return client.read(RecordServiceGrpc.getGetDeviceMethod(), getRequest(id));
     }
 
     /** Deletes a device record, if {@code ifMatch} holds. */
     public CompletableFuture<DeleteRecordResponse> deleteDevice(String id, String ifMatch) {
-        return client.once(RecordServiceGrpc.getDeleteDeviceMethod(), delete(id, ifMatch));
+        return client.writeAtMostOnce(RecordServiceGrpc.getDeleteDeviceMethod(), deleteRequest(id, ifMatch));
     }
 
     /** Lists one page of device records. */
@@ -128,11 +128,11 @@ public final class NexusRecords {
                 ListConflictsRequest.newBuilder().setLimit(limit).build());
     }
 
-    private static GetRecordRequest get(String id) {
+    private static GetRecordRequest getRequest(String id) {
         return GetRecordRequest.newBuilder().setId(id).build();
     }
 
-    private static DeleteRecordRequest delete(String id, String ifMatch) {
+    private static DeleteRecordRequest deleteRequest(String id, String ifMatch) {
         return DeleteRecordRequest.newBuilder().setId(id).setIfMatch(ifMatch).build();
     }
 }

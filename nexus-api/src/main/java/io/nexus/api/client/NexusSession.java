@@ -25,20 +25,20 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A lookup carries only one token. If the session wrote to several pools, a lookup of the subscriber across pools is
  * therefore a linearizable read at the leaders. If a write was lost in disaster recovery, the next lookup fails once
- * with WRITE_LOST. The session remembers the {@value #TOKENS_MAX} most recently used subscribers, and as many
+ * with WRITE_LOST. The session remembers the {@value #MAX_TOKENS} most recently used subscribers, and as many
  * addresses. Lookups of others are local reads.
  *
  * <p>Thread-safe. Failures and threading are those of {@link NexusClient}. Do not overlap writes for one subscriber and
  * pool, because the session keeps the token of the response that arrives last.
  */
 public final class NexusSession {
-    static final int TOKENS_MAX = 10_000;
+    static final int MAX_TOKENS = 10_000;
 
     private final NexusClient client;
     /** Maps each subscriber to its consistency tokens by pool id. */
-    private final Map<String, Map<String, String>> bySubscriber = lru();
+    private final Map<String, Map<String, String>> bySubscriber = newLruMap();
 
-    private final Map<String, String> byAddress = lru();
+    private final Map<String, String> byAddress = newLruMap();
 
     NexusSession(NexusClient client) {
         this.client = client;
@@ -46,9 +46,9 @@ public final class NexusSession {
 
     /** Calls {@link NexusClient#allocate} and stores the write's consistency token. */
     public CompletableFuture<AllocateResponse> allocate(AllocateRequest request) {
-        return kept(
+        return onSuccess(
                 client.allocate(request),
-                response -> keep(
+                response -> storeToken(
                         request.getSubscriberId(),
                         request.getPoolId(),
                         response.getToken(),
@@ -57,9 +57,9 @@ public final class NexusSession {
 
     /** Calls {@link NexusClient#renew} and stores the write's consistency token. */
     public CompletableFuture<RenewResponse> renew(RenewRequest request) {
-        return kept(
+        return onSuccess(
                 client.renew(request),
-                response -> keep(
+                response -> storeToken(
                         request.getSubscriberId(),
                         request.getPoolId(),
                         response.getToken(),
@@ -68,19 +68,19 @@ public final class NexusSession {
 
     /** Calls {@link NexusClient#release} and stores the write's consistency token. */
     public CompletableFuture<ReleaseResponse> release(ReleaseRequest request) {
-        return kept(
+        return onSuccess(
                 client.release(request),
-                response -> keep(
+                response -> storeToken(
                         request.getSubscriberId(),
                         request.getPoolId(),
                         response.getToken(),
                         response.getReleasedList()));
     }
 
-    private static <R> CompletableFuture<R> kept(CompletableFuture<R> write, Consumer<R> keep) {
-        return heard(write, (response, thrown) -> {
+    private static <R> CompletableFuture<R> onSuccess(CompletableFuture<R> write, Consumer<R> action) {
+        return observe(write, (response, thrown) -> {
             if (thrown == null) {
-                keep.accept(response);
+                action.accept(response);
             }
         });
     }
@@ -89,71 +89,73 @@ public final class NexusSession {
      * Returns a future that completes after {@code observer} has seen the call's result. Cancelling it cancels the
      * call.
      */
-    private static <R> CompletableFuture<R> heard(CompletableFuture<R> call, BiConsumer<R, @Nullable Throwable> hear) {
-        CompletableFuture<R> heard = call.whenComplete(hear);
-        var unused = heard.whenComplete((response, thrown) -> call.cancel(false));
-        return heard;
+    private static <R> CompletableFuture<R> observe(
+            CompletableFuture<R> call, BiConsumer<R, @Nullable Throwable> observer) {
+        CompletableFuture<R> observed = call.whenComplete(observer);
+        var unused = observed.whenComplete((response, thrown) -> call.cancel(false));
+        return observed;
     }
 
     /** Looks up a subscriber's allocations in all pools, including this session's writes. */
     public CompletableFuture<LookupResponse> lookupBySubscriber(String subscriber) {
-        ReadAt at = at(subscriber);
-        return toldOnce(client.lookupBySubscriber(subscriber, at), at);
+        ReadAt at = consistencyFor(subscriber);
+        return discardTokenIfInvalid(client.lookupBySubscriber(subscriber, at), at);
     }
 
     /** Looks up a subscriber's allocations in one pool or pool group, including this session's writes. */
     public CompletableFuture<LookupResponse> lookupBySubscriber(String subscriber, String pool) {
-        ReadAt at = at(subscriber, pool);
+        ReadAt at = consistencyFor(subscriber, pool);
         LookupRequest request = LookupRequest.newBuilder()
                 .setSubscriberId(subscriber)
                 .setPoolId(pool)
                 .setConsistency(at.consistency())
                 .build();
-        return toldOnce(client.lookupBySubscriber(request), at);
+        return discardTokenIfInvalid(client.lookupBySubscriber(request), at);
     }
 
     /** Looks up the holder of an address in the default address space, including this session's writes to it. */
     public CompletableFuture<LookupResponse> lookupByIp(String ip) {
-        ReadAt at = atAddress(ip);
-        return toldOnce(client.lookupByIp(ip, at), at);
+        ReadAt at = consistencyForAddress(ip);
+        return discardTokenIfInvalid(client.lookupByIp(ip, at), at);
     }
 
     /** Discards a token whose write was lost or that the node rejects, so that only one lookup fails. */
-    private CompletableFuture<LookupResponse> toldOnce(CompletableFuture<LookupResponse> lookup, ReadAt at) {
-        return heard(lookup, (response, thrown) -> {
+    private CompletableFuture<LookupResponse> discardTokenIfInvalid(
+            CompletableFuture<LookupResponse> lookup, ReadAt at) {
+        return observe(lookup, (response, thrown) -> {
             if (thrown instanceof NexusClientException failure
                     && (failure.reason().equals("WRITE_LOST") || failure.field().equals("token"))) {
-                forget(at.token());
+                discardToken(at.token());
             }
         });
     }
 
-    private synchronized void forget(String token) {
+    private synchronized void discardToken(String token) {
         bySubscriber.values().forEach(tokens -> tokens.values().removeIf(token::equals));
         byAddress.values().removeIf(token::equals);
     }
 
-    private synchronized void keep(String subscriber, String pool, String token, List<Allocation> touched) {
+    private synchronized void storeToken(String subscriber, String pool, String token, List<Allocation> affected) {
         Map<String, String> tokens =
                 bySubscriber.computeIfAbsent(SubscriberIds.canonical(subscriber), s -> new HashMap<>());
-        if (touched.isEmpty()) {
+        if (affected.isEmpty()) {
             tokens.put(pool, token);
         }
-        for (Allocation allocation : touched) {
-            String by = allocation.getPoolId(); // For a pool group, this is the pool that served the write.
-            tokens.put(by.isEmpty() ? pool : by, token);
+        for (Allocation allocation : affected) {
+            String servingPool = allocation.getPoolId(); // For a pool group, this is the pool that served the write.
+            tokens.put(servingPool.isEmpty() ? pool : servingPool, token);
             byAddress.put(allocation.getIp(), token);
         }
     }
 
-    private synchronized ReadAt at(String subscriber, String pool) {
+    private synchronized ReadAt consistencyFor(String subscriber, String pool) {
         Map<String, String> tokens = tokens(subscriber);
         String token = tokens.get(pool);
         boolean mayBeAGroup = token == null && !tokens.isEmpty();
         return mayBeAGroup ? ReadAt.OWNER : ReadAt.atLeast(token == null ? "" : token);
     }
 
-    private synchronized ReadAt at(String subscriber) {
+    private synchronized ReadAt consistencyFor(String subscriber) {
         Map<String, String> tokens = tokens(subscriber);
         return tokens.size() > 1
                 ? ReadAt.OWNER
@@ -164,15 +166,15 @@ public final class NexusSession {
         return bySubscriber.getOrDefault(SubscriberIds.canonical(subscriber), Map.of());
     }
 
-    private synchronized ReadAt atAddress(String ip) {
+    private synchronized ReadAt consistencyForAddress(String ip) {
         return ReadAt.atLeast(byAddress.getOrDefault(ip, ""));
     }
 
-    private static <V> Map<String, V> lru() {
+    private static <V> Map<String, V> newLruMap() {
         return new LinkedHashMap<>(16, 0.75f, true) {
             @Override
             protected boolean removeEldestEntry(Map.Entry<String, V> eldest) {
-                return size() > TOKENS_MAX;
+                return size() > MAX_TOKENS;
             }
         };
     }

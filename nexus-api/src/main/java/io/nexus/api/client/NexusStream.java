@@ -3,8 +3,8 @@ package io.nexus.api.client;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.StatusProto;
 import io.nexus.api.client.call.CallSpec;
-import io.nexus.api.client.call.CallSpec.Earlier;
-import io.nexus.api.client.call.CallSpec.Repeat;
+import io.nexus.api.client.call.CallSpec.PriorAttempt;
+import io.nexus.api.client.call.CallSpec.RetryMode;
 import io.nexus.api.client.call.Caller;
 import io.nexus.api.client.call.Failure;
 import io.nexus.api.client.call.Route;
@@ -47,8 +47,8 @@ import org.jspecify.annotations.Nullable;
  * client.
  */
 public final class NexusStream implements AutoCloseable {
-    private static final int OPEN_MAX = 8_192;
-    private static final Duration SWEEP = Duration.ofMillis(200);
+    private static final int MAX_IN_FLIGHT_PER_STREAM = 8_192;
+    private static final Duration TIMEOUT_CHECK_INTERVAL = Duration.ofMillis(200);
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final NexusClient client;
@@ -56,7 +56,7 @@ public final class NexusStream implements AutoCloseable {
     private final Caller caller;
     private final RingCache ring;
     private final long timeoutNanos;
-    private final AtomicBoolean sweeping = new AtomicBoolean();
+    private final AtomicBoolean timeoutCheckScheduled = new AtomicBoolean();
     private final Map<NodeLink, NodeStream> streams = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
@@ -71,32 +71,45 @@ public final class NexusStream implements AutoCloseable {
     /** Streamed version of {@link NexusClient#allocate}. */
     public CompletableFuture<AllocateResponse> allocate(AllocateRequest request) {
         String id = client.requestId(request.getRequestId());
-        AllocateRequest named = request.toBuilder().setRequestId(id).build();
+        AllocateRequest withId = request.toBuilder().setRequestId(id).build();
         return call(
-                Call.newBuilder().setAllocate(named),
-                new Alone<>(
-                        AllocationServiceGrpc.getAllocateMethod(), named, Repeat.SAFE, ring.to(named.getPoolId()), id),
+                Call.newBuilder().setAllocate(withId),
+                new UnaryFallback<>(
+                        AllocationServiceGrpc.getAllocateMethod(),
+                        withId,
+                        RetryMode.IDEMPOTENT,
+                        ring.routeFor(withId.getPoolId()),
+                        id),
                 Reply::getAllocated);
     }
 
     /** Streamed version of {@link NexusClient#renew}. */
     public CompletableFuture<RenewResponse> renew(RenewRequest request) {
         String id = client.requestId(request.getRequestId());
-        RenewRequest named = request.toBuilder().setRequestId(id).build();
+        RenewRequest withId = request.toBuilder().setRequestId(id).build();
         return call(
-                Call.newBuilder().setRenew(named),
-                new Alone<>(AllocationServiceGrpc.getRenewMethod(), named, Repeat.SAFE, ring.to(named.getPoolId()), id),
+                Call.newBuilder().setRenew(withId),
+                new UnaryFallback<>(
+                        AllocationServiceGrpc.getRenewMethod(),
+                        withId,
+                        RetryMode.IDEMPOTENT,
+                        ring.routeFor(withId.getPoolId()),
+                        id),
                 Reply::getRenewed);
     }
 
     /** Streamed version of {@link NexusClient#release}. */
     public CompletableFuture<ReleaseResponse> release(ReleaseRequest request) {
         String id = client.requestId(request.getRequestId());
-        ReleaseRequest named = request.toBuilder().setRequestId(id).build();
+        ReleaseRequest withId = request.toBuilder().setRequestId(id).build();
         return call(
-                Call.newBuilder().setRelease(named),
-                new Alone<>(
-                        AllocationServiceGrpc.getReleaseMethod(), named, Repeat.SAFE, ring.to(named.getPoolId()), id),
+                Call.newBuilder().setRelease(withId),
+                new UnaryFallback<>(
+                        AllocationServiceGrpc.getReleaseMethod(),
+                        withId,
+                        RetryMode.IDEMPOTENT,
+                        ring.routeFor(withId.getPoolId()),
+                        id),
                 Reply::getReleased);
     }
 
@@ -104,7 +117,8 @@ public final class NexusStream implements AutoCloseable {
     public CompletableFuture<LookupResponse> lookupBySubscriber(LookupRequest request) {
         return call(
                 Call.newBuilder().setLookupBySubscriber(request),
-                new Alone<>(AllocationServiceGrpc.getLookupBySubscriberMethod(), request, Repeat.READ, null, ""),
+                new UnaryFallback<>(
+                        AllocationServiceGrpc.getLookupBySubscriberMethod(), request, RetryMode.READ, null, ""),
                 Reply::getLookedUp);
     }
 
@@ -112,15 +126,15 @@ public final class NexusStream implements AutoCloseable {
     public CompletableFuture<LookupResponse> lookupByIp(LookupByIPRequest request) {
         return call(
                 Call.newBuilder().setLookupByIp(request),
-                new Alone<>(AllocationServiceGrpc.getLookupByIPMethod(), request, Repeat.READ, null, ""),
+                new UnaryFallback<>(AllocationServiceGrpc.getLookupByIPMethod(), request, RetryMode.READ, null, ""),
                 Reply::getLookedUp);
     }
 
     /** The unary equivalent of a streamed call, used as its fallback. */
-    private record Alone<Q, R>(
+    private record UnaryFallback<Q, R>(
             MethodDescriptor<Q, R> method,
             Q request,
-            Repeat repeat,
+            RetryMode retryMode,
             @Nullable Route route,
             String requestId) {}
 
@@ -131,97 +145,109 @@ public final class NexusStream implements AutoCloseable {
         streams.values().forEach(NodeStream::close);
     }
 
-    private <Q, R> CompletableFuture<R> call(Call.Builder call, Alone<Q, R> alone, Function<Reply, R> answer) {
-        ring.inUse();
-        FutureAnswer<R> end = new FutureAnswer<>(new CompletableFuture<>(), nodes, alone.requestId);
-        Failure refusal = caller.enter();
+    private <Q, R> CompletableFuture<R> call(
+            Call.Builder call, UnaryFallback<Q, R> fallback, Function<Reply, R> extractResponse) {
+        ring.refreshIfStale();
+        FutureCallback<R> callback = new FutureCallback<>(new CompletableFuture<>(), nodes, fallback.requestId);
+        Failure refusal = caller.acquirePermit();
         if (refusal != null) {
-            end.failed(refusal);
-            return end.future();
+            callback.onFailure(refusal);
+            return callback.future();
         }
         long now = System.nanoTime();
         long deadline = now + timeoutNanos;
-        NodeLink owner = alone.route == null ? null : alone.route.first();
-        boolean direct = owner != null && owner.avoidedNanos(now) == 0;
-        NodeLink link = direct ? owner : nodes.pick(Set.of(), now);
+        NodeLink leader = fallback.route == null ? null : fallback.route.preferredNode();
+        boolean direct = leader != null && leader.avoidedNanos(now) == 0;
+        NodeLink link = direct ? leader : nodes.pick(Set.of(), now);
         if (closed || link == null) {
-            alone(alone, null, deadline, end);
-            return end.future();
+            continueAsUnary(fallback, null, deadline, callback);
+            return callback.future();
         }
-        NodeStream stream = streams.computeIfAbsent(link, node -> new NodeStream(node.channel(), OPEN_MAX));
+        NodeStream stream =
+                streams.computeIfAbsent(link, node -> new NodeStream(node.channel(), MAX_IN_FLIGHT_PER_STREAM));
         if (closed) {
             stream.close(); // A concurrent close() may have missed this stream.
         }
         ReplySink sink = new ReplySink() {
-            private final long began = System.nanoTime();
+            private final long startNanos = System.nanoTime();
 
             @Override
-            public void replied(Reply reply) {
-                link.answered(System.nanoTime() - began);
+            public void onReply(Reply reply) {
+                link.recordResponse(System.nanoTime() - startNanos);
                 if (!reply.hasError()) {
-                    caller.leave();
-                    end.answered(answer.apply(reply), link);
+                    caller.releasePermit();
+                    callback.onResponse(extractResponse.apply(reply), link);
                     return;
                 }
                 Failure failure = Failure.of(StatusProto.toStatusRuntimeException(reply.getError()), true);
                 if (failure.kind() == Failure.Kind.REJECTED) {
-                    caller.leave();
-                    end.failed(failure);
+                    caller.releasePermit();
+                    callback.onFailure(failure);
                 } else {
-                    alone(alone, new Earlier(link, failure, began), deadline, end);
+                    continueAsUnary(fallback, new PriorAttempt(link, failure, startNanos), deadline, callback);
                 }
             }
 
             @Override
-            public void lost(Throwable why, boolean sent) {
-                link.failed(System.nanoTime() - began);
-                Failure failure = Failure.of(why, sent);
+            public void onFailure(Throwable cause, boolean sent) {
+                link.recordFailure(System.nanoTime() - startNanos);
+                Failure failure = Failure.of(cause, sent);
                 // A node that rejects the stream may still accept the unary call.
-                boolean isOfTheCall = failure.kind() != Failure.Kind.REJECTED;
-                alone(alone, isOfTheCall ? new Earlier(link, failure, began) : null, deadline, end);
+                boolean countsAsAttempt = failure.kind() != Failure.Kind.REJECTED;
+                continueAsUnary(
+                        fallback,
+                        countsAsAttempt ? new PriorAttempt(link, failure, startNanos) : null,
+                        deadline,
+                        callback);
             }
         };
         call.setTimeoutMs((int) Math.min(Integer.MAX_VALUE, timeoutNanos / NANOS_PER_MILLI));
-        link.began();
+        link.recordStart();
         // With several nodes, an unresponsive one must leave time to try the others.
-        long patience = nodes.all().size() == 1 ? timeoutNanos : Math.min(timeoutNanos, caller.attemptNanos());
-        if (stream.call(call, sink, now + patience)) {
-            sweepSoon();
+        long attemptNanos =
+                nodes.all().size() == 1 ? timeoutNanos : Math.min(timeoutNanos, caller.attemptTimeoutNanos());
+        if (stream.call(call, sink, now + attemptNanos)) {
+            scheduleTimeoutCheck();
         } else {
-            link.dropped();
-            alone(alone, null, deadline, end);
+            link.recordAbandoned();
+            continueAsUnary(fallback, null, deadline, callback);
         }
-        return end.future();
+        return callback.future();
     }
 
     /**
      * Continues a call as a unary call, which takes over its in-flight permit.
      *
-     * @param earlier the failed attempt on the stream, or null if none counts
+     * @param priorAttempt the failed attempt on the stream, or null if none counts
      */
-    private <Q, R> void alone(Alone<Q, R> alone, @Nullable Earlier earlier, long deadline, FutureAnswer<R> end) {
-        if (end.future().isDone()) {
-            caller.leave(); // The application has cancelled the call.
+    private <Q, R> void continueAsUnary(
+            UnaryFallback<Q, R> fallback,
+            @Nullable PriorAttempt priorAttempt,
+            long deadline,
+            FutureCallback<R> callback) {
+        if (callback.future().isDone()) {
+            caller.releasePermit(); // The application has cancelled the call.
             return;
         }
-        long left = Math.max(1, deadline - System.nanoTime());
-        CallSpec<Q, R> spec = new CallSpec<>(alone.method, alone.request, alone.repeat, alone.route, earlier);
-        end.onEnd(caller.goOn(spec, left, end));
+        long remainingNanos = Math.max(1, deadline - System.nanoTime());
+        CallSpec<Q, R> spec =
+                new CallSpec<>(fallback.method, fallback.request, fallback.retryMode, fallback.route, priorAttempt);
+        callback.cancelWhenDone(caller.callWithPermit(spec, remainingNanos, callback));
     }
 
     /** Schedules a check for timed-out calls. The check repeats while any call is in flight. */
-    private void sweepSoon() {
-        if (sweeping.compareAndSet(false, true)) {
-            client.later(this::sweep, SWEEP);
+    private void scheduleTimeoutCheck() {
+        if (timeoutCheckScheduled.compareAndSet(false, true)) {
+            client.later(this::checkTimeouts, TIMEOUT_CHECK_INTERVAL);
         }
     }
 
-    private void sweep() {
+    private void checkTimeouts() {
         long now = System.nanoTime();
         streams.values().forEach(stream -> stream.expire(now));
-        sweeping.set(false);
-        if (!closed && streams.values().stream().anyMatch(stream -> stream.open() > 0)) {
-            sweepSoon();
+        timeoutCheckScheduled.set(false);
+        if (!closed && streams.values().stream().anyMatch(stream -> stream.inFlight() > 0)) {
+            scheduleTimeoutCheck();
         }
     }
 }

@@ -129,10 +129,10 @@ final class NexusStreamTest extends ClientFixture {
 
     private record Lost(CompletableFuture<Throwable> why) implements ReplySink {
         @Override
-        public void replied(Reply reply) {}
+        public void onReply(Reply reply) {}
 
         @Override
-        public void lost(Throwable thrown, boolean sent) {
+        public void onFailure(Throwable thrown, boolean sent) {
             why.complete(thrown);
         }
     }

@@ -145,8 +145,9 @@ final class RetrySimulation implements AutoCloseable {
         pass(1);
         long ageMillis = cluster.clockMillis.get() - call.sentMillis;
         boolean statesAge = ageMillis >= WINDOW_MILLIS || random.nextBoolean();
-        Message retry =
-                statesAge ? RetryFields.aged(call.request, TimeUnit.MILLISECONDS.toNanos(ageMillis)) : call.request;
+        Message retry = statesAge
+                ? RetryFields.withRetryAge(call.request, TimeUnit.MILLISECONDS.toNanos(ageMillis))
+                : call.request;
         if (!call.isFinal) {
             send(call, retry);
             return;

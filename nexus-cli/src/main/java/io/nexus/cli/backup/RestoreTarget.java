@@ -52,7 +52,9 @@ record RestoreTarget(RestoreServiceBlockingStub node, long origin, long backup) 
             Q identified = RetryFields.withRequestId(request.get(), requestId);
             return call.apply(
                     stub,
-                    isRetry.getAndSet(true) ? RetryFields.aged(identified, System.nanoTime() - start) : identified);
+                    isRetry.getAndSet(true)
+                            ? RetryFields.withRetryAge(identified, System.nanoTime() - start)
+                            : identified);
         });
     }
 

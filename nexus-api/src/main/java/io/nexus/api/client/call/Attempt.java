@@ -20,42 +20,42 @@ import org.jspecify.annotations.Nullable;
  */
 final class Attempt<Q, R> implements StreamObserver<R> {
     /** Receives the attempt's result at most once, on a network thread. */
-    interface End<Q, R> {
-        void answered(Attempt<Q, R> attempt, R value);
+    interface Listener<Q, R> {
+        void onResponse(Attempt<Q, R> attempt, R value);
 
-        void failed(Attempt<Q, R> attempt, Failure failure);
+        void onFailure(Attempt<Q, R> attempt, Failure failure);
     }
 
     /** A healthy node responds within this time. */
-    private static final long SILENT_NANOS = 100_000_000;
+    private static final long UNRESPONSIVE_AFTER_NANOS = 100_000_000;
 
     final NodeLink link;
-    private final End<Q, R> end;
+    private final Listener<Q, R> listener;
     private final long startNanos = System.nanoTime();
-    private final AtomicBoolean over = new AtomicBoolean();
+    private final AtomicBoolean finished = new AtomicBoolean();
     private volatile boolean sent;
     private final CallHandle call = new CallHandle();
     private @Nullable R value;
 
-    Attempt(NodeLink link, End<Q, R> end) {
+    Attempt(NodeLink link, Listener<Q, R> listener) {
         this.link = link;
-        this.end = end;
+        this.listener = listener;
     }
 
-    void start(MethodDescriptor<Q, R> method, Q request, long nanos) {
-        link.began();
+    void start(MethodDescriptor<Q, R> method, Q request, long timeoutNanos) {
+        link.recordStart();
         CallOptions options = CallOptions.DEFAULT
-                .withDeadlineAfter(nanos, TimeUnit.NANOSECONDS)
+                .withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS)
                 .withStreamTracerFactory(new SentTracer());
         ClientCall<Q, R> started = link.channel().newCall(method, options);
         ClientCalls.asyncUnaryCall(started, request, this);
-        call.started(started);
+        call.onStarted(started);
     }
 
     /** Cancels the attempt without penalizing the node, because the call has finished without it. */
-    void drop() {
-        if (over.compareAndSet(false, true)) {
-            link.dropped();
+    void discard() {
+        if (finished.compareAndSet(false, true)) {
+            link.recordAbandoned();
             call.cancel("The call finished without this attempt.");
         }
     }
@@ -64,19 +64,19 @@ final class Attempt<Q, R> implements StreamObserver<R> {
      * Cancels the attempt for the application. If the node has had time to respond, this counts as its failure, so
      * applications with short timeouts of their own also steer away from an unresponsive node.
      */
-    void giveUp() {
-        if (over.compareAndSet(false, true)) {
-            long took = tookNanos();
-            if (took < SILENT_NANOS) {
-                link.dropped();
+    void cancel() {
+        if (finished.compareAndSet(false, true)) {
+            long elapsed = elapsedNanos();
+            if (elapsed < UNRESPONSIVE_AFTER_NANOS) {
+                link.recordAbandoned();
             } else {
-                link.failed(took);
+                link.recordFailure(elapsed);
             }
             call.cancel("The application cancelled the call.");
         }
     }
 
-    long tookNanos() {
+    long elapsedNanos() {
         return System.nanoTime() - startNanos;
     }
 
@@ -87,29 +87,29 @@ final class Attempt<Q, R> implements StreamObserver<R> {
 
     @Override
     public void onCompleted() {
-        R answer = value;
-        if (answer == null) {
+        R response = value;
+        if (response == null) {
             onError(Status.INTERNAL
                     .withDescription("The node completed the call without a response.")
                     .asRuntimeException());
-        } else if (over.compareAndSet(false, true)) {
-            link.answered(tookNanos());
-            end.answered(this, answer);
+        } else if (finished.compareAndSet(false, true)) {
+            link.recordResponse(elapsedNanos());
+            listener.onResponse(this, response);
         }
     }
 
     @Override
     public void onError(Throwable thrown) {
-        if (!over.compareAndSet(false, true)) {
+        if (!finished.compareAndSet(false, true)) {
             return;
         }
         Failure failure = Failure.of(thrown, sent);
-        if (failure.byNode() || failure.kind() == Failure.Kind.REJECTED) {
-            link.answered(tookNanos());
+        if (failure.reportedByNode() || failure.kind() == Failure.Kind.REJECTED) {
+            link.recordResponse(elapsedNanos());
         } else {
-            link.failed(tookNanos());
+            link.recordFailure(elapsedNanos());
         }
-        end.failed(this, failure);
+        listener.onFailure(this, failure);
     }
 
     /** Records when the request reaches a connection. Before that, it cannot have had an effect. */

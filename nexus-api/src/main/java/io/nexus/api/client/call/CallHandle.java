@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CallHandle {
     private volatile @Nullable ClientCall<?, ?> call;
-    private volatile @Nullable String why;
+    private volatile @Nullable String cancelReason;
 
     /** Registers the call. Invoke this after the call's {@code start} has returned. */
-    public void started(ClientCall<?, ?> started) {
+    public void onStarted(ClientCall<?, ?> started) {
         call = started;
-        String reason = why;
+        String reason = cancelReason;
         if (reason != null) {
             started.cancel(reason, null);
         }
@@ -22,7 +22,7 @@ public final class CallHandle {
 
     /** Cancels the call now, or as soon as it has started. Idempotent. */
     public void cancel(String reason) {
-        why = reason;
+        cancelReason = reason;
         ClientCall<?, ?> started = call;
         if (started != null) {
             started.cancel(reason, null);

@@ -7,18 +7,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Describes a unary call and how to route and retry it.
  *
- * @param repeat when the request may be resent
+ * @param retryMode when the request may be resent
  * @param route the preferred node, or null if any node serves the call equally well
- * @param earlier a failed attempt on a stream, or null if there was none
+ * @param priorAttempt a failed attempt on a stream, or null if there was none
  */
 public record CallSpec<Q, R>(
         MethodDescriptor<Q, R> method,
         Q request,
-        Repeat repeat,
+        RetryMode retryMode,
         @Nullable Route route,
-        @Nullable Earlier earlier) {
-    public CallSpec(MethodDescriptor<Q, R> method, Q request, Repeat repeat, @Nullable Route route) {
-        this(method, request, repeat, route, null);
+        @Nullable PriorAttempt priorAttempt) {
+    public CallSpec(MethodDescriptor<Q, R> method, Q request, RetryMode retryMode, @Nullable Route route) {
+        this(method, request, retryMode, route, null);
     }
 
     /**
@@ -26,26 +26,26 @@ public record CallSpec<Q, R>(
      *
      * @param sentNanos the {@link System#nanoTime} at which it was sent
      */
-    public record Earlier(NodeLink link, Failure failure, long sentNanos) {
-        public Earlier(NodeLink link, Failure failure) {
+    public record PriorAttempt(NodeLink link, Failure failure, long sentNanos) {
+        public PriorAttempt(NodeLink link, Failure failure) {
             this(link, failure, System.nanoTime());
         }
     }
 
     /** Returns true if the prior attempt may have been applied. */
-    boolean perhapsDone() {
-        return earlier != null && earlier.failure.kind() == Failure.Kind.UNKNOWN;
+    boolean possiblyApplied() {
+        return priorAttempt != null && priorAttempt.failure.kind() == Failure.Kind.UNKNOWN;
     }
 
     /** Specifies when a request may be resent. */
-    public enum Repeat {
+    public enum RetryMode {
         /** The request has no effect, so it may be retried and hedged. */
         READ,
         /**
          * The request is idempotent or deduplicated by its request id, so it may be retried after an unknown outcome.
          */
-        SAFE,
+        IDEMPOTENT,
         /** A duplicate could have a second effect, so the request is retried only if it certainly was not applied. */
-        IF_NOT_DONE
+        AT_MOST_ONCE
     }
 }

@@ -1,7 +1,7 @@
 package io.nexus.api.client.call;
 
 import io.grpc.Status;
-import io.nexus.api.client.node.NameLookup;
+import io.nexus.api.client.node.HostResolver;
 import io.nexus.api.client.node.NodeSet;
 import java.util.List;
 import java.util.Set;
@@ -21,20 +21,20 @@ import org.jspecify.annotations.Nullable;
  * thread if the call is refused immediately.
  */
 public final class Caller implements AutoCloseable {
-    private static final long PAUSE_NANOS_FIRST = 50_000_000;
-    private static final long PAUSE_NANOS_MAX = 800_000_000;
+    private static final long INITIAL_BACKOFF_NANOS = 50_000_000;
+    private static final long MAX_BACKOFF_NANOS = 800_000_000;
 
     private final NodeSet nodes;
-    private final NameLookup names;
-    private final CallRules rules;
+    private final HostResolver resolver;
+    private final CallLimits limits;
     private final CallCounters counters = new CallCounters();
-    private final Latencies lookupLatencies = new Latencies();
+    private final LatencyWindow lookupLatencies = new LatencyWindow();
     private final Backoff backoff = new Backoff(
-            PAUSE_NANOS_FIRST,
-            PAUSE_NANOS_MAX,
+            INITIAL_BACKOFF_NANOS,
+            MAX_BACKOFF_NANOS,
             () -> ThreadLocalRandom.current().nextDouble());
-    private final AtomicInteger underWay = new AtomicInteger();
-    private final Set<Attempts<?, ?>> open = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger inFlight = new AtomicInteger();
+    private final Set<RetryingCall<?, ?>> activeCalls = ConcurrentHashMap.newKeySet();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "nexus-client-timer");
         thread.setDaemon(true);
@@ -42,10 +42,10 @@ public final class Caller implements AutoCloseable {
     });
     private volatile boolean closed;
 
-    public Caller(NodeSet nodes, NameLookup names, CallRules rules) {
+    public Caller(NodeSet nodes, HostResolver resolver, CallLimits limits) {
         this.nodes = nodes;
-        this.names = names;
-        this.rules = rules;
+        this.resolver = resolver;
+        this.limits = limits;
     }
 
     /**
@@ -54,54 +54,54 @@ public final class Caller implements AutoCloseable {
      * @param timeoutNanos the time limit for all attempts and backoff
      * @return an action that cancels the call, after which nothing more is sent and the callback does not run
      */
-    public <Q, R> Runnable call(CallSpec<Q, R> spec, long timeoutNanos, CallEnd<R> end) {
-        Failure refusal = enter();
+    public <Q, R> Runnable call(CallSpec<Q, R> spec, long timeoutNanos, CallCallback<R> callback) {
+        Failure refusal = acquirePermit();
         if (refusal != null) {
-            end.failed(refusal);
+            callback.onFailure(refusal);
             return () -> {};
         }
-        return goOn(spec, timeoutNanos, end);
+        return callWithPermit(spec, timeoutNanos, callback);
     }
 
     /**
-     * Like {@link #call}, for a call that already holds a permit from {@link #enter}. The permit is released when the
+     * Like {@link #call}, for a call that already holds a permit from {@link #acquirePermit}. The permit is released when the
      * call finishes.
      */
-    public <Q, R> Runnable goOn(CallSpec<Q, R> spec, long timeoutNanos, CallEnd<R> end) {
-        Attempts<Q, R> attempts = new Attempts<>(this, spec, System.nanoTime() + timeoutNanos, end);
-        open.add(attempts);
+    public <Q, R> Runnable callWithPermit(CallSpec<Q, R> spec, long timeoutNanos, CallCallback<R> callback) {
+        RetryingCall<Q, R> call = new RetryingCall<>(this, spec, System.nanoTime() + timeoutNanos, callback);
+        activeCalls.add(call);
         if (!closed) {
-            attempts.begin();
+            call.start();
         }
         if (closed) {
-            attempts.end(closedFailure());
+            call.fail(closedFailure());
         }
-        return attempts::giveUp;
+        return call::cancel;
     }
 
     /**
-     * Acquires an in-flight permit, which must be returned with {@link #leave}.
+     * Acquires an in-flight permit, which must be returned with {@link #releasePermit}.
      *
      * @return null on success, or the failure if the client is closed or at its limit
      */
-    public @Nullable Failure enter() {
+    public @Nullable Failure acquirePermit() {
         if (closed) {
             return closedFailure();
         }
-        if (underWay.incrementAndGet() <= rules.underWayMax()) {
+        if (inFlight.incrementAndGet() <= limits.maxInFlight()) {
             return null;
         }
-        leave();
+        releasePermit();
         counters.refused.increment();
         return Failure.local(
                 Status.Code.UNAVAILABLE,
                 Failure.CLIENT_BUSY,
-                "The client has reached its limit of " + rules.underWayMax()
+                "The client has reached its limit of " + limits.maxInFlight()
                         + " calls in flight. The request was not sent.");
     }
 
-    public void leave() {
-        underWay.decrementAndGet();
+    public void releasePermit() {
+        inFlight.decrementAndGet();
     }
 
     public CallCounters counters() {
@@ -109,8 +109,8 @@ public final class Caller implements AutoCloseable {
     }
 
     /** Returns the number of calls in flight. */
-    public int underWay() {
-        return underWay.get();
+    public int inFlight() {
+        return inFlight.get();
     }
 
     /** Fails all unary calls with CLIENT_CLOSED. Idempotent and non-blocking. */
@@ -118,7 +118,7 @@ public final class Caller implements AutoCloseable {
     public void close() {
         closed = true;
         timer.shutdownNow();
-        List.copyOf(open).forEach(attempts -> attempts.end(closedFailure()));
+        List.copyOf(activeCalls).forEach(call -> call.fail(closedFailure()));
     }
 
     /* --------------- Shared by calls and watches --------------- */
@@ -127,17 +127,17 @@ public final class Caller implements AutoCloseable {
         return nodes;
     }
 
-    NameLookup names() {
-        return names;
+    HostResolver resolver() {
+        return resolver;
     }
 
-    Latencies lookupLatencies() {
+    LatencyWindow lookupLatencies() {
         return lookupLatencies;
     }
 
     /** Returns the time limit of one attempt. */
-    public long attemptNanos() {
-        return rules.attemptTimeout().toNanos();
+    public long attemptTimeoutNanos() {
+        return limits.attemptTimeout().toNanos();
     }
 
     Backoff backoff() {
@@ -148,23 +148,23 @@ public final class Caller implements AutoCloseable {
      * Resolves host names again and retries failed connections, in the background. Called after every known node has
      * failed.
      */
-    public void lookAround() {
-        later(
+    public void refreshNodes() {
+        schedule(
                 () -> {
-                    names.again();
+                    resolver.scheduleResolution();
                     nodes.reconnect(System.nanoTime());
                 },
                 0);
     }
 
     /** Returns the jittered backoff after the given number of failed rounds, which is at least 1. */
-    public long pauseNanos(int rounds) {
-        return backoff.pauseNanos(rounds, 0);
+    public long backoffNanos(int rounds) {
+        return backoff.delayNanos(rounds, 0);
     }
 
     /** Returns the delay after which a read is hedged, or 0 if it must not be hedged. */
-    long hedgeNanos() {
-        if (rules.hedgeShare() == 0 || counters.hedges.sum() > rules.hedgeShare() * counters.lookups.sum()) {
+    long hedgeDelayNanos() {
+        if (limits.hedgeShare() == 0 || counters.hedges.sum() > limits.hedgeShare() * counters.lookups.sum()) {
             return 0;
         }
         return lookupLatencies.p95Nanos();
@@ -174,9 +174,9 @@ public final class Caller implements AutoCloseable {
      * Schedules a non-blocking task on the timer. Does nothing once the client is closed, because its calls have then
      * finished.
      */
-    public void later(Runnable task, long nanos) {
+    public void schedule(Runnable task, long delayNanos) {
         try {
-            timer.schedule(task, nanos, TimeUnit.NANOSECONDS);
+            timer.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             if (!closed) {
                 throw e;
@@ -184,9 +184,9 @@ public final class Caller implements AutoCloseable {
         }
     }
 
-    void over(Attempts<?, ?> attempts) {
-        open.remove(attempts);
-        leave();
+    void onFinished(RetryingCall<?, ?> call) {
+        activeCalls.remove(call);
+        releasePermit();
     }
 
     private static Failure closedFailure() {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param reason a reason from {@code docs/reference/errors.md} or one of the client's own; empty if there is none
  * @param field the name of the invalid request field, or empty
  * @param retryAfter the delay that the node suggested before a retry, or null
- * @param byNode true if the node reported the error, false for a transport failure or a local timeout
+ * @param reportedByNode true if the node reported the error, false for a transport failure or a local timeout
  */
 public record Failure(
         Status.Code code,
@@ -25,7 +25,7 @@ public record Failure(
         String field,
         String message,
         @Nullable Duration retryAfter,
-        boolean byNode,
+        boolean reportedByNode,
         Throwable cause) {
     /** The client has reached its limit of calls in flight. */
     public static final String CLIENT_BUSY = "CLIENT_BUSY";
@@ -71,11 +71,12 @@ public record Failure(
         } catch (InvalidProtocolBufferException e) {
             reason = ""; // The details are malformed, so only the status counts.
         }
-        boolean byNode = !reason.isEmpty();
+        boolean reportedByNode = !reason.isEmpty();
         // This text is gRPC's only sign that the peer closed the connection, for example for excessive traffic.
-        boolean isClosed = !byNode && String.valueOf(status.getDescription()).contains("GOAWAY");
-        Kind kind = kind(isClosed ? Status.Code.UNAVAILABLE : status.getCode(), byNode, sent);
-        return new Failure(status.getCode(), kind, reason, field, message(status), retryAfter, byNode, cause);
+        boolean closedByPeer =
+                !reportedByNode && String.valueOf(status.getDescription()).contains("GOAWAY");
+        Kind kind = kind(closedByPeer ? Status.Code.UNAVAILABLE : status.getCode(), reportedByNode, sent);
+        return new Failure(status.getCode(), kind, reason, field, message(status), retryAfter, reportedByNode, cause);
     }
 
     static Failure local(Status.Code code, String reason, String message) {
@@ -91,11 +92,11 @@ public record Failure(
     }
 
     /** Returns a copy with another kind and a suffix on its message. */
-    Failure as(Kind other, String addition) {
-        return new Failure(code, other, reason, field, message + addition, retryAfter, byNode, cause);
+    Failure withKind(Kind other, String suffix) {
+        return new Failure(code, other, reason, field, message + suffix, retryAfter, reportedByNode, cause);
     }
 
-    private static Kind kind(Status.Code code, boolean byNode, boolean sent) {
+    private static Kind kind(Status.Code code, boolean reportedByNode, boolean sent) {
         return switch (code) {
             case OK,
                     INVALID_ARGUMENT,
@@ -111,8 +112,8 @@ public record Failure(
                     DATA_LOSS -> Kind.REJECTED;
             // A node that reports UNAVAILABLE has changed nothing, but a broken connection may have delivered the
             // request.
-            case UNAVAILABLE -> byNode || !sent ? Kind.NOT_DONE : Kind.UNKNOWN;
-            case DEADLINE_EXCEEDED -> byNode || sent ? Kind.UNKNOWN : Kind.NOT_DONE;
+            case UNAVAILABLE -> reportedByNode || !sent ? Kind.NOT_DONE : Kind.UNKNOWN;
+            case DEADLINE_EXCEEDED -> reportedByNode || sent ? Kind.UNKNOWN : Kind.NOT_DONE;
             case CANCELLED, UNKNOWN, INTERNAL -> sent ? Kind.UNKNOWN : Kind.NOT_DONE;
         };
     }
@@ -120,14 +121,14 @@ public record Failure(
     /** Returns the transport's error message if there is one, or else the status description. */
     private static String message(Status status) {
         String description = status.getDescription() == null ? status.getCode().name() : status.getDescription();
-        Throwable network = status.getCause();
-        return network == null || network.getMessage() == null
+        Throwable transportError = status.getCause();
+        return transportError == null || transportError.getMessage() == null
                 ? description
-                : "Cannot reach a node: " + network.getMessage();
+                : "Cannot reach a node: " + transportError.getMessage();
     }
 
     /** Returns true if an attempt on another node or at a later time could succeed. */
-    boolean isWorthRepeating() {
+    boolean isRetryable() {
         return kind != Kind.REJECTED && !reason.equals(RETRY_EXPIRED);
     }
 }

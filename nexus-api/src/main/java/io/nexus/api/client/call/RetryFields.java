@@ -30,7 +30,7 @@ public final class RetryFields {
      *
      * @param elapsedNanos since the first attempt was sent
      */
-    public static <Q> Q aged(Q request, long elapsedNanos) {
+    public static <Q> Q withRetryAge(Q request, long elapsedNanos) {
         FieldDescriptor field = field(request, RETRY_AGE);
         if (field == null) {
             return request;

@@ -7,21 +7,21 @@ import org.jspecify.annotations.Nullable;
 public interface Route {
     /** Returns the preferred node, or null for any node. Called before each attempt. */
     @Nullable
-    NodeLink first();
+    NodeLink preferredNode();
 
     /** Reports a failed attempt, which suggests that the route is out of date. */
-    void doubtful();
+    void onAttemptFailed();
 
     /** Returns a route that always prefers the given node. */
     static Route to(NodeLink link) {
         return new Route() {
             @Override
-            public NodeLink first() {
+            public NodeLink preferredNode() {
                 return link;
             }
 
             @Override
-            public void doubtful() {
+            public void onAttemptFailed() {
                 // A fixed route has nothing to refresh.
             }
         };

@@ -16,11 +16,11 @@ import java.util.function.LongSupplier;
  *
  * <p>At most one call is in flight at a time.
  */
-final class AllocateAttempts implements OfflineQueue.Request {
+final class AllocateAttempts implements OfflineQueue.Sender {
     private final AllocateRequest request;
     private final Function<AllocateRequest, CompletableFuture<Outcome<List<Allocation>>>> send;
     private final LongSupplier nanoClock;
-    private volatile boolean perhapsApplied;
+    private volatile boolean possiblyApplied;
     private volatile long firstSentNanos;
 
     AllocateAttempts(
@@ -30,18 +30,18 @@ final class AllocateAttempts implements OfflineQueue.Request {
         this.request = request;
         this.send = send;
         this.nanoClock = nanoClock;
-        this.perhapsApplied = request.getRetryAgeMs() > 0;
+        this.possiblyApplied = request.getRetryAgeMs() > 0;
         this.firstSentNanos = nanoClock.getAsLong();
     }
 
     @Override
     public CompletableFuture<Outcome<List<Allocation>>> get() {
         long now = nanoClock.getAsLong();
-        if (perhapsApplied) {
-            return send.apply(RetryFields.aged(request, now - firstSentNanos));
+        if (possiblyApplied) {
+            return send.apply(RetryFields.withRetryAge(request, now - firstSentNanos));
         }
         firstSentNanos = now;
         return send.apply(request)
-                .whenComplete((outcome, thrown) -> perhapsApplied = outcome instanceof Outcome.Unknown);
+                .whenComplete((outcome, thrown) -> possiblyApplied = outcome instanceof Outcome.Unknown);
     }
 }

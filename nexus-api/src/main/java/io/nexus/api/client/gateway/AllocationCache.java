@@ -31,57 +31,57 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. Any error of the local clock shifts the time at which the cache stops serving a lease.
  */
 final class AllocationCache implements WatchListener {
-    private static final String ALLOCATIONS = "/nexus/allocations/";
+    private static final String ALLOCATIONS_PREFIX = "/nexus/allocations/";
     private static final long ANY_GENERATION = Long.MAX_VALUE;
-    private static final int ENDINGS_MAX = 10_000;
+    private static final int MAX_TOMBSTONES = 10_000;
     /** No response stays in flight for longer than this. */
-    private static final long REMEMBERED_NANOS = 60_000_000_000L;
+    private static final long TOMBSTONE_TTL_NANOS = 60_000_000_000L;
 
     private final InstantSource clock;
     private final LongSupplier nanoClock;
-    private final Runnable onBack;
+    private final Runnable onReconnect;
     private final PoolGroups groups;
-    private final Map<String, Row> byKey = new HashMap<>();
+    private final Map<String, CacheEntry> byKey = new HashMap<>();
     private final Map<Holder, String> byHolder = new HashMap<>();
 
     /** By {@link Holder#canonical}, for the MAC addresses that are stored in another notation. */
     private final Map<Holder, String> byCanonicalHolder = new HashMap<>();
     /** Recently removed allocations by key, so that a delayed response does not restore one. */
-    private final Map<String, Ending> endings = new LinkedHashMap<>() {
+    private final Map<String, Tombstone> tombstones = new LinkedHashMap<>() {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Ending> eldest) {
-            return size() > ENDINGS_MAX;
+        protected boolean removeEldestEntry(Map.Entry<String, Tombstone> eldest) {
+            return size() > MAX_TOMBSTONES;
         }
     };
 
-    private long round;
+    private long snapshotNumber;
     /** True while the cache has entries that the last snapshot did not contain. */
-    private boolean unconfirmed;
+    private boolean hasUnconfirmedEntries;
 
-    private boolean complete;
+    private boolean snapshotComplete;
     private boolean connected;
     private boolean stalenessKnown;
-    private long freshNanos;
+    private long freshAsOfNanos;
 
-    private record Ending(int instance, long generation, long nanos) {}
+    private record Tombstone(int instance, long generation, long createdNanos) {}
 
     /**
      * Creates an empty cache.
      *
-     * @param onBack runs without the lock when the watch delivers its first event after a disconnect; must not block
+     * @param onReconnect runs without the lock when the watch delivers its first event after a disconnect; must not block
      */
-    AllocationCache(PoolGroups groups, InstantSource clock, LongSupplier nanoClock, Runnable onBack) {
+    AllocationCache(PoolGroups groups, InstantSource clock, LongSupplier nanoClock, Runnable onReconnect) {
         this.groups = groups;
         this.clock = clock;
         this.nanoClock = nanoClock;
-        this.onBack = onBack;
+        this.onReconnect = onReconnect;
     }
 
     /* --------------- Lookups --------------- */
 
     synchronized @Nullable Cached find(Holder holder) {
-        Cached exact = first(holder.pool(), pool -> byHolder.get(holder.in(pool)));
-        return exact != null ? exact : first(holder.pool(), pool -> keyOf(holder.in(pool)));
+        Cached exact = findFirst(holder.pool(), pool -> byHolder.get(holder.withPool(pool)));
+        return exact != null ? exact : findFirst(holder.pool(), pool -> keyOf(holder.withPool(pool)));
     }
 
     /** An exact match wins over another notation of the same MAC address, as in the cluster. */
@@ -96,64 +96,64 @@ final class AllocationCache implements WatchListener {
 
     /** Finds the allocation of an exact address, or of the prefix with that base address. */
     synchronized @Nullable Cached findByAddress(String poolOrGroup, String ip) {
-        return first(poolOrGroup, pool -> key(pool, ip));
+        return findFirst(poolOrGroup, pool -> key(pool, ip));
     }
 
-    private @Nullable Cached first(String poolOrGroup, Function<String, @Nullable String> key) {
-        Cached found = usable(byKey.get(key.apply(poolOrGroup)));
+    private @Nullable Cached findFirst(String poolOrGroup, Function<String, @Nullable String> key) {
+        Cached found = unlessExpired(byKey.get(key.apply(poolOrGroup)));
         for (String pool : found == null ? groups.pools(poolOrGroup) : List.<String>of()) {
-            found = found == null ? usable(byKey.get(key.apply(pool))) : found;
+            found = found == null ? unlessExpired(byKey.get(key.apply(pool))) : found;
         }
         return found;
     }
 
     /** Returns the holder as given, and also under its allocation's pool id and the pool group that it last used. */
-    synchronized Set<Holder> names(Holder holder) {
-        Set<Holder> names = new HashSet<>(Set.of(holder));
-        Row row = row(holder);
-        if (row != null) {
-            names.add(row.holder());
-            names.add(row.inGroup());
+    synchronized Set<Holder> aliases(Holder holder) {
+        Set<Holder> aliases = new HashSet<>(Set.of(holder));
+        CacheEntry cacheEntry = entry(holder);
+        if (cacheEntry != null) {
+            aliases.add(cacheEntry.holder());
+            aliases.add(cacheEntry.holderInGroup());
         }
-        return names;
+        return aliases;
     }
 
     /** Returns the holder under the id of the pool that has its allocation, or unchanged if none is cached. */
     synchronized Holder inPool(Holder holder) {
-        Row row = row(holder);
-        return row == null ? holder : row.holder();
+        CacheEntry cacheEntry = entry(holder);
+        return cacheEntry == null ? holder : cacheEntry.holder();
     }
 
     /** Returns the holder's valid entry, or else an expired one whose removal the cluster has not reported yet. */
-    synchronized @Nullable Row row(Holder holder) {
+    synchronized @Nullable CacheEntry entry(Holder holder) {
         Cached found = find(holder);
         if (found != null) {
             return byKey.get(key(found.allocation()));
         }
         return Stream.concat(Stream.of(holder.pool()), groups.pools(holder.pool()).stream())
-                .map(pool -> byKey.get(keyOf(holder.in(pool))))
+                .map(pool -> byKey.get(keyOf(holder.withPool(pool))))
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
     }
 
-    private @Nullable Cached usable(@Nullable Row row) {
-        if (row == null) {
+    private @Nullable Cached unlessExpired(@Nullable CacheEntry cacheEntry) {
+        if (cacheEntry == null) {
             return null;
         }
-        Duration left = left(row.allocation());
-        boolean over = row.allocation().getExpiresAt() != 0 && (left.isNegative() || left.isZero());
-        return over ? null : new Cached(row.allocation(), ageMillis(), connected, left);
+        Duration remaining = remainingLease(cacheEntry.allocation());
+        boolean expired = cacheEntry.allocation().getExpiresAt() != 0 && (remaining.isNegative() || remaining.isZero());
+        return expired ? null : new Cached(cacheEntry.allocation(), ageMillis(), connected, remaining);
     }
 
-    private Duration left(Allocation allocation) {
+    private Duration remainingLease(Allocation allocation) {
         return allocation.getExpiresAt() == 0
                 ? Cached.PERMANENT
                 : Duration.between(clock.instant(), Instant.ofEpochSecond(allocation.getExpiresAt()));
     }
 
     synchronized long ageMillis() {
-        return stalenessKnown ? Math.max(0, (nanoClock.getAsLong() - freshNanos) / 1_000_000) : -1;
+        return stalenessKnown ? Math.max(0, (nanoClock.getAsLong() - freshAsOfNanos) / 1_000_000) : -1;
     }
 
     synchronized int size() {
@@ -162,7 +162,7 @@ final class AllocationCache implements WatchListener {
 
     /** Returns true while the watch is connected and has completed a snapshot. */
     synchronized boolean isCurrent() {
-        return connected && complete;
+        return connected && snapshotComplete;
     }
 
     /* --------------- Responses to this gateway's writes --------------- */
@@ -170,10 +170,10 @@ final class AllocationCache implements WatchListener {
     /**
      * Stores an allocation from a response.
      *
-     * @param asked the pool or pool group in the request
+     * @param requestedPool the pool or pool group in the request
      */
-    synchronized void given(Allocation allocation, String asked) {
-        given(allocation, asked, false);
+    synchronized void onAllocated(Allocation allocation, String requestedPool) {
+        onAllocated(allocation, requestedPool, false);
     }
 
     /**
@@ -181,10 +181,10 @@ final class AllocationCache implements WatchListener {
      *
      * @param isNew whether the request created the allocation
      */
-    synchronized void given(Allocation allocation, String asked, boolean isNew) {
-        groups.gave(allocation.getPoolId());
-        String group = asked.equals(allocation.getPoolId()) ? "" : asked;
-        store(new Row(asStored(allocation), 0, round, group, isNew, nanoClock.getAsLong()));
+    synchronized void onAllocated(Allocation allocation, String requestedPool, boolean isNew) {
+        groups.addPool(allocation.getPoolId());
+        String group = requestedPool.equals(allocation.getPoolId()) ? "" : requestedPool;
+        store(new CacheEntry(asStored(allocation), 0, snapshotNumber, group, isNew, nanoClock.getAsLong()));
     }
 
     /** A response repeats the request's spelling of the subscriber id, but the watch reports the stored one. */
@@ -199,7 +199,7 @@ final class AllocationCache implements WatchListener {
     }
 
     /** Removes an allocation that the cluster reports as released or expired. */
-    synchronized void ended(Allocation allocation) {
+    synchronized void onReleased(Allocation allocation) {
         remove(key(allocation.getPoolId(), allocation.getIp()), 0, allocation.getGeneration());
     }
 
@@ -207,24 +207,24 @@ final class AllocationCache implements WatchListener {
 
     @Override
     public synchronized void snapshotBegins() {
-        round++;
+        snapshotNumber++;
         groups.snapshotBegins();
     }
 
     @Override
     public void snapshotEnds() {
-        heard(() -> {
-            dropUnnamed(row -> row.answeredNanos() == 0);
+        applyEvent(() -> {
+            removeMissingFromSnapshot(cacheEntry -> cacheEntry.respondedNanos() == 0);
             groups.snapshotEnds();
-            complete = true;
+            snapshotComplete = true;
         });
     }
 
     @Override
     public void put(KeyValue entry, @Nullable KeyValue previous) {
-        heard(() -> {
+        applyEvent(() -> {
             if (entry.hasAllocation()) {
-                store(new Row(entry.getAllocation(), entry.getInstance(), round, "", false, 0));
+                store(new CacheEntry(entry.getAllocation(), entry.getInstance(), snapshotNumber, "", false, 0));
             } else if (entry.hasGroup()) {
                 groups.put(entry.getGroup());
             }
@@ -233,7 +233,7 @@ final class AllocationCache implements WatchListener {
 
     @Override
     public void delete(String key, @Nullable KeyValue previous) {
-        heard(() -> {
+        applyEvent(() -> {
             if (previous != null && previous.hasAllocation()) {
                 remove(
                         key(previous.getAllocation()),
@@ -241,7 +241,7 @@ final class AllocationCache implements WatchListener {
                         previous.getAllocation().getGeneration());
             } else if (previous != null && previous.hasGroup()) {
                 groups.remove(previous.getGroup());
-            } else if (key.startsWith(ALLOCATIONS)) {
+            } else if (key.startsWith(ALLOCATIONS_PREFIX)) {
                 remove(key, 0, ANY_GENERATION);
             }
         });
@@ -249,11 +249,11 @@ final class AllocationCache implements WatchListener {
 
     @Override
     public void progress(long stalenessMillis) {
-        heard(() -> {
+        applyEvent(() -> {
             stalenessKnown = stalenessMillis >= 0;
-            freshNanos = nanoClock.getAsLong() - stalenessMillis * 1_000_000;
-            if (stalenessKnown && unconfirmed) {
-                dropUnnamed(row -> row.answeredNanos() - freshNanos <= 0);
+            freshAsOfNanos = nanoClock.getAsLong() - stalenessMillis * 1_000_000;
+            if (stalenessKnown && hasUnconfirmedEntries) {
+                removeMissingFromSnapshot(cacheEntry -> cacheEntry.respondedNanos() - freshAsOfNanos <= 0);
             }
         });
     }
@@ -261,22 +261,22 @@ final class AllocationCache implements WatchListener {
     /**
      * Applies a watch event and marks the watch as connected.
      *
-     * @param news runs under the lock
+     * @param update runs under the lock
      */
-    private void heard(Runnable news) {
-        boolean isBack;
+    private void applyEvent(Runnable update) {
+        boolean reconnected;
         synchronized (this) {
-            isBack = !connected;
+            reconnected = !connected;
             connected = true;
-            news.run();
+            update.run();
         }
-        if (isBack) {
-            onBack.run();
+        if (reconnected) {
+            onReconnect.run();
         }
     }
 
     @Override
-    public synchronized void interrupted(String why) {
+    public synchronized void interrupted(String reason) {
         connected = false;
     }
 
@@ -287,38 +287,39 @@ final class AllocationCache implements WatchListener {
      * node may not have an allocation from a recent response yet. Such an entry is removed only once the node's replica
      * is fresher than that response and still lacks it.
      */
-    private void dropUnnamed(Predicate<Row> isSure) {
-        unconfirmed = false;
-        byKey.values().removeIf(row -> {
-            boolean isNamed = row.round() == round;
-            boolean isGone = !isNamed && isSure.test(row);
-            unconfirmed |= !isNamed && !isGone;
-            if (isGone) {
-                forget(row, key(row.allocation()));
+    private void removeMissingFromSnapshot(Predicate<CacheEntry> isConfirmedAbsent) {
+        hasUnconfirmedEntries = false;
+        byKey.values().removeIf(cacheEntry -> {
+            boolean inSnapshot = cacheEntry.snapshotNumber() == snapshotNumber;
+            boolean shouldRemove = !inSnapshot && isConfirmedAbsent.test(cacheEntry);
+            hasUnconfirmedEntries |= !inSnapshot && !shouldRemove;
+            if (shouldRemove) {
+                unindex(cacheEntry, key(cacheEntry.allocation()));
             }
-            return isGone;
+            return shouldRemove;
         });
     }
 
-    private void store(Row told) {
-        String key = key(told.allocation());
-        if (isOvertaken(endings.get(key), told.allocation(), told.instance())) {
+    private void store(CacheEntry incoming) {
+        String key = key(incoming.allocation());
+        if (isSuperseded(tombstones.get(key), incoming.allocation(), incoming.instance())) {
             return; // The removal of this allocation arrived before this update.
         }
-        Row known = byKey.get(key);
-        Row kept = known == null ? told : told.with(known);
-        boolean isGroups = !told.group().isEmpty() || (known != null && key.equals(byHolder.get(known.inGroup())));
-        if (known != null) {
-            forget(known, key);
+        CacheEntry existing = byKey.get(key);
+        CacheEntry merged = existing == null ? incoming : incoming.merge(existing);
+        boolean indexByGroup =
+                !incoming.group().isEmpty() || (existing != null && key.equals(byHolder.get(existing.holderInGroup())));
+        if (existing != null) {
+            unindex(existing, key);
         }
-        byKey.put(key, kept);
-        Row other = byKey.get(byHolder.getOrDefault(kept.holder(), key));
+        byKey.put(key, merged);
+        CacheEntry other = byKey.get(byHolder.getOrDefault(merged.holder(), key));
         // The watch may still deliver the holder's previous allocation.
-        if (other == null || !other.isLater(kept)) {
-            index(kept.holder(), key);
+        if (other == null || !other.isLater(merged)) {
+            index(merged.holder(), key);
         }
-        if (isGroups && !kept.group().isEmpty()) {
-            index(kept.inGroup(), key);
+        if (indexByGroup && !merged.group().isEmpty()) {
+            index(merged.holderInGroup(), key);
         }
     }
 
@@ -330,8 +331,8 @@ final class AllocationCache implements WatchListener {
         }
     }
 
-    private void forget(Row row, String key) {
-        for (Holder holder : List.of(row.holder(), row.inGroup())) {
+    private void unindex(CacheEntry cacheEntry, String key) {
+        for (Holder holder : List.of(cacheEntry.holder(), cacheEntry.holderInGroup())) {
             byHolder.remove(holder, key);
             if (!byCanonicalHolder.isEmpty()) {
                 byCanonicalHolder.remove(holder.canonical(), key);
@@ -339,26 +340,26 @@ final class AllocationCache implements WatchListener {
         }
     }
 
-    private boolean isOvertaken(@Nullable Ending ending, Allocation allocation, int instance) {
-        if (ending == null || nanoClock.getAsLong() - ending.nanos >= REMEMBERED_NANOS) {
+    private boolean isSuperseded(@Nullable Tombstone tombstone, Allocation allocation, int instance) {
+        if (tombstone == null || nanoClock.getAsLong() - tombstone.createdNanos >= TOMBSTONE_TTL_NANOS) {
             return false;
         }
-        int lives = Row.compareLives(instance, ending.instance);
-        return lives < 0 || (lives == 0 && allocation.getGeneration() <= ending.generation);
+        int instanceOrder = CacheEntry.compareInstances(instance, tombstone.instance);
+        return instanceOrder < 0 || (instanceOrder == 0 && allocation.getGeneration() <= tombstone.generation);
     }
 
     private void remove(String key, int instance, long generation) {
-        Row known = byKey.get(key);
+        CacheEntry existing = byKey.get(key);
         if (generation != ANY_GENERATION) {
-            endings.put(key, new Ending(instance, generation, nanoClock.getAsLong()));
+            tombstones.put(key, new Tombstone(instance, generation, nanoClock.getAsLong()));
         }
-        if (known == null) {
+        if (existing == null) {
             return;
         }
-        int lives = Row.compareLives(known.instance(), instance);
-        if (lives < 0 || (lives == 0 && known.allocation().getGeneration() <= generation)) {
+        int instanceOrder = CacheEntry.compareInstances(existing.instance(), instance);
+        if (instanceOrder < 0 || (instanceOrder == 0 && existing.allocation().getGeneration() <= generation)) {
             byKey.remove(key);
-            forget(known, key);
+            unindex(existing, key);
         }
     }
 
@@ -367,6 +368,6 @@ final class AllocationCache implements WatchListener {
     }
 
     private static String key(String pool, String ip) {
-        return ALLOCATIONS + "by-pool/" + pool + "/" + ip;
+        return ALLOCATIONS_PREFIX + "by-pool/" + pool + "/" + ip;
     }
 }

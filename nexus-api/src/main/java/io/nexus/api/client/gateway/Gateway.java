@@ -3,7 +3,7 @@ package io.nexus.api.client.gateway;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.Outcome;
 import io.nexus.api.client.call.Failure;
-import io.nexus.api.client.gateway.OfflineQueue.Asked;
+import io.nexus.api.client.gateway.OfflineQueue.PendingRequest;
 import io.nexus.api.client.watch.WatchFeed;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.AllocateResponse;
@@ -47,12 +47,12 @@ public final class Gateway implements AutoCloseable {
     private final GatewaySettings settings;
     private final AllocationCache cache;
     private final OfflineQueue queue;
-    private final LeaseKeeper keeper;
+    private final LeaseRenewer renewer;
     private final WatchFeed feed;
     /** Allocate calls that are still in flight after the cache supplied their reply. */
-    private final UnderWay goingOn = new UnderWay();
+    private final BackgroundCalls backgroundCalls = new BackgroundCalls();
 
-    private final HolderOrder order = new HolderOrder();
+    private final HolderSequencer sequencer = new HolderSequencer();
 
     private final LongAdder refused = new LongAdder();
     private volatile boolean closed;
@@ -72,12 +72,12 @@ public final class Gateway implements AutoCloseable {
         PoolGroups groups = new PoolGroups(settings.pools());
         this.cache = new AllocationCache(groups, clock, System::nanoTime, () -> {
             if (queue.size() > 0) {
-                queue.pump();
+                queue.replay();
             }
         });
-        this.keeper = new LeaseKeeper(client, cache, clock, this::isAsking);
+        this.renewer = new LeaseRenewer(client, cache, clock, this::hasPendingRequest);
         this.feed = client.watch(groups::filter, cache);
-        look();
+        tick();
     }
 
     /* --------------- Cache lookups --------------- */
@@ -108,7 +108,12 @@ public final class Gateway implements AutoCloseable {
     /** Returns a snapshot of the cache, renewal and queue counters. */
     public GatewayStats stats() {
         return new GatewayStats(
-                cache.size(), cache.isCurrent(), cache.ageMillis(), keeper.kept(), queue.size(), refused.sum());
+                cache.size(),
+                cache.isCurrent(),
+                cache.ageMillis(),
+                renewer.trackedCount(),
+                queue.size(),
+                refused.sum());
     }
 
     /* --------------- Requests --------------- */
@@ -119,58 +124,60 @@ public final class Gateway implements AutoCloseable {
      *
      * @return a future of any of the four {@link Reply} variants
      */
-    public CompletableFuture<Reply> allocate(AllocateRequest given) {
-        Holder holder = line(Holder.of(given));
-        return order.next(holder, given, () -> allocate(given, holder));
+    public CompletableFuture<Reply> allocate(AllocateRequest original) {
+        Holder holder = orderingKey(Holder.of(original));
+        return sequencer.submit(holder, original, () -> allocate(original, holder));
     }
 
-    private CompletableFuture<Reply> allocate(AllocateRequest given, Holder holder) {
+    private CompletableFuture<Reply> allocate(AllocateRequest original, Holder holder) {
         if (closed) {
             return CompletableFuture.completedFuture(CLOSED);
         }
-        AllocateRequest request = given.toBuilder()
-                .setRequestId(client.requestId(given.getRequestId()))
+        AllocateRequest request = original.toBuilder()
+                .setRequestId(client.requestId(original.getRequestId()))
                 .build();
-        Asked asked = new Asked(
+        PendingRequest pending = new PendingRequest(
                 holder,
-                given,
+                original,
                 request.getRequestId(),
                 new AllocateAttempts(
                         request,
-                        sent -> done(client.allocate(sent), response -> allocated(response, given.getPoolId())),
+                        sent -> toOutcome(
+                                client.allocate(sent), response -> onAllocated(response, original.getPoolId())),
                         System::nanoTime));
-        Cached known = known(asked);
-        boolean mustWait = mustWait(holder);
-        if (known != null && (mustWait || goingOn.has(holder))) {
-            return CompletableFuture.completedFuture(new Reply.FromCache(known)); // Do not keep the subscriber waiting.
+        Cached cached = cachedFor(pending);
+        boolean mustQueue = mustQueue(holder);
+        if (cached != null && (mustQueue || backgroundCalls.hasPending(holder))) {
+            return CompletableFuture.completedFuture(
+                    new Reply.FromCache(cached)); // Do not keep the subscriber waiting.
         }
-        if (mustWait) {
-            return CompletableFuture.completedFuture(later(asked));
+        if (mustQueue) {
+            return CompletableFuture.completedFuture(enqueue(pending));
         }
-        CompletableFuture<Outcome<List<Allocation>>> outcome = asked.request().get();
-        if (known == null) {
-            return outcome.thenApply(end -> now(end, asked));
+        CompletableFuture<Outcome<List<Allocation>>> outcome = pending.sender().get();
+        if (cached == null) {
+            return outcome.thenApply(result -> toReply(result, pending));
         }
         // Without a watch the cluster is probably unreachable, so do not wait. The call can still extend the lease.
-        return inTime(outcome, asked, known.connected() ? settings.patience() : Duration.ZERO);
+        return replyWithinTimeout(outcome, pending, cached.connected() ? settings.patience() : Duration.ZERO);
     }
 
     /**
      * Replies with the cluster's response, or from the cache once the timeout has passed. The call continues either
      * way.
      */
-    private CompletableFuture<Reply> inTime(
-            CompletableFuture<Outcome<List<Allocation>>> outcome, Asked asked, Duration patience) {
-        CompletableFuture<Boolean> isOver = new CompletableFuture<>();
-        outcome.whenComplete((end, thrown) -> isOver.complete(true));
-        client.later(() -> isOver.complete(false), patience);
-        return isOver.thenCompose(answered -> {
-            Cached known = answered ? null : known(asked);
-            if (known == null) {
-                return outcome.thenApply(end -> now(end, asked));
+    private CompletableFuture<Reply> replyWithinTimeout(
+            CompletableFuture<Outcome<List<Allocation>>> outcome, PendingRequest pending, Duration timeout) {
+        CompletableFuture<Boolean> respondedInTime = new CompletableFuture<>();
+        outcome.whenComplete((result, thrown) -> respondedInTime.complete(true));
+        client.later(() -> respondedInTime.complete(false), timeout);
+        return respondedInTime.thenCompose(responded -> {
+            Cached cached = responded ? null : cachedFor(pending);
+            if (cached == null) {
+                return outcome.thenApply(result -> toReply(result, pending));
             }
-            goingOn.add(asked.holder(), outcome);
-            return CompletableFuture.completedFuture(new Reply.FromCache(known));
+            backgroundCalls.add(pending.holder(), outcome);
+            return CompletableFuture.completedFuture(new Reply.FromCache(cached));
         });
     }
 
@@ -181,34 +188,35 @@ public final class Gateway implements AutoCloseable {
      *
      * @return a future of {@link Reply.Done}, {@link Reply.Queued} or {@link Reply.Refused}
      */
-    public CompletableFuture<Reply> release(ReleaseRequest given) {
-        keeper.leave(Holder.of(given));
-        Holder holder = line(Holder.of(given));
-        return order.next(holder, given, () -> release(given, holder));
+    public CompletableFuture<Reply> release(ReleaseRequest original) {
+        renewer.untrack(Holder.of(original));
+        Holder holder = orderingKey(Holder.of(original));
+        return sequencer.submit(holder, original, () -> release(original, holder));
     }
 
-    private CompletableFuture<Reply> release(ReleaseRequest given, Holder holder) {
+    private CompletableFuture<Reply> release(ReleaseRequest original, Holder holder) {
         if (closed) {
             return CompletableFuture.completedFuture(CLOSED);
         }
-        String id = client.requestId(given.getRequestId());
-        Row known = cache.row(Holder.of(given));
-        ReleaseRequest request = exactly(given, id, known);
-        if (goingOn.has(holder) || queue.holds(holder)) {
-            CompletableFuture<Boolean> before = goingOn.end(holder);
-            AtomicReference<@Nullable ReleaseRequest> meant = new AtomicReference<>();
-            return CompletableFuture.completedFuture(later(new Asked(
+        String id = client.requestId(original.getRequestId());
+        CacheEntry cached = cache.entry(Holder.of(original));
+        ReleaseRequest request = pinToAllocation(original, id, cached);
+        if (backgroundCalls.hasPending(holder) || queue.hasQueued(holder)) {
+            CompletableFuture<Boolean> priorAllocates = backgroundCalls.whenFinished(holder);
+            AtomicReference<@Nullable ReleaseRequest> resolvedRelease = new AtomicReference<>();
+            return CompletableFuture.completedFuture(enqueue(new PendingRequest(
                     holder,
-                    given,
+                    original,
                     id,
-                    () -> before.thenApply(
-                                    then -> meant.updateAndGet(set -> set == null ? behind(given, request) : set))
-                            .thenCompose(this::freedIfNamed))));
+                    () -> priorAllocates
+                            .thenApply(ignored -> resolvedRelease.updateAndGet(
+                                    resolved -> resolved == null ? resolveQueuedRelease(original, request) : resolved))
+                            .thenCompose(this::sendReleaseIfPinned))));
         }
-        Asked asked = new Asked(holder, given, id, () -> freedIfNamed(request));
-        return mustWait(holder)
-                ? CompletableFuture.completedFuture(later(asked))
-                : freed(request).thenApply(end -> now(end, asked));
+        PendingRequest pending = new PendingRequest(holder, original, id, () -> sendReleaseIfPinned(request));
+        return mustQueue(holder)
+                ? CompletableFuture.completedFuture(enqueue(pending))
+                : sendRelease(request).thenApply(result -> toReply(result, pending));
     }
 
     /**
@@ -216,45 +224,48 @@ public final class Gateway implements AutoCloseable {
      * allocation, or it is still the original target, the release targets it. Any other allocation may belong to a
      * session on another BNG, so the release keeps the target that it had when it was submitted.
      */
-    private ReleaseRequest behind(ReleaseRequest given, ReleaseRequest asked) {
-        Row now = cache.row(Holder.of(given));
-        boolean isMeant = now != null && (now.isOwn() || isOf(asked, now.allocation()));
-        return isMeant ? exactly(given, asked.getRequestId(), now) : asked;
+    private ReleaseRequest resolveQueuedRelease(ReleaseRequest original, ReleaseRequest pinned) {
+        CacheEntry current = cache.entry(Holder.of(original));
+        boolean isTarget = current != null && (current.createdHere() || targets(pinned, current.allocation()));
+        return isTarget ? pinToAllocation(original, pinned.getRequestId(), current) : pinned;
     }
 
-    private static boolean isOf(ReleaseRequest asked, Allocation allocation) {
-        return asked.getGeneration() == allocation.getGeneration()
-                && asked.getPoolId().equals(allocation.getPoolId());
+    private static boolean targets(ReleaseRequest release, Allocation allocation) {
+        return release.getGeneration() == allocation.getGeneration()
+                && release.getPoolId().equals(allocation.getPoolId());
     }
 
     /**
      * Sends a delayed release only if it has a generation. Without one it could free a later allocation of another BNG.
      */
-    private CompletableFuture<Outcome<List<Allocation>>> freedIfNamed(ReleaseRequest request) {
+    private CompletableFuture<Outcome<List<Allocation>>> sendReleaseIfPinned(ReleaseRequest request) {
         return request.getGeneration() == 0
                 ? CompletableFuture.completedFuture(new Outcome.Success<>(List.of()))
-                : freed(request);
+                : sendRelease(request);
     }
 
     /**
      * Pins a release to the cached allocation. It uses the pool's id, because generations are comparable only within a
      * pool.
      */
-    private static ReleaseRequest exactly(ReleaseRequest given, String requestId, @Nullable Row known) {
-        ReleaseRequest.Builder request = given.toBuilder().setRequestId(requestId);
-        long asked = given.getGeneration();
-        if (known != null && (asked == 0 || asked == known.allocation().getGeneration())) {
-            request.setPoolId(known.allocation().getPoolId())
-                    .setGeneration(known.allocation().getGeneration());
-            if (given.getGatewayId().isEmpty()) {
-                request.setGatewayId(known.allocation().getGatewayId());
+    private static ReleaseRequest pinToAllocation(
+            ReleaseRequest original, String requestId, @Nullable CacheEntry cached) {
+        ReleaseRequest.Builder request = original.toBuilder().setRequestId(requestId);
+        long requestedGeneration = original.getGeneration();
+        if (cached != null
+                && (requestedGeneration == 0
+                        || requestedGeneration == cached.allocation().getGeneration())) {
+            request.setPoolId(cached.allocation().getPoolId())
+                    .setGeneration(cached.allocation().getGeneration());
+            if (original.getGatewayId().isEmpty()) {
+                request.setGatewayId(cached.allocation().getGatewayId());
             }
         }
         return request.build();
     }
 
-    private CompletableFuture<Outcome<List<Allocation>>> freed(ReleaseRequest request) {
-        return done(client.release(request), this::released);
+    private CompletableFuture<Outcome<List<Allocation>>> sendRelease(ReleaseRequest request) {
+        return toOutcome(client.release(request), this::onReleased);
     }
 
     /**
@@ -266,16 +277,16 @@ public final class Gateway implements AutoCloseable {
      *     BNG should then end the subscriber's session. {@link #release}, {@link #leave} and {@link #close} cancel it.
      */
     public CompletableFuture<Void> keep(Holder holder, long ttlSeconds) {
-        CompletableFuture<Void> lost = keeper.keep(holder, ttlSeconds);
+        CompletableFuture<Void> lost = renewer.track(holder, ttlSeconds);
         if (closed) {
-            keeper.close(); // A concurrent close() may have missed this lease.
+            renewer.close(); // A concurrent close() may have missed this lease.
         }
         return lost;
     }
 
     /** Stops renewing the holder's lease without releasing it, and cancels the future from {@link #keep}. */
     public void leave(Holder holder) {
-        keeper.leave(holder);
+        renewer.untrack(holder);
     }
 
     /**
@@ -288,57 +299,59 @@ public final class Gateway implements AutoCloseable {
         closed = true;
         feed.close();
         cache.interrupted(CLOSED_MESSAGE);
-        keeper.close();
+        renewer.close();
         queue.close(CLOSED_MESSAGE);
     }
 
     /* --------------- Ordering and queueing --------------- */
 
     /** Returns the key that orders a holder's requests, whether they name the pool or a pool group. */
-    private Holder line(Holder asked) {
-        return cache.names(asked).stream().filter(this::isBusy).findFirst().orElseGet(() -> cache.inPool(asked));
+    private Holder orderingKey(Holder holder) {
+        return cache.aliases(holder).stream().filter(this::isBusy).findFirst().orElseGet(() -> cache.inPool(holder));
     }
 
-    private boolean isBusy(Holder line) {
-        return order.has(line) || goingOn.has(line) || queue.holds(line);
+    private boolean isBusy(Holder key) {
+        return sequencer.hasPending(key) || backgroundCalls.hasPending(key) || queue.hasQueued(key);
     }
 
     /** Returns true while the holder has a pending request, which may change its allocation. */
-    private boolean isAsking(Holder holder) {
-        return cache.names(holder).stream().anyMatch(this::isBusy);
+    private boolean hasPendingRequest(Holder holder) {
+        return cache.aliases(holder).stream().anyMatch(this::isBusy);
     }
 
-    private Reply now(Outcome<List<Allocation>> outcome, Asked asked) {
+    private Reply toReply(Outcome<List<Allocation>> outcome, PendingRequest pending) {
         return outcome.fold(
                 Reply.Done::new,
-                no -> new Reply.Refused(no.reason(), no.message()),
-                notDone -> notNow(asked),
-                unknown -> notNow(asked.asPerhapsDone()));
+                rejected -> new Reply.Refused(rejected.reason(), rejected.message()),
+                notDone -> replyFromCacheOrQueue(pending),
+                unknown -> replyFromCacheOrQueue(pending.asPossiblyApplied()));
     }
 
-    private Reply notNow(Asked asked) {
-        queue.notServed(asked.holder().pool());
-        Cached known = known(asked);
-        return known == null ? later(asked) : new Reply.FromCache(known);
+    private Reply replyFromCacheOrQueue(PendingRequest pending) {
+        queue.markUnavailable(pending.holder().pool());
+        Cached cached = cachedFor(pending);
+        return cached == null ? enqueue(pending) : new Reply.FromCache(cached);
     }
 
     /** Returns the cached allocation that can serve an allocate. Returns null for a release, or if one is queued. */
-    private @Nullable Cached known(Asked asked) {
-        return asked.given() instanceof ReleaseRequest || queue.releases(asked.holder())
+    private @Nullable Cached cachedFor(PendingRequest pending) {
+        return pending.original() instanceof ReleaseRequest || queue.hasQueuedRelease(pending.holder())
                 ? null
-                : cache.find(asked.holder());
+                : cache.find(pending.holder());
     }
 
     /**
      * Returns true if a request must queue, because the holder has queued requests or the pool or cluster is
      * unavailable.
      */
-    private boolean mustWait(Holder holder) {
-        return queue.holds(holder) || queue.isAway(holder.pool()) || (!cache.isCurrent() && queue.size() > 0);
+    private boolean mustQueue(Holder holder) {
+        return queue.hasQueued(holder)
+                || queue.isUnavailable(holder.pool())
+                || (!cache.isCurrent() && queue.size() > 0);
     }
 
-    private Reply later(Asked asked) {
-        Reply.Queued queued = queue.offer(asked);
+    private Reply enqueue(PendingRequest pending) {
+        Reply.Queued queued = queue.offer(pending);
         if (queued == null) {
             refused.increment();
             return new Reply.Refused(
@@ -350,26 +363,26 @@ public final class Gateway implements AutoCloseable {
     }
 
     /** Replays queued requests and renews due leases, then schedules the next run. */
-    private void look() {
+    private void tick() {
         if (!closed) {
-            queue.pump();
-            keeper.look();
-            client.later(this::look, settings.retryEvery());
+            queue.replay();
+            renewer.poll();
+            client.later(this::tick, settings.retryEvery());
         }
     }
 
-    private List<Allocation> allocated(AllocateResponse response, String asked) {
-        cache.given(response.getAllocation(), asked, response.getCreated());
-        keeper.given(response.getAllocation());
+    private List<Allocation> onAllocated(AllocateResponse response, String requestedPool) {
+        cache.onAllocated(response.getAllocation(), requestedPool, response.getCreated());
+        renewer.onAllocated(response.getAllocation());
         return List.of(response.getAllocation());
     }
 
-    private List<Allocation> released(ReleaseResponse response) {
-        response.getReleasedList().forEach(cache::ended);
+    private List<Allocation> onReleased(ReleaseResponse response) {
+        response.getReleasedList().forEach(cache::onReleased);
         return response.getReleasedList();
     }
 
-    private static <R> CompletableFuture<Outcome<List<Allocation>>> done(
+    private static <R> CompletableFuture<Outcome<List<Allocation>>> toOutcome(
             CompletableFuture<R> call, Function<R, List<Allocation>> effect) {
         return Outcome.of(call.thenApply(effect));
     }

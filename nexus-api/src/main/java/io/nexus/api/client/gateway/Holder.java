@@ -25,8 +25,8 @@ public record Holder(String subscriber, String pool, String duid, int iaid) {
     }
 
     /** Returns a copy for another pool or pool group. */
-    Holder in(String other) {
-        return new Holder(subscriber, other, duid, iaid);
+    Holder withPool(String poolOrGroup) {
+        return new Holder(subscriber, poolOrGroup, duid, iaid);
     }
 
     /** The same holder for every notation of a subscriber id that is a MAC address. */

@@ -29,62 +29,62 @@ import org.jspecify.annotations.Nullable;
  * while a request is sent or a future completes.
  */
 final class OfflineQueue {
-    private final int requestsMax;
-    private final int parallelMax;
+    private final int capacity;
+    private final int maxInFlight;
     private final Map<Holder, Deque<Entry>> byHolder = new LinkedHashMap<>();
     /** Records for each pool whether its last request was served. */
-    private final Map<String, Boolean> served = new HashMap<>();
+    private final Map<String, Boolean> poolAvailable = new HashMap<>();
 
-    private final Map<String, Integer> underWayByPool = new HashMap<>();
-    private final Map<String, Integer> waitingByPool = new HashMap<>();
+    private final Map<String, Integer> inFlightByPool = new HashMap<>();
+    private final Map<String, Integer> queuedByPool = new HashMap<>();
     private int size;
-    private int underWay;
+    private int inFlight;
     /** The message with which the queue was closed, or null while it is open. */
-    private @Nullable String closed;
+    private @Nullable String closeMessage;
 
     /**
      * Creates an empty queue.
      *
-     * @param parallelMax the maximum number of requests in flight
+     * @param maxInFlight the maximum number of requests in flight
      */
-    OfflineQueue(int requestsMax, int parallelMax) {
-        this.requestsMax = requestsMax;
-        this.parallelMax = parallelMax;
+    OfflineQueue(int capacity, int maxInFlight) {
+        this.capacity = capacity;
+        this.maxInFlight = maxInFlight;
     }
 
     /** Sends a request, with the same request id each time. */
-    interface Request extends Supplier<CompletableFuture<Outcome<List<Allocation>>>> {}
+    interface Sender extends Supplier<CompletableFuture<Outcome<List<Allocation>>>> {}
 
     /**
      * A request that can be queued.
      *
-     * @param given the application's message, used to detect duplicates
+     * @param original the application's message, used to detect duplicates
      * @param requestId the id that every attempt uses
-     * @param perhapsDone whether an earlier attempt had an unknown outcome
+     * @param possiblyApplied whether an earlier attempt had an unknown outcome
      */
-    record Asked(Holder holder, Message given, String requestId, Request request, boolean perhapsDone) {
-        Asked(Holder holder, Message given, String requestId, Request request) {
-            this(holder, given, requestId, request, false);
+    record PendingRequest(Holder holder, Message original, String requestId, Sender sender, boolean possiblyApplied) {
+        PendingRequest(Holder holder, Message original, String requestId, Sender sender) {
+            this(holder, original, requestId, sender, false);
         }
 
-        Asked asPerhapsDone() {
-            return new Asked(holder, given, requestId, request, true);
+        PendingRequest asPossiblyApplied() {
+            return new PendingRequest(holder, original, requestId, sender, true);
         }
     }
 
     private static final class Entry {
-        final Asked asked;
+        final PendingRequest pending;
         final Holder holder;
         final String pool;
         final CompletableFuture<Outcome<List<Allocation>>> outcome = new CompletableFuture<>();
-        boolean sent;
-        boolean perhapsDone;
+        boolean inFlight;
+        boolean possiblyApplied;
 
-        Entry(Asked asked) {
-            this.asked = asked;
-            this.holder = asked.holder;
+        Entry(PendingRequest pending) {
+            this.pending = pending;
+            this.holder = pending.holder;
             this.pool = holder.pool();
-            this.perhapsDone = asked.perhapsDone;
+            this.possiblyApplied = pending.possiblyApplied;
         }
     }
 
@@ -94,48 +94,51 @@ final class OfflineQueue {
      *
      * @return null if the queue is full
      */
-    synchronized Reply.@Nullable Queued offer(Asked asked) {
-        String why = closed;
-        if (why != null) {
-            return new Reply.Queued(asked.requestId, CompletableFuture.completedFuture(left(new Entry(asked), why)));
+    synchronized Reply.@Nullable Queued offer(PendingRequest pending) {
+        String message = closeMessage;
+        if (message != null) {
+            return new Reply.Queued(
+                    pending.requestId,
+                    CompletableFuture.completedFuture(outcomeAfterClose(new Entry(pending), message)));
         }
-        Deque<Entry> before = byHolder.get(asked.holder);
-        if (before != null && before.getLast().asked.given.equals(asked.given)) {
-            return reply(before.getLast());
+        Deque<Entry> queued = byHolder.get(pending.holder);
+        if (queued != null && queued.getLast().pending.original.equals(pending.original)) {
+            return reply(queued.getLast());
         }
-        if (size >= requestsMax) {
+        if (size >= capacity) {
             return null;
         }
-        Entry entry = new Entry(asked);
+        Entry entry = new Entry(pending);
         byHolder.computeIfAbsent(entry.holder, h -> new ArrayDeque<>()).add(entry);
-        waitingByPool.merge(entry.pool, 1, Integer::sum);
+        queuedByPool.merge(entry.pool, 1, Integer::sum);
         size++;
         return reply(entry);
     }
 
     private static Reply.Queued reply(Entry entry) {
-        return new Reply.Queued(entry.asked.requestId, entry.outcome);
+        return new Reply.Queued(entry.pending.requestId, entry.outcome);
     }
 
     /** Records that a request for the pool was not served. */
-    synchronized void notServed(String pool) {
-        served.put(pool, false);
+    synchronized void markUnavailable(String pool) {
+        poolAvailable.put(pool, false);
     }
 
     /** Returns true if the pool has queued requests and its last request was not served. */
-    synchronized boolean isAway(String pool) {
-        return waitingByPool.containsKey(pool) && Boolean.FALSE.equals(served.get(pool));
+    synchronized boolean isUnavailable(String pool) {
+        return queuedByPool.containsKey(pool) && Boolean.FALSE.equals(poolAvailable.get(pool));
     }
 
     /** Returns true if the holder has queued requests, so that a new one must queue behind them. */
-    synchronized boolean holds(Holder holder) {
+    synchronized boolean hasQueued(Holder holder) {
         return byHolder.containsKey(holder);
     }
 
     /** Returns true if the holder has a queued release, so that the cache must not serve its allocation. */
-    synchronized boolean releases(Holder holder) {
+    synchronized boolean hasQueuedRelease(Holder holder) {
         Deque<Entry> requests = byHolder.get(holder);
-        return requests != null && requests.stream().anyMatch(entry -> entry.asked.given instanceof ReleaseRequest);
+        return requests != null
+                && requests.stream().anyMatch(entry -> entry.pending.original instanceof ReleaseRequest);
     }
 
     synchronized int size() {
@@ -145,28 +148,28 @@ final class OfflineQueue {
     /**
      * Sends every request that may be sent now. Called periodically and whenever the cluster may have become reachable.
      */
-    void pump() {
-        for (Entry entry : begin()) {
-            entry.asked.request.get().whenComplete((outcome, thrown) -> settled(entry, outcome));
+    void replay() {
+        for (Entry entry : takeSendable()) {
+            entry.pending.sender.get().whenComplete((outcome, thrown) -> onOutcome(entry, outcome));
         }
     }
 
-    private synchronized List<Entry> begin() {
-        List<Entry> begun = new ArrayList<>();
+    private synchronized List<Entry> takeSendable() {
+        List<Entry> sendable = new ArrayList<>();
         for (Deque<Entry> requests : byHolder.values()) {
-            if (underWay >= parallelMax || closed != null) {
+            if (inFlight >= maxInFlight || closeMessage != null) {
                 break;
             }
             Entry first = requests.getFirst();
-            int ofPool = underWayByPool.getOrDefault(first.pool, 0);
-            if (!first.sent && (ofPool == 0 || Boolean.TRUE.equals(served.get(first.pool)))) {
-                first.sent = true;
-                underWay++;
-                underWayByPool.put(first.pool, ofPool + 1);
-                begun.add(first);
+            int poolInFlight = inFlightByPool.getOrDefault(first.pool, 0);
+            if (!first.inFlight && (poolInFlight == 0 || Boolean.TRUE.equals(poolAvailable.get(first.pool)))) {
+                first.inFlight = true;
+                inFlight++;
+                inFlightByPool.put(first.pool, poolInFlight + 1);
+                sendable.add(first);
             }
         }
-        return begun;
+        return sendable;
     }
 
     /**
@@ -174,30 +177,30 @@ final class OfflineQueue {
      *
      * @param outcome null after an internal error, which counts as not served
      */
-    private void settled(Entry entry, @Nullable Outcome<List<Allocation>> outcome) {
+    private void onOutcome(Entry entry, @Nullable Outcome<List<Allocation>> outcome) {
         boolean done = outcome instanceof Outcome.Success
                 || outcome instanceof Outcome.Rejected
                 || (outcome instanceof Outcome.Unknown<?> unknown
                         && unknown.reason().equals(Failure.RETRY_EXPIRED));
         synchronized (this) {
-            underWay--;
-            oneLess(underWayByPool, entry.pool);
-            entry.sent = false;
-            entry.perhapsDone |= outcome instanceof Outcome.Unknown;
-            served.put(entry.pool, done);
+            inFlight--;
+            decrement(inFlightByPool, entry.pool);
+            entry.inFlight = false;
+            entry.possiblyApplied |= outcome instanceof Outcome.Unknown;
+            poolAvailable.put(entry.pool, done);
             if (done) {
                 remove(entry);
             } else {
-                toTheEnd(entry.holder);
+                moveToBack(entry.holder);
             }
         }
         if (done) {
             entry.outcome.complete(outcome);
-            pump();
+            replay();
         }
     }
 
-    private void toTheEnd(Holder holder) {
+    private void moveToBack(Holder holder) {
         Deque<Entry> requests = byHolder.remove(holder);
         if (requests != null) {
             byHolder.put(holder, requests);
@@ -208,7 +211,7 @@ final class OfflineQueue {
         Deque<Entry> requests = byHolder.get(entry.holder);
         if (requests != null && requests.peekFirst() == entry) {
             requests.removeFirst();
-            oneLess(waitingByPool, entry.pool);
+            decrement(queuedByPool, entry.pool);
             size--;
             if (requests.isEmpty()) {
                 byHolder.remove(entry.holder);
@@ -216,26 +219,26 @@ final class OfflineQueue {
         }
     }
 
-    private static void oneLess(Map<String, Integer> counts, String pool) {
+    private static void decrement(Map<String, Integer> counts, String pool) {
         counts.computeIfPresent(pool, (id, count) -> count == 1 ? null : count - 1);
     }
 
     /** Stops sending. Queued requests end as NotDone, or as Unknown if they may have been applied. */
-    void close(String why) {
-        List<Entry> left = new ArrayList<>();
+    void close(String message) {
+        List<Entry> remaining = new ArrayList<>();
         synchronized (this) {
-            closed = why;
-            byHolder.values().forEach(left::addAll);
+            closeMessage = message;
+            byHolder.values().forEach(remaining::addAll);
             byHolder.clear();
-            waitingByPool.clear();
+            queuedByPool.clear();
             size = 0;
         }
-        left.forEach(entry -> entry.outcome.complete(left(entry, why)));
+        remaining.forEach(entry -> entry.outcome.complete(outcomeAfterClose(entry, message)));
     }
 
-    private static Outcome<List<Allocation>> left(Entry entry, String why) {
-        return entry.sent || entry.perhapsDone
-                ? new Outcome.Unknown<>(Failure.CLIENT_CLOSED, why, entry.asked.requestId)
-                : new Outcome.NotDone<>(Failure.CLIENT_CLOSED, why, Optional.empty());
+    private static Outcome<List<Allocation>> outcomeAfterClose(Entry entry, String message) {
+        return entry.inFlight || entry.possiblyApplied
+                ? new Outcome.Unknown<>(Failure.CLIENT_CLOSED, message, entry.pending.requestId)
+                : new Outcome.NotDone<>(Failure.CLIENT_CLOSED, message, Optional.empty());
     }
 }

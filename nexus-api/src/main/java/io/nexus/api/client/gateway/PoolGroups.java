@@ -16,29 +16,29 @@ import java.util.Set;
  * release. Thread-safe.
  */
 final class PoolGroups {
-    private static final String GROUPS = "/nexus/groups";
+    private static final String GROUPS_PREFIX = "/nexus/groups";
     /** A watch accepts this many pools besides the groups prefix. With more pools, the gateway watches all of them. */
-    private static final int POOLS_MAX = 999;
+    private static final int MAX_WATCHED_POOLS = 999;
 
-    private static final WatchRequest EVERYTHING = WatchRequest.newBuilder()
+    private static final WatchRequest ALL_POOLS_FILTER = WatchRequest.newBuilder()
             .addPrefixes("/nexus/allocations")
-            .addPrefixes(GROUPS)
+            .addPrefixes(GROUPS_PREFIX)
             .build();
 
-    private final Set<String> named;
+    private final Set<String> configured;
     private final Map<String, Group> byId = new HashMap<>();
-    private final Set<String> toldInSnapshot = new HashSet<>();
-    private final Set<String> further = new LinkedHashSet<>();
-    private volatile WatchRequest filter = EVERYTHING;
+    private final Set<String> seenInSnapshot = new HashSet<>();
+    private final Set<String> discoveredPools = new LinkedHashSet<>();
+    private volatile WatchRequest filter = ALL_POOLS_FILTER;
 
     /**
      * Creates a tracker that knows no groups yet.
      *
-     * @param named the configured pools and pool groups, or empty for all
+     * @param configured the configured pools and pool groups, or empty for all
      */
-    PoolGroups(List<String> named) {
-        this.named = new LinkedHashSet<>(named);
-        learnt();
+    PoolGroups(List<String> configured) {
+        this.configured = new LinkedHashSet<>(configured);
+        updateFilter();
     }
 
     /** Returns the current watch filter, which is the same object until it changes. */
@@ -53,50 +53,50 @@ final class PoolGroups {
     }
 
     /** Adds a pool that this gateway has allocated from to the filter. */
-    synchronized void gave(String pool) {
-        if (!named.isEmpty() && !named.contains(pool) && further.add(pool)) {
-            learnt();
+    synchronized void addPool(String pool) {
+        if (!configured.isEmpty() && !configured.contains(pool) && discoveredPools.add(pool)) {
+            updateFilter();
         }
     }
 
     /* --------------- Watch events --------------- */
 
     synchronized void snapshotBegins() {
-        toldInSnapshot.clear();
+        seenInSnapshot.clear();
     }
 
     synchronized void snapshotEnds() {
-        byId.keySet().retainAll(toldInSnapshot);
-        learnt();
+        byId.keySet().retainAll(seenInSnapshot);
+        updateFilter();
     }
 
     synchronized void put(Group group) {
-        toldInSnapshot.add(group.getId());
+        seenInSnapshot.add(group.getId());
         byId.put(group.getId(), group);
-        learnt();
+        updateFilter();
     }
 
     synchronized void remove(Group group) {
         byId.remove(group.getId());
-        learnt();
+        updateFilter();
     }
 
-    private void learnt() {
+    private void updateFilter() {
         Set<String> pools = new LinkedHashSet<>();
-        for (String id : named) {
+        for (String id : configured) {
             if (byId.containsKey(id)) {
-                further.addAll(pools(id));
+                discoveredPools.addAll(pools(id));
             } else {
                 pools.add(id);
             }
         }
-        pools.addAll(further);
-        WatchRequest wanted = named.isEmpty() || pools.size() > POOLS_MAX
-                ? EVERYTHING
+        pools.addAll(discoveredPools);
+        WatchRequest updated = configured.isEmpty() || pools.size() > MAX_WATCHED_POOLS
+                ? ALL_POOLS_FILTER
                 : WatchRequest.newBuilder()
                         .addAllPools(pools)
-                        .addPrefixes(GROUPS)
+                        .addPrefixes(GROUPS_PREFIX)
                         .build();
-        filter = wanted.equals(filter) ? filter : wanted;
+        filter = updated.equals(filter) ? filter : updated;
     }
 }

@@ -10,19 +10,19 @@ import java.util.function.DoubleSupplier;
  * <p>Times are {@link System#nanoTime} values. Thread-safe and non-blocking.
  */
 final class NodeHealth {
-    private static final long AVOID_NANOS_MIN = 100_000_000L;
-    private static final long AVOID_NANOS_MAX = 10_000_000_000L;
-    private static final int DOUBLINGS_MAX = 7;
-    private static final long HALVED_NANOS = 10_000_000_000L;
+    private static final long MIN_AVOID_NANOS = 100_000_000L;
+    private static final long MAX_AVOID_NANOS = 10_000_000_000L;
+    private static final int MAX_DOUBLINGS = 7;
+    private static final long LATENCY_HALF_LIFE_NANOS = 10_000_000_000L;
     /** The weight of the newest sample in the moving average. */
-    private static final double NEWEST = 0.2;
+    private static final double NEW_SAMPLE_WEIGHT = 0.2;
 
     private final DoubleSupplier random;
-    private int failuresInARow;
-    private long failedNanos;
+    private int consecutiveFailures;
+    private long lastFailureNanos;
     private boolean avoided;
     private long avoidUntilNanos;
-    private long answeredNanos;
+    private long lastResponseNanos;
     private double latencyNanos;
 
     /**
@@ -35,11 +35,12 @@ final class NodeHealth {
     }
 
     /** Records a response, which may be an error. */
-    synchronized void answered(long nowNanos, long tookNanos) {
-        failuresInARow = 0;
+    synchronized void recordResponse(long nowNanos, long elapsedNanos) {
+        consecutiveFailures = 0;
         avoided = false;
-        answeredNanos = nowNanos;
-        latencyNanos = latencyNanos == 0 ? tookNanos : latencyNanos + NEWEST * (tookNanos - latencyNanos);
+        lastResponseNanos = nowNanos;
+        latencyNanos =
+                latencyNanos == 0 ? elapsedNanos : latencyNanos + NEW_SAMPLE_WEIGHT * (elapsedNanos - latencyNanos);
     }
 
     /**
@@ -47,14 +48,14 @@ final class NodeHealth {
      * are ignored, so a connection that breaks with a thousand calls counts once. A call that times out after that
      * period counts again, because the node is still unresponsive.
      */
-    synchronized void failed(long nowNanos, long tookNanos) {
-        boolean askedBefore = failuresInARow > 0 && nowNanos - tookNanos - failedNanos < 0;
-        if (askedBefore && avoidedNanos(nowNanos) > 0) {
+    synchronized void recordFailure(long nowNanos, long elapsedNanos) {
+        boolean beganBeforeLastFailure = consecutiveFailures > 0 && nowNanos - elapsedNanos - lastFailureNanos < 0;
+        if (beganBeforeLastFailure && avoidedNanos(nowNanos) > 0) {
             return;
         }
-        failedNanos = nowNanos;
-        int doublings = Math.min(DOUBLINGS_MAX, failuresInARow++);
-        long nanos = Math.min(AVOID_NANOS_MAX, AVOID_NANOS_MIN << doublings);
+        lastFailureNanos = nowNanos;
+        int doublings = Math.min(MAX_DOUBLINGS, consecutiveFailures++);
+        long nanos = Math.min(MAX_AVOID_NANOS, MIN_AVOID_NANOS << doublings);
         avoid(nowNanos, nanos / 2 + (long) (nanos / 2.0 * random.getAsDouble()));
     }
 
@@ -77,11 +78,11 @@ final class NodeHealth {
      * response, so that a node that was slow is tried again.
      */
     synchronized long latencyNanos(long nowNanos) {
-        long halvings = (nowNanos - answeredNanos) / HALVED_NANOS;
+        long halvings = (nowNanos - lastResponseNanos) / LATENCY_HALF_LIFE_NANOS;
         return (long) latencyNanos >> Math.min(40, Math.max(0, halvings));
     }
 
-    synchronized int failuresInARow() {
-        return failuresInARow;
+    synchronized int consecutiveFailures() {
+        return consecutiveFailures;
     }
 }

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeLink {
     /** The maximum response size, which must fit a long list of pools. */
-    private static final int ANSWER_BYTES_MAX = 16 << 20;
+    private static final int MAX_RESPONSE_BYTES = 16 << 20;
 
-    private static final long IDLE_MINUTES = 5;
+    private static final long IDLE_TIMEOUT_MINUTES = 5;
     /**
      * Nodes reject more frequent pings. Attempts have their own deadlines, so keepalive only clears dead connections.
      */
@@ -27,13 +27,13 @@ public final class NodeLink {
     /** The minimum latency in the cost estimate. A node without samples gets this low value, so that it is tried. */
     private static final long LATENCY_FLOOR_NANOS = 200_000;
 
-    private static final int LOST_FAILURES = 3;
+    private static final int UNREACHABLE_AFTER_FAILURES = 3;
 
     private final HostAndPort address;
     private final ManagedChannel channel;
     private final NodeHealth health =
             new NodeHealth(() -> ThreadLocalRandom.current().nextDouble());
-    private final AtomicInteger underWay = new AtomicInteger();
+    private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicLong calls = new AtomicLong();
     private final AtomicLong failures = new AtomicLong();
     private volatile @Nullable String nodeId;
@@ -43,8 +43,8 @@ public final class NodeLink {
         this.channel = ManagedChannelBuilder.forAddress(address.host(), address.port())
                 .usePlaintext()
                 .directExecutor()
-                .maxInboundMessageSize(ANSWER_BYTES_MAX)
-                .idleTimeout(IDLE_MINUTES, TimeUnit.MINUTES)
+                .maxInboundMessageSize(MAX_RESPONSE_BYTES)
+                .idleTimeout(IDLE_TIMEOUT_MINUTES, TimeUnit.MINUTES)
                 .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .build();
@@ -65,32 +65,32 @@ public final class NodeLink {
         return nodeId;
     }
 
-    void isNode(String id) {
+    void setNodeId(String id) {
         nodeId = id;
     }
 
     /** Records the start of an attempt. */
-    public void began() {
-        underWay.incrementAndGet();
+    public void recordStart() {
+        inFlight.incrementAndGet();
         calls.incrementAndGet();
     }
 
     /** Records that an attempt ended with a response, which may be an error. */
-    public void answered(long tookNanos) {
-        underWay.decrementAndGet();
-        health.answered(System.nanoTime(), tookNanos);
+    public void recordResponse(long elapsedNanos) {
+        inFlight.decrementAndGet();
+        health.recordResponse(System.nanoTime(), elapsedNanos);
     }
 
     /** Records that an attempt ended without a response. */
-    public void failed(long tookNanos) {
-        underWay.decrementAndGet();
+    public void recordFailure(long elapsedNanos) {
+        inFlight.decrementAndGet();
         failures.incrementAndGet();
-        health.failed(System.nanoTime(), tookNanos);
+        health.recordFailure(System.nanoTime(), elapsedNanos);
     }
 
     /** Records that an attempt was abandoned, which does not affect the node's health. */
-    public void dropped() {
-        underWay.decrementAndGet();
+    public void recordAbandoned() {
+        inFlight.decrementAndGet();
     }
 
     /** Prefers other nodes for at least the given time. */
@@ -104,13 +104,13 @@ public final class NodeLink {
     }
 
     /** Returns the number of failures since the node's last response. */
-    int failuresInARow() {
-        return health.failuresInARow();
+    int consecutiveFailures() {
+        return health.consecutiveFailures();
     }
 
     /** Estimates the latency of one more call. The value is meaningful only for comparing nodes. */
     double cost(long nowNanos) {
-        return (underWay.get() + 1.0) * Math.max(LATENCY_FLOOR_NANOS, health.latencyNanos(nowNanos));
+        return (inFlight.get() + 1.0) * Math.max(LATENCY_FLOOR_NANOS, health.latencyNanos(nowNanos));
     }
 
     /** Returns a snapshot of this node's counters and health. */
@@ -139,12 +139,12 @@ public final class NodeLink {
 
     /** Returns true if the node did not respond to its last attempt. */
     public boolean isFailing() {
-        return failuresInARow() > 0;
+        return consecutiveFailures() > 0;
     }
 
     /** Returns true after several consecutive failures, which suggests that the node has moved. */
-    boolean isLost() {
-        return failuresInARow() >= LOST_FAILURES;
+    boolean isUnreachable() {
+        return consecutiveFailures() >= UNREACHABLE_AFTER_FAILURES;
     }
 
     void close() {

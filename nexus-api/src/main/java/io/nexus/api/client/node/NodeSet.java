@@ -16,15 +16,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeSet implements AutoCloseable {
     /** A node can be evicted after this many consecutive failures, which take about half a minute with backoff. */
-    private static final int DEAD_FAILURES = 10;
+    private static final int EVICT_AFTER_FAILURES = 10;
 
     /** Costs within this ratio count as equal, so that similar nodes share the calls. */
-    private static final double ALIKE = 1.5;
+    private static final double EQUAL_COST_RATIO = 1.5;
 
-    private static final long RECONNECT_NANOS = 1_000_000_000;
+    private static final long MIN_RECONNECT_INTERVAL_NANOS = 1_000_000_000;
 
-    private final AtomicLong reconnectedNanos = new AtomicLong(System.nanoTime() - RECONNECT_NANOS);
-    private final int nodesMax;
+    private final AtomicLong lastReconnectNanos = new AtomicLong(System.nanoTime() - MIN_RECONNECT_INTERVAL_NANOS);
+    private final int maxNodes;
     private final Map<HostAndPort, NodeLink> links = new LinkedHashMap<>();
     private volatile List<NodeLink> all = List.of();
     private boolean closed;
@@ -32,10 +32,10 @@ public final class NodeSet implements AutoCloseable {
     /**
      * Creates an empty set.
      *
-     * @param nodesMax the maximum number of nodes, at least 1
+     * @param maxNodes the maximum number of nodes, at least 1
      */
-    public NodeSet(int nodesMax) {
-        this.nodesMax = nodesMax;
+    public NodeSet(int maxNodes) {
+        this.maxNodes = maxNodes;
     }
 
     /**
@@ -45,7 +45,7 @@ public final class NodeSet implements AutoCloseable {
      */
     public synchronized @Nullable NodeLink add(HostAndPort address) {
         NodeLink known = links.get(address);
-        if (known != null || closed || (links.size() >= nodesMax && !dropDead())) {
+        if (known != null || closed || (links.size() >= maxNodes && !evictDeadNode())) {
             return known;
         }
         NodeLink link = new NodeLink(address);
@@ -54,11 +54,11 @@ public final class NodeSet implements AutoCloseable {
         return link;
     }
 
-    private boolean dropDead() {
+    private boolean evictDeadNode() {
         NodeLink worst = null;
         for (NodeLink link : links.values()) {
-            if (link.failuresInARow() >= DEAD_FAILURES
-                    && (worst == null || link.failuresInARow() > worst.failuresInARow())) {
+            if (link.consecutiveFailures() >= EVICT_AFTER_FAILURES
+                    && (worst == null || link.consecutiveFailures() > worst.consecutiveFailures())) {
                 worst = link;
             }
         }
@@ -75,23 +75,23 @@ public final class NodeSet implements AutoCloseable {
      * @param grpcAddress the advertised address, which is ignored if it is malformed or a wildcard
      * @param mayAdd false to only set the id of an address that is already known
      */
-    public void learn(String nodeId, String grpcAddress, boolean mayAdd) {
+    public void addDiscovered(String nodeId, String grpcAddress, boolean mayAdd) {
         HostAndPort address;
         try {
             address = HostAndPort.parse(grpcAddress);
         } catch (IllegalArgumentException e) {
             return; // The node advertises no usable client address.
         }
-        if (reaches(nodeId) || address.isWildcard()) {
+        if (isReachable(nodeId) || address.isWildcard()) {
             return;
         }
-        NodeLink link = mayAdd ? add(address) : known(address);
+        NodeLink link = mayAdd ? add(address) : byAddress(address);
         if (link != null) {
-            link.isNode(nodeId);
+            link.setNodeId(nodeId);
         }
     }
 
-    private synchronized @Nullable NodeLink known(HostAndPort address) {
+    private synchronized @Nullable NodeLink byAddress(HostAndPort address) {
         return links.get(address);
     }
 
@@ -102,7 +102,7 @@ public final class NodeSet implements AutoCloseable {
      */
     public void identify(NodeLink link, String nodeId) {
         if (!nodeId.isEmpty() && !nodeId.equals(link.nodeId())) {
-            link.isNode(nodeId);
+            link.setNodeId(nodeId);
         }
     }
 
@@ -112,20 +112,20 @@ public final class NodeSet implements AutoCloseable {
         return all.stream()
                 .filter(link -> nodeId.equals(link.nodeId()))
                 // A node that has moved also has a link to its old address.
-                .min(Comparator.comparing(NodeLink::isLost).thenComparing(link -> link.avoidedNanos(now)))
+                .min(Comparator.comparing(NodeLink::isUnreachable).thenComparing(link -> link.avoidedNanos(now)))
                 .orElse(null);
     }
 
     /** Returns true if the node has a link that is not considered unreachable. */
-    public boolean reaches(String nodeId) {
+    public boolean isReachable(String nodeId) {
         NodeLink link = byId(nodeId);
-        return link != null && !link.isLost();
+        return link != null && !link.isUnreachable();
     }
 
     /** Reconnects all failed channels now, at most once per second. */
     public void reconnect(long nowNanos) {
-        long last = reconnectedNanos.get();
-        if (nowNanos - last >= RECONNECT_NANOS && reconnectedNanos.compareAndSet(last, nowNanos)) {
+        long last = lastReconnectNanos.get();
+        if (nowNanos - last >= MIN_RECONNECT_INTERVAL_NANOS && lastReconnectNanos.compareAndSet(last, nowNanos)) {
             all.forEach(NodeLink::reconnect);
         }
     }
@@ -142,23 +142,23 @@ public final class NodeSet implements AutoCloseable {
      * @return null if all nodes are excluded
      */
     public @Nullable NodeLink pick(Set<NodeLink> tried, long nowNanos) {
-        List<NodeLink> good = new ArrayList<>();
-        NodeLink leastBad = null;
+        List<NodeLink> healthy = new ArrayList<>();
+        NodeLink leastAvoided = null;
         for (NodeLink link : all) {
             if (tried.contains(link)) {
                 continue;
             }
             long avoided = link.avoidedNanos(nowNanos);
             if (avoided == 0) {
-                good.add(link);
-            } else if (leastBad == null || avoided < leastBad.avoidedNanos(nowNanos)) {
-                leastBad = link;
+                healthy.add(link);
+            } else if (leastAvoided == null || avoided < leastAvoided.avoidedNanos(nowNanos)) {
+                leastAvoided = link;
             }
         }
-        return good.isEmpty() ? leastBad : cheaper(good, nowNanos);
+        return healthy.isEmpty() ? leastAvoided : cheaperOfTwo(healthy, nowNanos);
     }
 
-    private static NodeLink cheaper(List<NodeLink> links, long nowNanos) {
+    private static NodeLink cheaperOfTwo(List<NodeLink> links, long nowNanos) {
         ThreadLocalRandom random = ThreadLocalRandom.current();
         int one = random.nextInt(links.size());
         if (links.size() == 1) {
@@ -167,7 +167,7 @@ public final class NodeSet implements AutoCloseable {
         int other = (one + 1 + random.nextInt(links.size() - 1)) % links.size();
         NodeLink first = links.get(one);
         NodeLink second = links.get(other);
-        return first.cost(nowNanos) <= ALIKE * second.cost(nowNanos) ? first : second;
+        return first.cost(nowNanos) <= EQUAL_COST_RATIO * second.cost(nowNanos) ? first : second;
     }
 
     /** Returns a snapshot of each node's counters and health. */

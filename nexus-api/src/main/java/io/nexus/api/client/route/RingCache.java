@@ -1,6 +1,6 @@
 package io.nexus.api.client.route;
 
-import io.nexus.api.client.call.CallEnd;
+import io.nexus.api.client.call.CallCallback;
 import io.nexus.api.client.call.CallSpec;
 import io.nexus.api.client.call.Caller;
 import io.nexus.api.client.call.Failure;
@@ -25,47 +25,48 @@ import org.jspecify.annotations.Nullable;
  * any node. Thread-safe.
  */
 public final class RingCache {
-    private static final long TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
-    private static final long BETWEEN_NANOS = Duration.ofMillis(200).toNanos();
+    private static final long FETCH_TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
+    private static final long MIN_REFRESH_INTERVAL_NANOS =
+            Duration.ofMillis(200).toNanos();
 
     private final Caller caller;
     private final NodeSet nodes;
-    private final boolean isAware;
-    private final boolean learnsNodes;
+    private final boolean enabled;
+    private final boolean discoversNodes;
     private final long maxAgeNanos;
-    private final AtomicBoolean asking = new AtomicBoolean();
-    private final LongAdder answers = new LongAdder();
+    private final AtomicBoolean refreshing = new AtomicBoolean();
+    private final LongAdder refreshCount = new LongAdder();
     private volatile RingView ring = RingView.UNKNOWN;
-    private volatile long askedNanos;
-    private volatile boolean asked;
+    private volatile long lastRefreshNanos;
+    private volatile boolean refreshStarted;
 
     /**
      * Creates an empty cache.
      *
-     * @param isAware false to disable fetching and routing
-     * @param learnsNodes whether to add discovered nodes to {@code nodes}
+     * @param enabled false to disable fetching and routing
+     * @param discoversNodes whether to add discovered nodes to {@code nodes}
      * @param maxAge the age at which a ring in use is refreshed, because leadership also moves without failures
      */
-    public RingCache(Caller caller, NodeSet nodes, boolean isAware, boolean learnsNodes, Duration maxAge) {
+    public RingCache(Caller caller, NodeSet nodes, boolean enabled, boolean discoversNodes, Duration maxAge) {
         this.caller = caller;
         this.nodes = nodes;
-        this.isAware = isAware;
-        this.learnsNodes = learnsNodes;
+        this.enabled = enabled;
+        this.discoversNodes = discoversNodes;
         this.maxAgeNanos = maxAge.toNanos();
     }
 
     /** Returns the route for a write to the pool, or null if routing is disabled. */
-    public @Nullable Route to(String poolId) {
-        return !isAware
+    public @Nullable Route routeFor(String poolId) {
+        return !enabled
                 ? null
                 : new Route() {
                     @Override
-                    public @Nullable NodeLink first() {
-                        return owner(poolId);
+                    public @Nullable NodeLink preferredNode() {
+                        return leaderLink(poolId);
                     }
 
                     @Override
-                    public void doubtful() {
+                    public void onAttemptFailed() {
                         refresh();
                     }
                 };
@@ -75,22 +76,22 @@ public final class RingCache {
      * Starts a refresh if the ring is missing or too old. Every call invokes this, because reads also depend on node
      * discovery. Does not block.
      */
-    public void inUse() {
-        if (isAware && (ring == RingView.UNKNOWN || isOld(System.nanoTime()))) {
+    public void refreshIfStale() {
+        if (enabled && (ring == RingView.UNKNOWN || isStale(System.nanoTime()))) {
             refresh();
         }
     }
 
-    private boolean isOld(long now) {
-        return now - askedNanos > maxAgeNanos;
+    private boolean isStale(long now) {
+        return now - lastRefreshNanos > maxAgeNanos;
     }
 
-    private @Nullable NodeLink owner(String poolId) {
+    private @Nullable NodeLink leaderLink(String poolId) {
         RingView known = ring;
-        String owner = known.ownerOf(poolId);
-        NodeLink link = owner == null ? null : nodes.byId(owner);
+        String leaderId = known.leaderOf(poolId);
+        NodeLink link = leaderId == null ? null : nodes.byId(leaderId);
         long now = System.nanoTime();
-        if (link == null || link.avoidedNanos(now) > 0 || isOld(now)) {
+        if (link == null || link.avoidedNanos(now) > 0 || isStale(now)) {
             refresh();
         }
         return link;
@@ -99,36 +100,36 @@ public final class RingCache {
     /** Fetches the ring in the background, unless a refresh is in flight or began too recently. */
     private void refresh() {
         long now = System.nanoTime();
-        boolean tooSoon = asked && now - askedNanos < BETWEEN_NANOS;
-        if (tooSoon || !asking.compareAndSet(false, true)) {
+        boolean tooSoon = refreshStarted && now - lastRefreshNanos < MIN_REFRESH_INTERVAL_NANOS;
+        if (tooSoon || !refreshing.compareAndSet(false, true)) {
             return;
         }
-        askedNanos = now;
-        asked = true;
-        CallSpec<HashringRequest, HashringResponse> question = new CallSpec<>(
+        lastRefreshNanos = now;
+        refreshStarted = true;
+        CallSpec<HashringRequest, HashringResponse> spec = new CallSpec<>(
                 ClusterServiceGrpc.getGetHashringMethod(),
                 HashringRequest.getDefaultInstance(),
-                CallSpec.Repeat.READ,
+                CallSpec.RetryMode.READ,
                 null);
-        caller.call(question, TIMEOUT_NANOS, new CallEnd<HashringResponse>() {
+        caller.call(spec, FETCH_TIMEOUT_NANOS, new CallCallback<HashringResponse>() {
             @Override
-            public void answered(HashringResponse response, NodeLink by) {
-                answers.increment();
+            public void onResponse(HashringResponse response, NodeLink responder) {
+                refreshCount.increment();
                 ring = RingView.of(response);
-                asking.set(false);
-                meetNodes();
+                refreshing.set(false);
+                discoverNodes();
             }
 
             @Override
-            public void failed(Failure failure) {
-                asking.set(false); // The next call that needs the ring retries.
+            public void onFailure(Failure failure) {
+                refreshing.set(false); // The next call that needs the ring retries.
             }
         });
     }
 
     /** Returns the number of successful refreshes. */
-    public long answers() {
-        return answers.sum();
+    public long refreshCount() {
+        return refreshCount.sum();
     }
 
     public RingView ring() {
@@ -139,15 +140,15 @@ public final class RingCache {
      * Asks each unidentified node for its id. If there is none, asks any node for the addresses of missing ring
      * members.
      */
-    private void meetNodes() {
-        List<NodeLink> strangers = nodes.all().stream()
+    private void discoverNodes() {
+        List<NodeLink> unidentified = nodes.all().stream()
                 .filter(link -> link.nodeId() == null && !link.isFailing())
                 .toList();
-        boolean allKnown = ring.nodes().stream().allMatch(nodes::reaches);
-        if (!strangers.isEmpty()) {
-            strangers.forEach(link -> askWho(link, false));
+        boolean allKnown = ring.nodes().stream().allMatch(nodes::isReachable);
+        if (!unidentified.isEmpty()) {
+            unidentified.forEach(link -> fetchMembers(link, false));
         } else if (!allKnown) {
-            askWho(null, learnsNodes);
+            fetchMembers(null, discoversNodes);
         }
     }
 
@@ -158,25 +159,28 @@ public final class RingCache {
      * @param mayAdd whether to add new nodes right away. Otherwise they are added only once every responsive node is
      *     identified, so that a node that is known under another address is not added twice.
      */
-    private void askWho(@Nullable NodeLink link, boolean mayAdd) {
-        CallSpec<StatusRequest, StatusResponse> question = new CallSpec<>(
+    private void fetchMembers(@Nullable NodeLink link, boolean mayAdd) {
+        CallSpec<StatusRequest, StatusResponse> spec = new CallSpec<>(
                 ClusterServiceGrpc.getStatusMethod(),
                 StatusRequest.getDefaultInstance(),
-                CallSpec.Repeat.READ,
+                CallSpec.RetryMode.READ,
                 link == null ? null : Route.to(link));
-        caller.call(question, TIMEOUT_NANOS, new CallEnd<StatusResponse>() {
+        caller.call(spec, FETCH_TIMEOUT_NANOS, new CallCallback<StatusResponse>() {
             @Override
-            public void answered(StatusResponse status, NodeLink by) {
-                nodes.identify(by, status.getNodeId());
-                status.getNodesList().forEach(node -> nodes.learn(node.getNodeId(), node.getGrpcAddr(), mayAdd));
-                boolean allMet = nodes.all().stream().allMatch(known -> known.nodeId() != null || known.isFailing());
-                if (!mayAdd && learnsNodes && allMet) {
-                    status.getNodesList().forEach(node -> nodes.learn(node.getNodeId(), node.getGrpcAddr(), true));
+            public void onResponse(StatusResponse status, NodeLink responder) {
+                nodes.identify(responder, status.getNodeId());
+                status.getNodesList()
+                        .forEach(node -> nodes.addDiscovered(node.getNodeId(), node.getGrpcAddr(), mayAdd));
+                boolean allIdentified =
+                        nodes.all().stream().allMatch(known -> known.nodeId() != null || known.isFailing());
+                if (!mayAdd && discoversNodes && allIdentified) {
+                    status.getNodesList()
+                            .forEach(node -> nodes.addDiscovered(node.getNodeId(), node.getGrpcAddr(), true));
                 }
             }
 
             @Override
-            public void failed(Failure failure) {
+            public void onFailure(Failure failure) {
                 // A later ring refresh retries the identification.
             }
         });

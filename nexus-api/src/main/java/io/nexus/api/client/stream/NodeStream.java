@@ -25,18 +25,18 @@ import org.jspecify.annotations.Nullable;
  * are being dispatched, or while the stream is busy, are sent as one batch. Thread-safe and non-blocking.
  */
 public final class NodeStream implements AutoCloseable {
-    private static final int CALLS_IN_MESSAGE = 256;
+    private static final int MAX_BATCH_CALLS = 256;
     /** Leaves room below the node's message limit of 64 KB. */
-    private static final int MESSAGE_BYTES = 48 << 10;
+    private static final int MAX_BATCH_BYTES = 48 << 10;
 
     private final Channel channel;
-    private final int openMax;
+    private final int maxInFlight;
     private final Object lock = new Object();
 
     /* The following fields are guarded by the lock. */
-    private final ArrayDeque<Pending> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Pending> sendQueue = new ArrayDeque<>();
     private @Nullable Connection connection;
-    private int open;
+    private int inFlight;
     private long lastId;
     private boolean closed;
 
@@ -48,11 +48,11 @@ public final class NodeStream implements AutoCloseable {
      * Creates a stream that is not open yet.
      *
      * @param channel the node's channel, which the caller owns
-     * @param openMax the maximum number of calls in flight
+     * @param maxInFlight the maximum number of calls in flight
      */
-    public NodeStream(Channel channel, int openMax) {
+    public NodeStream(Channel channel, int maxInFlight) {
         this.channel = channel;
-        this.openMax = openMax;
+        this.maxInFlight = maxInFlight;
     }
 
     /**
@@ -65,11 +65,11 @@ public final class NodeStream implements AutoCloseable {
     public boolean call(Call.Builder call, ReplySink sink, long deadlineNanos) {
         Connection current;
         synchronized (lock) {
-            if (closed || open >= openMax) {
+            if (closed || inFlight >= maxInFlight) {
                 return false;
             }
-            open++;
-            waiting.add(new Pending(call, sink, deadlineNanos));
+            inFlight++;
+            sendQueue.add(new Pending(call, sink, deadlineNanos));
             if (connection == null) {
                 connection = new Connection();
             }
@@ -87,25 +87,25 @@ public final class NodeStream implements AutoCloseable {
         List<ReplySink> sent = new ArrayList<>();
         List<ReplySink> unsent = new ArrayList<>();
         synchronized (lock) {
-            while (!waiting.isEmpty() && waiting.peek().deadlineNanos - nowNanos <= 0) {
-                unsent.add(waiting.remove().sink);
+            while (!sendQueue.isEmpty() && sendQueue.peek().deadlineNanos - nowNanos <= 0) {
+                unsent.add(sendQueue.remove().sink);
             }
             if (connection != null) {
                 connection.expire(nowNanos, sent);
             }
-            open -= sent.size() + unsent.size();
+            inFlight -= sent.size() + unsent.size();
         }
-        Throwable why = Status.DEADLINE_EXCEEDED
+        Throwable cause = Status.DEADLINE_EXCEEDED
                 .withDescription("The node did not respond in time.")
                 .asRuntimeException();
-        sent.forEach(sink -> sink.lost(why, true));
-        unsent.forEach(sink -> sink.lost(why, false));
+        sent.forEach(sink -> sink.onFailure(cause, true));
+        unsent.forEach(sink -> sink.onFailure(cause, false));
     }
 
     /** Returns the number of submitted calls without a reply. */
-    public int open() {
+    public int inFlight() {
         synchronized (lock) {
-            return open;
+            return inFlight;
         }
     }
 
@@ -124,19 +124,19 @@ public final class NodeStream implements AutoCloseable {
 
     /** One gRPC stream, from its start to its end. */
     private final class Connection implements ClientResponseObserver<CallBatch, ReplyBatch> {
-        private final Map<Long, Sent> unanswered = new LinkedHashMap<>();
+        private final Map<Long, Sent> awaitingReply = new LinkedHashMap<>();
         /**
          * Null until the stream has started, because gRPC forbids sending, cancelling and readiness checks before that.
          */
-        private volatile @Nullable ClientCallStreamObserver<CallBatch> out;
+        private volatile @Nullable ClientCallStreamObserver<CallBatch> requestStream;
 
-        private @Nullable ClientCallStreamObserver<CallBatch> starting;
+        private @Nullable ClientCallStreamObserver<CallBatch> startingStream;
         private boolean started;
         private boolean sending;
         /** True while replies are being dispatched. Calls made by their callbacks are sent afterwards as one batch. */
-        private boolean telling;
+        private boolean dispatching;
 
-        private boolean over;
+        private boolean ended;
 
         void start() {
             synchronized (lock) {
@@ -148,9 +148,9 @@ public final class NodeStream implements AutoCloseable {
             ClientCalls.asyncBidiStreamingCall(
                     channel.newCall(StreamServiceGrpc.getCallsMethod(), CallOptions.DEFAULT), this);
             synchronized (lock) {
-                out = starting;
+                requestStream = startingStream;
             }
-            if (isOver()) {
+            if (hasEnded()) {
                 cancelStream();
             }
         }
@@ -158,7 +158,7 @@ public final class NodeStream implements AutoCloseable {
         /** Runs on the thread that starts the stream. */
         @Override
         public void beforeStart(ClientCallStreamObserver<CallBatch> stream) {
-            starting = stream;
+            startingStream = stream;
             stream.setOnReadyHandler(this::send);
         }
 
@@ -169,18 +169,18 @@ public final class NodeStream implements AutoCloseable {
         void send() {
             while (true) {
                 CallBatch batch;
-                ClientCallStreamObserver<CallBatch> stream = out;
+                ClientCallStreamObserver<CallBatch> stream = requestStream;
                 synchronized (lock) {
-                    if (sending || telling || over || stream == null || waiting.isEmpty() || !stream.isReady()) {
+                    if (sending || dispatching || ended || stream == null || sendQueue.isEmpty() || !stream.isReady()) {
                         return;
                     }
                     sending = true;
-                    batch = take();
+                    batch = takeBatch();
                 }
                 try {
                     stream.onNext(batch);
                 } catch (IllegalStateException e) {
-                    if (!isOver()) {
+                    if (!hasEnded()) {
                         throw e;
                     } // The stream was just cancelled, which has already failed these calls.
                 } finally {
@@ -191,20 +191,20 @@ public final class NodeStream implements AutoCloseable {
             }
         }
 
-        private boolean isOver() {
+        private boolean hasEnded() {
             synchronized (lock) {
-                return over;
+                return ended;
             }
         }
 
-        private CallBatch take() {
+        private CallBatch takeBatch() {
             CallBatch.Builder batch = CallBatch.newBuilder();
             int bytes = 0;
-            while (!waiting.isEmpty() && batch.getCallsCount() < CALLS_IN_MESSAGE && bytes < MESSAGE_BYTES) {
-                Pending next = waiting.remove();
+            while (!sendQueue.isEmpty() && batch.getCallsCount() < MAX_BATCH_CALLS && bytes < MAX_BATCH_BYTES) {
+                Pending next = sendQueue.remove();
                 long id = ++lastId;
                 Call call = next.call.setId(id).build();
-                unanswered.put(id, new Sent(next.sink, next.deadlineNanos));
+                awaitingReply.put(id, new Sent(next.sink, next.deadlineNanos));
                 bytes += call.getSerializedSize();
                 batch.addCalls(call);
             }
@@ -215,10 +215,10 @@ public final class NodeStream implements AutoCloseable {
         public void onNext(ReplyBatch batch) {
             List<@Nullable ReplySink> sinks = new ArrayList<>(batch.getRepliesCount());
             synchronized (lock) {
-                telling = true;
+                dispatching = true;
                 for (Reply reply : batch.getRepliesList()) {
-                    Sent call = unanswered.remove(reply.getId());
-                    open -= call == null ? 0 : 1;
+                    Sent call = awaitingReply.remove(reply.getId());
+                    inFlight -= call == null ? 0 : 1;
                     sinks.add(call == null ? null : call.sink);
                 }
             }
@@ -226,12 +226,12 @@ public final class NodeStream implements AutoCloseable {
                 for (int i = 0; i < sinks.size(); i++) {
                     ReplySink sink = sinks.get(i);
                     if (sink != null) {
-                        sink.replied(batch.getReplies(i));
+                        sink.onReply(batch.getReplies(i));
                     }
                 }
             } finally {
                 synchronized (lock) {
-                    telling = false;
+                    dispatching = false;
                 }
                 send();
             }
@@ -248,15 +248,15 @@ public final class NodeStream implements AutoCloseable {
         }
 
         /** Moves timed-out calls to {@code expired}. The caller holds the lock. */
-        void expire(long nowNanos, List<ReplySink> late) {
-            Iterator<Sent> each = unanswered.values().iterator();
-            while (each.hasNext()) {
-                Sent call = each.next();
+        void expire(long nowNanos, List<ReplySink> expired) {
+            Iterator<Sent> iterator = awaitingReply.values().iterator();
+            while (iterator.hasNext()) {
+                Sent call = iterator.next();
                 if (call.deadlineNanos - nowNanos > 0) {
                     return; // Later calls have later deadlines, or expire together with this one.
                 }
-                each.remove();
-                late.add(call.sink);
+                iterator.remove();
+                expired.add(call.sink);
             }
         }
 
@@ -268,29 +268,29 @@ public final class NodeStream implements AutoCloseable {
         }
 
         private void cancelStream() {
-            ClientCallStreamObserver<CallBatch> stream = out;
+            ClientCallStreamObserver<CallBatch> stream = requestStream;
             if (stream != null) {
                 stream.cancel("closed", null);
             }
         }
 
-        private void end(Throwable why) {
+        private void end(Throwable cause) {
             List<Sent> sent;
             List<Pending> unsent;
             synchronized (lock) {
-                if (over) {
+                if (ended) {
                     return;
                 }
-                over = true;
+                ended = true;
                 connection = connection == this ? null : connection;
-                sent = List.copyOf(unanswered.values());
-                unsent = List.copyOf(waiting);
-                unanswered.clear();
-                waiting.clear();
-                open -= sent.size() + unsent.size();
+                sent = List.copyOf(awaitingReply.values());
+                unsent = List.copyOf(sendQueue);
+                awaitingReply.clear();
+                sendQueue.clear();
+                inFlight -= sent.size() + unsent.size();
             }
-            sent.forEach(call -> call.sink.lost(why, true));
-            unsent.forEach(pending -> pending.sink.lost(why, false));
+            sent.forEach(call -> call.sink.onFailure(cause, true));
+            unsent.forEach(pending -> pending.sink.onFailure(cause, false));
         }
     }
 }

@@ -5,12 +5,12 @@ import io.nexus.api.v1.Reply;
 /** Receives the result of a streamed call: exactly one method is called, once. Must not block. */
 public interface ReplySink {
     /** Receives the node's reply, which may be an error for this call alone. */
-    void replied(Reply reply);
+    void onReply(Reply reply);
 
     /**
      * Reports that the stream ended or the call timed out before a reply arrived.
      *
      * @param sent false if the call was never sent and so had no effect
      */
-    void lost(Throwable why, boolean sent);
+    void onFailure(Throwable cause, boolean sent);
 }

@@ -33,19 +33,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WatchFeed implements AutoCloseable {
     /** Nodes send an event every few seconds, so a longer silence means failure even if the connection is open. */
-    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
+    private static final long SILENCE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     /** Detects a hung node or a network that drops packets, neither of which refuses the connection. */
-    private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long CONNECT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** A stream that ends sooner counts as a failed attempt, and does not reset the backoff. */
-    private static final long SHORT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MIN_HEALTHY_STREAM_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
      * Spreads restarts after a filter change. The event that causes one reaches all watchers at once, and they must not
      * all request a snapshot together.
      */
-    private static final long SPREAD_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long RESTART_JITTER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final NodeSet nodes;
     private final Caller caller;
@@ -53,10 +53,10 @@ public final class WatchFeed implements AutoCloseable {
     private final WatchListener listener;
 
     private final Set<NodeLink> tried = new HashSet<>();
-    private String token = "";
+    private String resumeToken = "";
     private int rounds;
     private boolean closed;
-    private @Nullable Following current;
+    private @Nullable WatchStream current;
 
     /**
      * Creates a watch that has not started. Applications use {@code NexusClient.watch} instead.
@@ -84,69 +84,69 @@ public final class WatchFeed implements AutoCloseable {
             link = closed ? null : nodes.pick(tried, System.nanoTime());
             if (link == null) {
                 if (!closed) {
-                    pause();
+                    backOff();
                 }
                 return;
             }
         }
-        follow(link);
+        openStream(link);
     }
 
-    private void follow(NodeLink link) {
-        WatchRequest wanted = filter.get();
-        Following following;
-        String from;
+    private void openStream(NodeLink link) {
+        WatchRequest streamFilter = filter.get();
+        WatchStream stream;
+        String startToken;
         synchronized (this) {
             if (closed) {
                 return;
             }
             tried.add(link);
-            following = new Following(link, wanted);
-            current = following;
-            from = token;
+            stream = new WatchStream(link, streamFilter);
+            current = stream;
+            startToken = resumeToken;
         }
-        following.start(from);
+        stream.start(startToken);
     }
 
     /** Schedules a new round after every node has been tried. The caller holds the lock. */
-    private void pause() {
+    private void backOff() {
         rounds++;
         tried.clear();
-        caller.lookAround();
-        caller.later(this::connect, caller.pauseNanos(rounds));
+        caller.refreshNodes();
+        caller.schedule(this::connect, caller.backoffNanos(rounds));
     }
 
     /** Ends the stream, notifies the listener and tries another node. */
-    private void leave(Following following, String why) {
-        end(following, why, () -> {
-            listener.interrupted(why);
+    private void failOver(WatchStream stream, String reason) {
+        endStream(stream, reason, () -> {
+            listener.interrupted(reason);
             connect();
         });
     }
 
     /** Moves the watch to the given node. The listener sees an interruption only if that node fails. */
-    private void move(Following following, NodeLink to, String why) {
-        end(following, why, () -> follow(to));
+    private void moveTo(WatchStream stream, NodeLink target, String reason) {
+        endStream(stream, reason, () -> openStream(target));
     }
 
     /**
      * Ends the stream if it is still the current one.
      *
-     * @param then runs after any response that is being dispatched, so that listener calls never overlap
+     * @param afterEnd runs after any response that is being dispatched, so that listener calls never overlap
      */
-    private void end(Following following, String why, Runnable then) {
-        boolean isTelling;
+    private void endStream(WatchStream stream, String reason, Runnable afterEnd) {
+        boolean wasDispatching;
         synchronized (this) {
-            if (current != following) {
+            if (current != stream) {
                 return;
             }
             current = null;
-            following.then = then;
-            isTelling = following.telling;
+            stream.afterEnd = afterEnd;
+            wasDispatching = stream.dispatching;
         }
-        following.cancel(why);
-        if (!isTelling) {
-            then.run();
+        stream.cancel(reason);
+        if (!wasDispatching) {
+            afterEnd.run();
         }
     }
 
@@ -155,61 +155,63 @@ public final class WatchFeed implements AutoCloseable {
      */
     @Override
     public void close() {
-        Following following;
+        WatchStream stream;
         synchronized (this) {
             closed = true;
-            following = current;
+            stream = current;
             current = null;
         }
-        if (following != null) {
-            following.cancel("The watch was closed.");
+        if (stream != null) {
+            stream.cancel("The watch was closed.");
         }
     }
 
     /** One watch stream on one node. */
-    private final class Following implements StreamObserver<WatchResponse> {
+    private final class WatchStream implements StreamObserver<WatchResponse> {
         private final NodeLink link;
-        private final WatchRequest wanted;
-        private final FresherNode fresher;
+        private final WatchRequest streamFilter;
+        private final StalenessProbe stalenessProbe;
         private final CallHandle call = new CallHandle();
         private final long startNanos = System.nanoTime();
         private boolean inSnapshot;
-        private boolean isLeaving;
-        private volatile long heardNanos = System.nanoTime();
+        private boolean restartScheduled;
+        private volatile long lastEventNanos = System.nanoTime();
 
         /* Both fields are guarded by the WatchFeed's lock. */
-        private boolean telling;
-        private @Nullable Runnable then;
+        private boolean dispatching;
+        private @Nullable Runnable afterEnd;
 
-        Following(NodeLink link, WatchRequest wanted) {
+        WatchStream(NodeLink link, WatchRequest streamFilter) {
             this.link = link;
-            this.wanted = wanted;
-            this.fresher = new FresherNode(nodes, wanted);
+            this.streamFilter = streamFilter;
+            this.stalenessProbe = new StalenessProbe(nodes, streamFilter);
         }
 
-        void start(String from) {
+        void start(String startToken) {
             // Without a resume token the stream starts with a snapshot, which may be empty.
-            if (from.isEmpty()) {
+            if (startToken.isEmpty()) {
                 snapshotBegins();
             }
-            WatchRequest request =
-                    wanted.toBuilder().setResumeToken(from).setSnapshot(true).build();
+            WatchRequest request = streamFilter.toBuilder()
+                    .setResumeToken(startToken)
+                    .setSnapshot(true)
+                    .build();
             ClientCall<WatchRequest, WatchResponse> started =
                     link.channel().newCall(WatchServiceGrpc.getWatchMethod(), CallOptions.DEFAULT);
             ClientCalls.asyncServerStreamingCall(started, request, this);
-            call.started(started);
-            caller.later(this::checkConnection, CONNECT_NANOS);
-            caller.later(this::checkSilence, SILENCE_NANOS / 2);
+            call.onStarted(started);
+            caller.schedule(this::checkConnection, CONNECT_TIMEOUT_NANOS);
+            caller.schedule(this::checkSilence, SILENCE_TIMEOUT_NANOS / 2);
         }
 
-        void cancel(String why) {
-            call.cancel(why);
+        void cancel(String reason) {
+            call.cancel(reason);
         }
 
         private void checkConnection() {
             if (isCurrent() && !link.isConnected()) {
-                link.avoid(System.nanoTime(), CONNECT_NANOS);
-                leave(this, "The node did not accept the connection in time.");
+                link.avoid(System.nanoTime(), CONNECT_TIMEOUT_NANOS);
+                failOver(this, "The node did not accept the connection in time.");
             }
         }
 
@@ -217,11 +219,11 @@ public final class WatchFeed implements AutoCloseable {
             if (!isCurrent()) {
                 return;
             }
-            if (System.nanoTime() - heardNanos > SILENCE_NANOS) {
-                link.avoid(System.nanoTime(), SILENCE_NANOS);
-                leave(this, "The node stopped sending events.");
+            if (System.nanoTime() - lastEventNanos > SILENCE_TIMEOUT_NANOS) {
+                link.avoid(System.nanoTime(), SILENCE_TIMEOUT_NANOS);
+                failOver(this, "The node stopped sending events.");
             } else {
-                caller.later(this::checkSilence, SILENCE_NANOS / 2);
+                caller.schedule(this::checkSilence, SILENCE_TIMEOUT_NANOS / 2);
             }
         }
 
@@ -238,51 +240,51 @@ public final class WatchFeed implements AutoCloseable {
 
         @Override
         public void onNext(WatchResponse response) {
-            heardNanos = System.nanoTime();
+            lastEventNanos = System.nanoTime();
             synchronized (WatchFeed.this) {
                 if (current != this) {
                     return;
                 }
-                telling = true;
-                if (heardNanos - startNanos > SHORT_NANOS) {
+                dispatching = true;
+                if (lastEventNanos - startNanos > MIN_HEALTHY_STREAM_NANOS) {
                     tried.clear();
                     rounds = 0;
                 }
             }
             try {
-                tell(response);
-                told(response.getResumeToken());
+                dispatch(response);
+                afterDispatch(response.getResumeToken());
             } finally {
-                goOn();
+                finishDispatch();
             }
         }
 
-        private void told(String place) {
-            boolean isOther = !wanted.equals(filter.get());
+        private void afterDispatch(String responseToken) {
+            boolean filterChanged = !streamFilter.equals(filter.get());
             synchronized (WatchFeed.this) {
-                token = isOther ? "" : place.isEmpty() ? token : place;
+                resumeToken = filterChanged ? "" : responseToken.isEmpty() ? resumeToken : responseToken;
             }
-            Runnable begin = () -> move(this, link, "The watch filter changed.");
-            if (isOther && inSnapshot) {
-                begin.run(); // Only this watcher receives this snapshot, so the restart needs no jitter.
-            } else if (isOther && !isLeaving) {
-                isLeaving = true;
-                caller.later(begin, ThreadLocalRandom.current().nextLong(SPREAD_NANOS));
+            Runnable restart = () -> moveTo(this, link, "The watch filter changed.");
+            if (filterChanged && inSnapshot) {
+                restart.run(); // Only this watcher receives this snapshot, so the restart needs no jitter.
+            } else if (filterChanged && !restartScheduled) {
+                restartScheduled = true;
+                caller.schedule(restart, ThreadLocalRandom.current().nextLong(RESTART_JITTER_NANOS));
             }
         }
 
-        private void goOn() {
+        private void finishDispatch() {
             Runnable next;
             synchronized (WatchFeed.this) {
-                telling = false;
-                next = then;
+                dispatching = false;
+                next = afterEnd;
             }
             if (next != null) {
                 next.run();
             }
         }
 
-        private void tell(WatchResponse response) {
+        private void dispatch(WatchResponse response) {
             switch (response.getEventCase()) {
                 case SNAPSHOT -> {
                     if (!inSnapshot) {
@@ -294,11 +296,12 @@ public final class WatchFeed implements AutoCloseable {
                     inSnapshot = false;
                     listener.snapshotEnds();
                 }
-                case CHANGES -> response.getChanges().getChangesList().forEach(this::tell);
+                case CHANGES -> response.getChanges().getChangesList().forEach(this::dispatch);
                 case PROGRESS -> {
                     long staleness = response.getProgress().getStalenessMs();
                     listener.progress(staleness);
-                    fresher.lookFor(link, staleness, other -> move(this, other, "Another node has fresher replicas."));
+                    stalenessProbe.probeIfStale(
+                            link, staleness, other -> moveTo(this, other, "Another node has fresher replicas."));
                 }
                 case RESYNC -> resync(response.getResync());
                 case EVENT_NOT_SET ->
@@ -306,7 +309,7 @@ public final class WatchFeed implements AutoCloseable {
             }
         }
 
-        private void tell(Change change) {
+        private void dispatch(Change change) {
             KeyValue previous = change.hasPrevious() ? change.getPrevious() : null;
             if (change.getType() == Change.Type.DELETE) {
                 listener.delete(change.getEntry().getKey(), previous);
@@ -318,31 +321,31 @@ public final class WatchFeed implements AutoCloseable {
         private void resync(Resync resync) {
             if (resync.getSnapshotFollows()) {
                 synchronized (WatchFeed.this) {
-                    token = "";
+                    resumeToken = "";
                 }
                 snapshotBegins();
                 return;
             }
             synchronized (WatchFeed.this) {
                 if (resync.getReason() != Resync.Reason.NODE_BEHIND) {
-                    token = "";
+                    resumeToken = "";
                 }
             }
-            leave(this, resync.getMessage());
+            failOver(this, resync.getMessage());
         }
 
         @Override
         public void onError(Throwable thrown) {
             Status status = Status.fromThrowable(thrown);
             if (status.getCode() == Status.Code.UNAVAILABLE) {
-                link.avoid(System.nanoTime(), SHORT_NANOS);
+                link.avoid(System.nanoTime(), MIN_HEALTHY_STREAM_NANOS);
             }
-            leave(this, status.getDescription() == null ? status.getCode().name() : status.getDescription());
+            failOver(this, status.getDescription() == null ? status.getCode().name() : status.getDescription());
         }
 
         @Override
         public void onCompleted() {
-            leave(this, "The node ended the watch.");
+            failOver(this, "The node ended the watch.");
         }
     }
 }

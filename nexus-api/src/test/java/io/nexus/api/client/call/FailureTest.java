@@ -14,7 +14,7 @@ final class FailureTest {
                 .withDescription("Connection closed after GOAWAY. HTTP/2 error code: ENHANCE_YOUR_CALM")
                 .asRuntimeException();
         assertThat(Failure.of(closed, true).kind()).isEqualTo(Kind.UNKNOWN);
-        assertThat(Failure.of(closed, true).isWorthRepeating()).isTrue();
+        assertThat(Failure.of(closed, true).isRetryable()).isTrue();
         assertThat(Failure.of(closed, false).kind()).isEqualTo(Kind.NOT_DONE);
     }
 

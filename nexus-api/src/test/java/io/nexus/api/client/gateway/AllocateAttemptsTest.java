@@ -25,7 +25,7 @@ final class AllocateAttemptsTest {
     private void anHourLater(Outcome<List<Allocation>> outcome) {
         nowNanos += TimeUnit.HOURS.toNanos(1);
         next = outcome;
-        queue.pump();
+        queue.replay();
     }
 
     @Test
@@ -38,7 +38,7 @@ final class AllocateAttemptsTest {
                     return CompletableFuture.completedFuture(next);
                 },
                 () -> nowNanos);
-        Reply.Queued queued = queue.offer(new OfflineQueue.Asked(Holder.of("s", "p"), request, "x", attempts));
+        Reply.Queued queued = queue.offer(new OfflineQueue.PendingRequest(Holder.of("s", "p"), request, "x", attempts));
 
         anHourLater(NOT_DONE);
         anHourLater(new Outcome.Unknown<>("OUTCOME_UNKNOWN", "", "x"));

@@ -73,7 +73,7 @@ final class AllocationCacheTest {
         cache.interrupted("gone");
         cache.snapshotBegins();
         put(lease("mary", "10.0.0.2", 1, 60));
-        cache.given(lease("carol", "10.0.0.3", 1, 60), "p");
+        cache.onAllocated(lease("carol", "10.0.0.3", 1, 60), "p");
         assertThat(address(WALTER)).as("still known until its end").isEqualTo("10.0.0.1");
         cache.snapshotEnds();
         assertThat(address(WALTER)).isEmpty();
@@ -110,15 +110,15 @@ final class AllocationCacheTest {
     void oldNews_neverWinOverLaterAnswers() {
         Allocation first = lease("walter", "10.0.0.1", 1, 60);
         put(first);
-        cache.ended(first);
-        cache.given(lease("walter", "10.0.0.2", 3, 60), "p");
+        cache.onReleased(first);
+        cache.onAllocated(lease("walter", "10.0.0.2", 3, 60), "p");
         put(first);
         assertThat(address(WALTER)).as("the watch is behind").isEqualTo("10.0.0.2");
         delete(first);
         assertThat(address(WALTER)).isEqualTo("10.0.0.2");
         assertThat(cache.findByAddress("p", "10.0.0.1")).isNull();
 
-        cache.given(lease("mary", "10.0.0.1", 5, 60), "p");
+        cache.onAllocated(lease("mary", "10.0.0.1", 5, 60), "p");
         delete(first);
         assertThat(cache.findByAddress("p", "10.0.0.1").allocation().getSubscriberId())
                 .isEqualTo("mary");
@@ -129,16 +129,16 @@ final class AllocationCacheTest {
         Allocation first = lease("walter", "10.0.0.1", 1, 60);
         put(first);
         delete(first);
-        cache.given(lease("walter", "10.0.0.1", 1, 600), "p");
+        cache.onAllocated(lease("walter", "10.0.0.1", 1, 600), "p");
         assertThat(address(WALTER)).as("a renewal from before the release").isEmpty();
-        cache.given(lease("walter", "10.0.0.1", 3, 600), "p");
+        cache.onAllocated(lease("walter", "10.0.0.1", 3, 600), "p");
         assertThat(address(WALTER)).isEqualTo("10.0.0.1");
     }
 
     @Test
     void renewal_isNotTakenBack() {
         put(lease("walter", "10.0.0.1", 1, 60));
-        cache.given(lease("walter", "10.0.0.1", 1, 600), "p");
+        cache.onAllocated(lease("walter", "10.0.0.1", 1, 600), "p");
         put(lease("walter", "10.0.0.1", 1, 60));
         assertThat(cache.find(WALTER).left()).isEqualTo(Duration.ofSeconds(600));
     }
@@ -192,7 +192,7 @@ final class AllocationCacheTest {
     void whatTheGatewayWasAnswered_isNotGoneBecauseANodeThatIsBehindDoesNotKnowIt() {
         nanos.set(10_000_000_000L);
         put(lease("ann", "10.0.0.2", 1, 60));
-        cache.given(lease("walter", "10.0.0.1", 1, 60), "p");
+        cache.onAllocated(lease("walter", "10.0.0.1", 1, 60), "p");
         cache.snapshotBegins();
         cache.snapshotEnds();
         assertThat(address(Holder.of("ann", "p"))).isEmpty();
@@ -206,7 +206,7 @@ final class AllocationCacheTest {
     @Test
     void poolThatWasNotNamed_isWatchedOnceItGaveSomething() {
         assertThat(groups.filter().getPoolsList()).doesNotContain("other");
-        cache.given(in("other", "10.9.0.1", 1), "other");
+        cache.onAllocated(in("other", "10.9.0.1", 1), "other");
         assertThat(groups.filter().getPoolsList()).contains("other");
     }
 
@@ -230,7 +230,7 @@ final class AllocationCacheTest {
         group("p", "q");
         assertThat(address(asked)).isEqualTo("10.1.0.1");
         assertThat(cache.findByAddress("g", "10.1.0.1")).isNotNull();
-        assertThat(cache.names(asked)).containsExactlyInAnyOrder(asked, Holder.of("walter", "q"));
+        assertThat(cache.aliases(asked)).containsExactlyInAnyOrder(asked, Holder.of("walter", "q"));
     }
 
     @Test
@@ -238,7 +238,7 @@ final class AllocationCacheTest {
         Holder asked = Holder.of("walter", "g");
         group("p", "q");
         put(in("p", "10.0.0.1", 7));
-        cache.given(in("q", "10.1.0.1", 1), "g");
+        cache.onAllocated(in("q", "10.1.0.1", 1), "g");
         put(in("p", "10.0.0.1", 7));
         assertThat(address(asked)).isEqualTo("10.1.0.1");
         assertThat(address(WALTER)).isEqualTo("10.0.0.1");
@@ -246,15 +246,15 @@ final class AllocationCacheTest {
         group("p");
         put(in("q", "10.1.0.1", 1).toBuilder().setLastRenewed(5).build());
         assertThat(address(asked)).isEqualTo("10.1.0.1");
-        assertThat(cache.names(Holder.of("walter", "q"))).contains(asked);
-        cache.ended(in("q", "10.1.0.1", 1));
+        assertThat(cache.aliases(Holder.of("walter", "q"))).contains(asked);
+        cache.onReleased(in("q", "10.1.0.1", 1));
         assertThat(address(asked)).as("the next best").isEqualTo("10.0.0.1");
     }
 
     @Test
     void anAddressThatChangedHands_isNotFoundByWhoAskedTheGroupForItBefore() {
         group("p", "q");
-        cache.given(in("q", "10.1.0.1", 1), "g");
+        cache.onAllocated(in("q", "10.1.0.1", 1), "g");
         put(in("q", "10.1.0.1", 3).toBuilder().setSubscriberId("ann").build());
         assertThat(address(Holder.of("walter", "g"))).isEmpty();
         assertThat(address(Holder.of("ann", "g"))).isEqualTo("10.1.0.1");

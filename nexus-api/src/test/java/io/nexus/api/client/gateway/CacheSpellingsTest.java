@@ -25,7 +25,7 @@ final class CacheSpellingsTest {
     @Test
     void aResponseAndTheWatchAgreeOnTheHolder() {
         Allocation watched = allocation(DASHES, "10.0.0.1");
-        cache.given(
+        cache.onAllocated(
                 watched.toBuilder()
                         .setSubscriberId(DOTS)
                         .setStoredSubscriberId(DASHES)
@@ -35,9 +35,9 @@ final class CacheSpellingsTest {
 
         watch(watched);
         assertThat(ip(DOTS)).isEqualTo("10.0.0.1");
-        assertThat(cache.names(Holder.of(COLONS, "p"))).contains(Holder.of(DASHES, "p"));
+        assertThat(cache.aliases(Holder.of(COLONS, "p"))).contains(Holder.of(DASHES, "p"));
 
-        cache.ended(watched);
+        cache.onReleased(watched);
         watch(allocation("other", "10.0.0.1").toBuilder().setGeneration(3).build());
         assertThat(cache.find(Holder.of(DOTS, "p"))).isNull();
     }

@@ -40,13 +40,14 @@ final class OfflineQueueProperties {
         }
     }
 
-    private static OfflineQueue.Asked asked(String subscriber, String pool, String id, OfflineQueue.Request request) {
+    private static OfflineQueue.PendingRequest asked(
+            String subscriber, String pool, String id, OfflineQueue.Sender request) {
         return asked(Holder.of(subscriber, pool), id, request);
     }
 
-    private static OfflineQueue.Asked asked(Holder holder, String id, OfflineQueue.Request request) {
+    private static OfflineQueue.PendingRequest asked(Holder holder, String id, OfflineQueue.Sender request) {
         AllocateRequest given = AllocateRequest.newBuilder().setRequestId(id).build();
-        return new OfflineQueue.Asked(holder, given, id, request);
+        return new OfflineQueue.PendingRequest(holder, given, id, request);
     }
 
     /** The property can fail: it sees what a repetition does to a cluster that does not know the request again. */
@@ -98,7 +99,7 @@ final class OfflineQueueProperties {
             }
             away = false;
             while (queue.size() > 0 || !underWay.isEmpty()) {
-                queue.pump();
+                queue.replay();
                 if (!underWay.isEmpty()) {
                     settleOne();
                 }
@@ -115,7 +116,7 @@ final class OfflineQueueProperties {
             if (dice < 35) {
                 offer();
             } else if (dice < 60) {
-                queue.pump();
+                queue.replay();
             } else if (dice < 95) {
                 if (!underWay.isEmpty()) {
                     settleOne();
@@ -193,24 +194,24 @@ final class OfflineQueueProperties {
                 return CompletableFuture.completedFuture(new Outcome.Success<>(List.of()));
             }));
         }
-        queue.pump();
+        queue.replay();
         assertThat(served).hasValue(20);
         assertThat(queue.size()).isEqualTo(20);
-        assertThat(queue.isAway("lost")).isTrue();
-        assertThat(queue.isAway("well")).isFalse();
+        assertThat(queue.isUnavailable("lost")).isTrue();
+        assertThat(queue.isUnavailable("well")).isFalse();
     }
 
     @Test
     void whatASubscriberWantsOfALostPool_doesNotHoldUpWhatItWantsOfAnother() {
         OfflineQueue queue = new OfflineQueue(5, 3);
         queue.offer(asked("s", "lost", "1", () -> CompletableFuture.completedFuture(Run.notDone())));
-        queue.pump();
-        assertThat(queue.holds(Holder.of("s", "lost"))).isTrue();
-        assertThat(queue.holds(Holder.of("s", "well"))).isFalse();
+        queue.replay();
+        assertThat(queue.hasQueued(Holder.of("s", "lost"))).isTrue();
+        assertThat(queue.hasQueued(Holder.of("s", "well"))).isFalse();
 
         Reply.Queued well = queue.offer(
                 asked("s", "well", "2", () -> CompletableFuture.completedFuture(new Outcome.Success<>(List.of()))));
-        queue.pump();
+        queue.replay();
         assertThat(well.outcome()).isCompleted();
     }
 
@@ -230,17 +231,17 @@ final class OfflineQueueProperties {
     void close_endsWhatWaits() {
         OfflineQueue queue = new OfflineQueue(5, 1);
         var sent = queue.offer(asked("r", "p", "1", CompletableFuture::new));
-        queue.pump();
+        queue.replay();
         var queued = queue.offer(asked("s", "p", "1", CompletableFuture::new));
         var sentBefore =
-                queue.offer(asked("t", "p", "1", CompletableFuture::new).asPerhapsDone());
+                queue.offer(asked("t", "p", "1", CompletableFuture::new).asPossiblyApplied());
         queue.close("closed");
         assertThat(queued.outcome().join()).isInstanceOf(Outcome.NotDone.class);
         assertThat(sent.outcome().join()).isEqualTo(new Outcome.Unknown<>("CLIENT_CLOSED", "closed", sent.requestId()));
         assertThat(sentBefore.outcome().join()).isInstanceOf(Outcome.Unknown.class);
 
         var late = queue.offer(asked("s", "p", "2", CompletableFuture::new));
-        var sentLate = queue.offer(asked("t", "p", "2", CompletableFuture::new).asPerhapsDone());
+        var sentLate = queue.offer(asked("t", "p", "2", CompletableFuture::new).asPossiblyApplied());
         assertThat(late.outcome().join()).isInstanceOf(Outcome.NotDone.class);
         assertThat(sentLate.outcome().join()).isInstanceOf(Outcome.Unknown.class);
         assertThat(queue.size()).isZero();
@@ -256,8 +257,8 @@ final class OfflineQueueProperties {
                 return sent.get(sent.size() - 1);
             }));
         }
-        queue.pump();
-        queue.pump();
+        queue.replay();
+        queue.replay();
         assertThat(sent).hasSize(1);
         sent.get(0).complete(new Outcome.Success<>(List.of()));
         assertThat(sent).as("it is back").hasSize(11);

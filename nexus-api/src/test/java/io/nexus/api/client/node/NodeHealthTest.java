@@ -14,9 +14,9 @@ final class NodeHealthTest {
     @Test
     void callsThatFailTogether_areOneFailure() {
         for (int i = 0; i < 1_000; i++) {
-            health.failed(2 * SECOND + i, SECOND);
+            health.recordFailure(2 * SECOND + i, SECOND);
         }
-        assertThat(health.failuresInARow()).isOne();
+        assertThat(health.consecutiveFailures()).isOne();
         assertThat(health.avoidedNanos(2 * SECOND)).isBetween(1L, SECOND / 10);
     }
 
@@ -24,7 +24,7 @@ final class NodeHealthTest {
     void silentNode_whoseCallsTimeOutOneAfterTheOther_isAvoidedForLongerEachTime() {
         long timeout = 2 * SECOND;
         for (long began = 0; began < timeout; began += 10 * MILLI) {
-            health.failed(began + timeout, timeout); // all were asked before the first of them failed
+            health.recordFailure(began + timeout, timeout); // all were asked before the first of them failed
         }
         assertThat(health.avoidedNanos(2 * timeout)).isGreaterThan(SECOND);
     }

@@ -33,8 +33,8 @@ final class NodeSetTest {
         long now = System.nanoTime();
         long before = 0;
         for (int i = 0; i < 4; i++) {
-            bad.began();
-            bad.failed(0);
+            bad.recordStart();
+            bad.recordFailure(0);
             assertThat(bad.avoidedNanos(now)).isGreaterThan(before);
             before = bad.avoidedNanos(now);
         }
@@ -45,8 +45,8 @@ final class NodeSetTest {
         assertThat(nodes.pick(Set.of(good), now)).isSameAs(bad);
         assertThat(nodes.pick(Set.of(good, bad), now)).isNull();
         assertThat(bad.avoidedNanos(now + 20 * SECOND)).isZero();
-        bad.began();
-        bad.answered(1_000);
+        bad.recordStart();
+        bad.recordResponse(1_000);
         assertThat(bad.avoidedNanos(now)).isZero();
     }
 
@@ -56,8 +56,8 @@ final class NodeSetTest {
         NodeLink quick = add(2);
         NodeLink other = add(3);
         for (NodeLink link : List.of(slow, quick, other)) {
-            link.began();
-            link.answered(link == slow ? 50_000_000 : 1_000_000);
+            link.recordStart();
+            link.recordResponse(link == slow ? 50_000_000 : 1_000_000);
         }
         Set<NodeLink> asked = new HashSet<>();
         int slowAsked = 0;
@@ -69,8 +69,8 @@ final class NodeSetTest {
         assertThat(slowAsked).isZero();
         assertThat(asked).containsExactlyInAnyOrder(quick, other);
         for (int i = 0; i < 200; i++) {
-            quick.began();
-            other.began();
+            quick.recordStart();
+            other.recordStart();
         }
         assertThat(nodes.pick(Set.of(other), System.nanoTime()))
                 .as("less to do there")
@@ -88,8 +88,8 @@ final class NodeSetTest {
         assertThat(add(4)).isNull();
         assertThat(add(3)).as("known already").isNotNull();
         for (int i = 0; i < 10; i++) {
-            dead.began();
-            dead.failed(0);
+            dead.recordStart();
+            dead.recordFailure(0);
         }
         assertThat(add(4)).isNotNull();
         assertThat(nodes.all()).hasSize(3).doesNotContain(dead);
@@ -98,13 +98,13 @@ final class NodeSetTest {
     @Test
     void nodes_areLearnt_onceAndOnlyWhereTheyCanBeReached() {
         NodeLink first = add(1);
-        nodes.learn("a", "192.0.2.1:9000", true);
-        nodes.learn("b", "0.0.0.0:9000", true);
-        nodes.learn("c", "nonsense", true);
-        nodes.learn("d", "192.0.2.4:9000", false);
+        nodes.addDiscovered("a", "192.0.2.1:9000", true);
+        nodes.addDiscovered("b", "0.0.0.0:9000", true);
+        nodes.addDiscovered("c", "nonsense", true);
+        nodes.addDiscovered("d", "192.0.2.4:9000", false);
         assertThat(nodes.byId("a")).isSameAs(first);
         assertThat(nodes.all()).hasSize(1);
-        nodes.learn("d", "192.0.2.4:9000", true);
+        nodes.addDiscovered("d", "192.0.2.4:9000", true);
         assertThat(nodes.byId("d").address()).hasToString("192.0.2.4:9000");
         nodes.identify(first, "e");
         assertThat(nodes.byId("a")).as("the address has another node now").isNull();

@@ -84,7 +84,7 @@ public final class StreamedCalls implements Calls {
                 call,
                 new ReplySink() {
                     @Override
-                    public void replied(Reply reply) {
+                    public void onReply(Reply reply) {
                         if (reply.hasError()) {
                             onFailure.accept(StatusProto.toStatusRuntimeException(reply.getError()));
                         } else {
@@ -93,7 +93,7 @@ public final class StreamedCalls implements Calls {
                     }
 
                     @Override
-                    public void lost(Throwable cause, boolean sent) {
+                    public void onFailure(Throwable cause, boolean sent) {
                         onFailure.accept(cause);
                     }
                 },

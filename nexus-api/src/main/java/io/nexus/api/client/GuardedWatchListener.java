@@ -10,35 +10,35 @@ import org.jspecify.annotations.Nullable;
  *
  * @param onProgress runs at each progress event, which is every few seconds; must not block
  */
-record ClientsListener(WatchListener listener, Runnable onProgress) implements WatchListener {
+record GuardedWatchListener(WatchListener listener, Runnable onProgress) implements WatchListener {
     @Override
     public void snapshotBegins() {
-        BlockingNexus.onNetworkThread(listener::snapshotBegins);
+        BlockingNexus.runCallback(listener::snapshotBegins);
     }
 
     @Override
     public void snapshotEnds() {
-        BlockingNexus.onNetworkThread(listener::snapshotEnds);
+        BlockingNexus.runCallback(listener::snapshotEnds);
     }
 
     @Override
     public void put(KeyValue entry, @Nullable KeyValue previous) {
-        BlockingNexus.onNetworkThread(() -> listener.put(entry, previous));
+        BlockingNexus.runCallback(() -> listener.put(entry, previous));
     }
 
     @Override
     public void delete(String key, @Nullable KeyValue previous) {
-        BlockingNexus.onNetworkThread(() -> listener.delete(key, previous));
+        BlockingNexus.runCallback(() -> listener.delete(key, previous));
     }
 
     @Override
     public void progress(long stalenessMillis) {
         onProgress.run();
-        BlockingNexus.onNetworkThread(() -> listener.progress(stalenessMillis));
+        BlockingNexus.runCallback(() -> listener.progress(stalenessMillis));
     }
 
     @Override
-    public void interrupted(String why) {
-        BlockingNexus.onNetworkThread(() -> listener.interrupted(why));
+    public void interrupted(String reason) {
+        BlockingNexus.runCallback(() -> listener.interrupted(reason));
     }
 }

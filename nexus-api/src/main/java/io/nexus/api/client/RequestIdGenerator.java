@@ -4,17 +4,17 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 
 /** Generates request ids of 96 random bits, which makes collisions between clients negligible. Thread-safe. */
-final class RequestNames {
-    private static final int BYTES = 12;
+final class RequestIdGenerator {
+    private static final int ID_BYTES = 12;
 
     private final SecureRandom random = new SecureRandom();
 
     /** Returns {@code given}, or a new id if it is empty. */
-    String orNew(String given) {
+    String generateIfEmpty(String given) {
         if (!given.isEmpty()) {
             return given;
         }
-        byte[] id = new byte[BYTES];
+        byte[] id = new byte[ID_BYTES];
         random.nextBytes(id);
         return HexFormat.of().formatHex(id);
     }

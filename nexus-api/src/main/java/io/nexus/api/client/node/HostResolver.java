@@ -17,54 +17,54 @@ import org.jspecify.annotations.Nullable;
  * blocks. When all nodes fail, it resolves again, at most every five seconds. An address that disappears from DNS stays
  * known, but its node is tried last while it fails. Thread-safe.
  */
-public final class NameLookup implements AutoCloseable {
-    private static final long AGAIN_SECONDS = 5;
+public final class HostResolver implements AutoCloseable {
+    private static final long REFRESH_DELAY_SECONDS = 5;
 
     private final List<HostAndPort> names;
     private final NodeSet nodes;
-    private final AtomicBoolean due = new AtomicBoolean();
-    private final @Nullable ScheduledExecutorService thread;
-    private volatile String problem = "";
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final @Nullable ScheduledExecutorService executor;
+    private volatile String lastError = "";
 
     /** Adds literal addresses to {@code nodes} immediately, and starts resolving host names in the background. */
-    public NameLookup(List<HostAndPort> servers, NodeSet nodes) {
+    public HostResolver(List<HostAndPort> servers, NodeSet nodes) {
         this.nodes = nodes;
         servers.stream().filter(HostAndPort::isLiteral).forEach(nodes::add);
         this.names = servers.stream().filter(server -> !server.isLiteral()).toList();
-        this.thread = names.isEmpty()
+        this.executor = names.isEmpty()
                 ? null
                 : Executors.newSingleThreadScheduledExecutor(task -> {
-                    Thread named = new Thread(task, "nexus-client-names");
-                    named.setDaemon(true);
-                    return named;
+                    Thread thread = new Thread(task, "nexus-client-names");
+                    thread.setDaemon(true);
+                    return thread;
                 });
-        again(0);
+        scheduleResolution(0);
     }
 
     /** Schedules another resolution unless one is pending. Does not block. */
-    public void again() {
-        again(AGAIN_SECONDS);
+    public void scheduleResolution() {
+        scheduleResolution(REFRESH_DELAY_SECONDS);
     }
 
     /** Returns the error of the last resolution, or an empty string. */
-    public String problem() {
-        return problem;
+    public String lastError() {
+        return lastError;
     }
 
-    private void again(long seconds) {
-        ScheduledExecutorService on = thread;
-        if (on != null && due.compareAndSet(false, true)) {
+    private void scheduleResolution(long delaySeconds) {
+        ScheduledExecutorService scheduler = executor;
+        if (scheduler != null && scheduled.compareAndSet(false, true)) {
             try {
-                on.schedule(this::lookUp, seconds, TimeUnit.SECONDS);
+                scheduler.schedule(this::resolve, delaySeconds, TimeUnit.SECONDS);
             } catch (RejectedExecutionException closed) {
-                problem = "The client is closed.";
+                lastError = "The client is closed.";
             }
         }
     }
 
-    private void lookUp() {
-        due.set(false);
-        String failed = "";
+    private void resolve() {
+        scheduled.set(false);
+        String error = "";
         for (HostAndPort name : names) {
             try {
                 InetAddress[] addresses = InetAddress.getAllByName(name.host());
@@ -74,16 +74,16 @@ public final class NameLookup implements AutoCloseable {
                     nodes.add(new HostAndPort(address.getHostAddress(), name.port()));
                 }
             } catch (UnknownHostException e) {
-                failed = "The host name " + name.host() + " does not resolve.";
+                error = "The host name " + name.host() + " does not resolve.";
             }
         }
-        problem = failed;
+        lastError = error;
     }
 
     @Override
     public void close() {
-        if (thread != null) {
-            thread.shutdownNow();
+        if (executor != null) {
+            executor.shutdownNow();
         }
     }
 }

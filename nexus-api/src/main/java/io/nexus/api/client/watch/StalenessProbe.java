@@ -19,25 +19,26 @@ import java.util.function.Consumer;
  * event. This moves a watch off a partitioned node. If a segment has lost its quorum, all nodes are equally stale and
  * the watch stays. Thread-safe and non-blocking.
  */
-final class FresherNode {
+final class StalenessProbe {
     /** The threshold for probing. Replicas in a healthy cluster are about one second stale. */
-    private static final long OLD_MILLIS = 5_000;
+    private static final long STALE_THRESHOLD_MILLIS = 5_000;
 
-    private static final long ANSWER_SECONDS = 2;
+    private static final long PROBE_TIMEOUT_SECONDS = 2;
 
     private final NodeSet nodes;
-    private final WatchRequest question;
-    private final Set<NodeLink> asked = new HashSet<>();
-    private boolean asking;
+    private final WatchRequest probeRequest;
+    private final Set<NodeLink> probed = new HashSet<>();
+    private boolean probing;
 
     /**
      * Creates a probe for one watch.
      *
      * @param filter the watch's filter, which selects the replicas whose staleness counts
      */
-    FresherNode(NodeSet nodes, WatchRequest filter) {
+    StalenessProbe(NodeSet nodes, WatchRequest filter) {
         this.nodes = nodes;
-        this.question = filter.toBuilder().clearResumeToken().setSnapshot(false).build();
+        this.probeRequest =
+                filter.toBuilder().clearResumeToken().setSnapshot(false).build();
     }
 
     /**
@@ -46,49 +47,50 @@ final class FresherNode {
      * @param stalenessMillis the watched node's staleness, or -1 if unknown
      * @param onFound called on a network thread if the probed node is at most half as stale
      */
-    void lookFor(NodeLink followed, long stalenessMillis, Consumer<NodeLink> onFound) {
+    void probeIfStale(NodeLink watched, long stalenessMillis, Consumer<NodeLink> onFound) {
         NodeLink other;
         synchronized (this) {
-            boolean isOld = stalenessMillis < 0 || stalenessMillis > OLD_MILLIS;
-            if (!isOld || asking) {
+            boolean isStale = stalenessMillis < 0 || stalenessMillis > STALE_THRESHOLD_MILLIS;
+            if (!isStale || probing) {
                 return;
             }
-            asked.add(followed);
-            other = nodes.pick(asked, System.nanoTime());
+            probed.add(watched);
+            other = nodes.pick(probed, System.nanoTime());
             if (other == null) {
-                asked.clear(); // Start a new round at the next progress event.
+                probed.clear(); // Start a new round at the next progress event.
                 return;
             }
-            asked.add(other);
-            asking = true;
+            probed.add(other);
+            probing = true;
         }
         ClientCall<WatchRequest, WatchResponse> call = other.channel()
                 .newCall(
                         WatchServiceGrpc.getWatchMethod(),
-                        CallOptions.DEFAULT.withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS));
-        ClientCalls.asyncServerStreamingCall(call, question, new StreamObserver<>() {
+                        CallOptions.DEFAULT.withDeadlineAfter(PROBE_TIMEOUT_SECONDS, TimeUnit.SECONDS));
+        ClientCalls.asyncServerStreamingCall(call, probeRequest, new StreamObserver<>() {
             @Override
             public void onNext(WatchResponse response) {
-                long age = response.hasProgress() ? response.getProgress().getStalenessMs() : -1;
+                long otherStalenessMillis =
+                        response.hasProgress() ? response.getProgress().getStalenessMs() : -1;
                 call.cancel("The staleness probe is complete.", null);
-                if (age >= 0 && (stalenessMillis < 0 || age <= stalenessMillis / 2)) {
+                if (otherStalenessMillis >= 0 && (stalenessMillis < 0 || otherStalenessMillis <= stalenessMillis / 2)) {
                     onFound.accept(other);
                 }
             }
 
             @Override
             public void onError(Throwable thrown) {
-                over();
+                onProbeFinished();
             }
 
             @Override
             public void onCompleted() {
-                over();
+                onProbeFinished();
             }
         });
     }
 
-    private synchronized void over() {
-        asking = false;
+    private synchronized void onProbeFinished() {
+        probing = false;
     }
 }

@@ -3,13 +3,13 @@ package io.nexus.api.client.call;
 import io.nexus.api.client.node.NodeLink;
 
 /** Receives the result of a call: exactly one method is called once, unless the call is cancelled. Must not block. */
-public interface CallEnd<R> {
+public interface CallCallback<R> {
     /**
      * Receives the response.
      *
-     * @param by the node that responded
+     * @param responder the node that responded
      */
-    void answered(R value, NodeLink by);
+    void onResponse(R value, NodeLink responder);
 
-    void failed(Failure failure);
+    void onFailure(Failure failure);
 }

@@ -1,0 +1,68 @@
+package io.nexus.api.client.gateway;
+
+import io.nexus.api.v1.Allocation;
+
+/**
+ * The cached state of one address. Immutable.
+ *
+ * @param instance the pool instance, or 0 if unknown; responses do not include it
+ * @param snapshotNumber the number of the snapshot during or after which the entry was last updated
+ * @param group the pool group through which the holder last got the address; empty if none or unknown
+ * @param createdHere whether an allocate of this gateway created the allocation; otherwise it may belong to another BNG
+ * @param respondedNanos when a response last reported the allocation, or 0 if only the watch did
+ */
+record CacheEntry(
+        Allocation allocation,
+        int instance,
+        long snapshotNumber,
+        String group,
+        boolean createdHere,
+        long respondedNanos) {
+    Holder holder() {
+        return Holder.of(allocation);
+    }
+
+    Holder holderInGroup() {
+        return group.isEmpty() ? holder() : holder().withPool(group);
+    }
+
+    /** Merges this incoming entry with the cached entry for the same address. */
+    CacheEntry merge(CacheEntry existing) {
+        CacheEntry newer = isNewer(existing) ? this : existing;
+        boolean sameHolder = holder().equals(existing.holder());
+        boolean isSameGeneration = compareInstances(instance, existing.instance) == 0
+                && allocation.getGeneration() == existing.allocation.getGeneration();
+        return new CacheEntry(
+                newer.allocation,
+                newer.instance == 0 ? existing.instance : newer.instance,
+                snapshotNumber,
+                sameHolder && group.isEmpty() ? existing.group : sameHolder ? group : newer.group,
+                isSameGeneration ? createdHere || existing.createdHere : newer.createdHere,
+                respondedNanos == 0 ? existing.respondedNanos : respondedNanos);
+    }
+
+    /** Returns true if this allocation is newer than the same holder's allocation of another address. */
+    boolean isLater(CacheEntry other) {
+        int instanceOrder = compareInstances(instance, other.instance);
+        return instanceOrder > 0
+                || (instanceOrder == 0 && allocation.getGeneration() > other.allocation.getGeneration());
+    }
+
+    private boolean isNewer(CacheEntry existing) {
+        int instanceOrder = compareInstances(instance, existing.instance);
+        return instanceOrder == 0 ? isNewer(allocation, existing.allocation) : instanceOrder > 0;
+    }
+
+    private static boolean isNewer(Allocation incoming, Allocation existing) {
+        if (incoming.getGeneration() != existing.getGeneration()) {
+            return incoming.getGeneration() > existing.getGeneration();
+        }
+        return incoming.getExpiresAt() == 0
+                || (existing.getExpiresAt() != 0 && incoming.getExpiresAt() >= existing.getExpiresAt());
+    }
+
+    /** Compares two pool instances. An unknown instance (0) equals any other. */
+    static int compareInstances(int one, int other) {
+        return one == 0 || other == 0 ? 0 : Integer.compareUnsigned(one, other);
+    }
+}
