@@ -12,10 +12,10 @@ import java.util.List;
  * associative.
  */
 public record Branches(List<Branch> forks) {
-    /** A stream that never forked. */
+    /** The table of a stream that has never forked. */
     public static final Branches NONE = new Branches(List.of());
 
-    /** Every later incarnation begins with a fork. */
+    /** The only incarnation that does not begin with a fork. */
     private static final int FIRST_INCARNATION = 1;
 
     /**
@@ -27,7 +27,7 @@ public record Branches(List<Branch> forks) {
     public record Branch(int incarnation, long nonce, long forkSeq) {
         public Branch {
             if (incarnation < 1 || forkSeq < 0) {
-                throw new IllegalArgumentException("incarnation " + incarnation + " forked at " + forkSeq);
+                throw new IllegalArgumentException("invalid fork: incarnation " + incarnation + " at seq " + forkSeq);
             }
         }
     }
@@ -46,19 +46,20 @@ public record Branches(List<Branch> forks) {
         forks = List.copyOf(forks);
         for (int i = 1; i < forks.size(); i++) {
             if (forks.get(i).incarnation <= forks.get(i - 1).incarnation) {
-                throw new IllegalArgumentException("incarnations do not ascend: " + forks);
+                throw new IllegalArgumentException(
+                        "the incarnations in the fork table are not in ascending order: " + forks);
             }
         }
     }
 
-    /** This table with one more incarnation, which must be newer than all that are known. */
+    /** Returns this table with one more incarnation, which must be newer than all incarnations in it. */
     public Branches with(Branch next) {
         List<Branch> longer = new ArrayList<>(forks);
         longer.add(next);
         return new Branches(longer);
     }
 
-    /** The newest incarnation that began with a fork; 0 if there was none. */
+    /** Returns the newest incarnation that began with a fork, or 0 if the stream has never forked. */
     public int newest() {
         return forks.isEmpty() ? 0 : forks.get(forks.size() - 1).incarnation;
     }
@@ -79,7 +80,7 @@ public record Branches(List<Branch> forks) {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** True if what the incarnation wrote under this seq is part of the stream's history. */
+    /** Returns true if the change set that the incarnation wrote at this seq is part of the stream's history. */
     public boolean valid(int incarnation, long seq) {
         return seq <= validUpTo(incarnation);
     }
@@ -119,7 +120,7 @@ public record Branches(List<Branch> forks) {
         return decidable && current.seq() >= token.seq() ? Coverage.SATISFIED : Coverage.NOT_YET;
     }
 
-    /** The fork that this cursor's incarnation began with is in the table. */
+    /** Returns true if the table contains the fork with which the cursor's incarnation began. */
     private boolean containsFork(Cursor cursor) {
         return forks.stream()
                 .anyMatch(fork -> fork.incarnation == cursor.incarnation() && fork.nonce == cursor.nonce());

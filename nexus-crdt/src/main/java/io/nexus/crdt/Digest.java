@@ -1,9 +1,9 @@
 package io.nexus.crdt;
 
 /**
- * Homomorphic digest of a set of rows: the sum of {@link Hash128} of every row modulo 2^128. Equal sets have equal
- * digests whatever the order of changes; a sum and not an exclusive-or, so that duplicates do not cancel. It detects
- * faults, not adversaries.
+ * A homomorphic digest of a set of rows: the sum of every row's {@link Hash128} modulo 2^128. Equal sets have equal
+ * digests regardless of the order of changes. The digest uses addition rather than XOR so that duplicate rows do not
+ * cancel out. It detects accidental corruption, not tampering.
  */
 public record Digest(long hi, long lo) {
     public static final Digest ZERO = new Digest(0, 0);
@@ -20,7 +20,7 @@ public record Digest(long hi, long lo) {
         return new Digest(hi - other.hi - borrow, difference);
     }
 
-    /** The digest of the set that holds just this row. */
+    /** Returns the digest of the set that contains only this row. */
     public static Digest of(byte[] key, byte[] value) {
         return Hash128.of(key, value);
     }

@@ -23,7 +23,7 @@ public sealed interface Effect {
     /** Add rows to the install in progress. */
     record PutRows(long session, List<RowChange> rows) implements Effect {}
 
-    /** Make the installed rows the segment; report {@link StreamReceiver#installed} or catchUpFailed. */
+    /** Make the installed rows current, then call {@link StreamReceiver#installed} or {@code catchUpFailed}. */
     record FinishCatchUp(long session, Position position) implements Effect {}
 
     /** Start a repair: recount this replica and the peer's, then call {@link StreamReceiver#repairOffered}. */
@@ -38,7 +38,7 @@ public sealed interface Effect {
      */
     record Correct(long session, Position position, List<RowChange> changes) implements Effect {}
 
-    /** Abandon the install or the repair, and the call that feeds it. */
+    /** Abort the install or repair, and cancel the RPC that supplies its rows. */
     record AbandonCatchUp(long session) implements Effect {}
 
     /** An event was deliberately ignored. */

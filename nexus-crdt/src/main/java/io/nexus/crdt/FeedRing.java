@@ -56,12 +56,15 @@ public final class FeedRing {
         this.slots = new Slot[stepsMax];
     }
 
-    /** The last step appended, or where the ring was opened or reset to; null before. */
+    /**
+     * Returns the cursor of the last appended change set, or the cursor that the ring was opened or reset at. Returns
+     * null until one of these has happened.
+     */
     public synchronized @Nullable Cursor head() {
         return head;
     }
 
-    /** Encoded bytes of the steps held. */
+    /** Returns the encoded size of the buffered change sets. */
     public synchronized long bytes() {
         return bytes;
     }
@@ -163,7 +166,10 @@ public final class FeedRing {
         }
     }
 
-    /** Also returns true if the oldest change set is pinned and the excess can be borrowed. */
+    /**
+     * Returns true if the addition fits within the ring's bounds, or if the oldest change set is pinned and the excess
+     * can be borrowed from the shared budget.
+     */
     private boolean hasRoom(int steps, long size) {
         long excessBytes = count == 0
                 ? 0

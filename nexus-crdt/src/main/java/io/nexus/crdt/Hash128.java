@@ -5,8 +5,9 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * 128-bit hash of a row. Two rounds of a 64-bit multiply-and-fold mixer with the finaliser of MurmurHash3 (public
- * domain), seeded apart. Part of the durable format: the test vectors in {@code Hash128Test} must never change.
+ * Computes the 128-bit hash of a row. It runs a 64-bit multiply-and-fold mixer twice with different seeds and applies
+ * the finaliser of MurmurHash3 (public domain). The hash is part of the durable format, so the test vectors in
+ * {@code Hash128Test} must never change.
  */
 final class Hash128 {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);

@@ -25,7 +25,7 @@ public record Position(
         Digest digest,
         long live) {
 
-    /** The position of an empty store of a new stream, before any log entry. */
+    /** Returns the position of a new stream's empty store, before any log entry. */
     public static Position start(int stream, int incarnation, long nonce) {
         return new Position(stream, incarnation, nonce, 0, 0, -1, 0, Digest.ZERO, 0);
     }
@@ -39,7 +39,7 @@ public record Position(
         return new Token(stream, incarnation, seq);
     }
 
-    /** True if both are on the same branch of the same stream. */
+    /** Returns true if both positions are on the same branch of the same stream. */
     public boolean sameBranch(Position other) {
         return stream == other.stream && incarnation == other.incarnation && nonce == other.nonce;
     }

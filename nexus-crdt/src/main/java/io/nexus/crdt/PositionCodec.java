@@ -2,7 +2,7 @@ package io.nexus.crdt;
 
 import java.nio.ByteBuffer;
 
-/** A position in {@value #BYTES} bytes: all fields in the order of the record, big-endian. Stateless. */
+/** Encodes a position in {@value #BYTES} bytes: all fields in declaration order, big-endian. Stateless. */
 public final class PositionCodec {
     public static final int BYTES = 2 + 4 + 8 * 8;
 
@@ -14,7 +14,7 @@ public final class PositionCodec {
         return out.array();
     }
 
-    /** The inverse of encode. Throws {@link CorruptBytes} if the length is wrong. */
+    /** Decodes a position, or throws {@link CorruptBytes} if the length is wrong. */
     public static Position decode(byte[] bytes) {
         if (bytes.length != BYTES) {
             throw new CorruptBytes("encoded position has the wrong length: " + bytes.length + " bytes");

@@ -1,6 +1,9 @@
 package io.nexus.crdt;
 
-/** The rules of {@link StreamReceiver} that tests switch off one by one, to see that the simulation notices. */
+/**
+ * The safety rules of {@link StreamReceiver}. Tests disable them one at a time to verify that the simulation detects
+ * each resulting bug.
+ */
 enum ReceiverRule {
     GAP_CHECK,
     BRANCH_CHECK,

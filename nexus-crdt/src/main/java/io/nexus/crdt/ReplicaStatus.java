@@ -46,7 +46,7 @@ final class ReplicaStatus {
         repairsFailed++;
     }
 
-    /** Returns true if so many repairs have failed that a full transfer is preferable. */
+    /** Returns true if repairs have failed often enough that a full transfer is preferable. */
     boolean repairAttemptsExhausted() {
         return repairsFailed >= MAX_FAILED_REPAIRS;
     }

@@ -11,7 +11,7 @@ import java.util.List;
 public final class RowCodec {
     private RowCodec() {}
 
-    /** Encoded bytes of one row. */
+    /** Returns the encoded size of one row in bytes. */
     public static int size(RowChange row) {
         int key = row.key().length;
         byte[] value = row.value();
@@ -33,7 +33,7 @@ public final class RowCodec {
         return bytes;
     }
 
-    /** The inverse of encode. Throws {@link CorruptBytes} if the bytes are not whole rows. */
+    /** Decodes a sequence of rows, or throws {@link CorruptBytes} if the input ends inside a row. */
     public static List<RowChange> decode(byte[] bytes) {
         return read(ByteBuffer.wrap(bytes));
     }
@@ -62,7 +62,8 @@ public final class RowCodec {
 
     private static byte[] bytes(ByteBuffer in, int length) {
         if (length > in.remaining()) {
-            throw new CorruptBytes("row of " + length + " bytes where " + in.remaining() + " are left");
+            throw new CorruptBytes(
+                    "row is truncated: expected " + length + " bytes, but only " + in.remaining() + " remain");
         }
         byte[] bytes = new byte[length];
         in.get(bytes);

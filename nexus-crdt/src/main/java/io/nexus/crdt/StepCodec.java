@@ -29,7 +29,7 @@ public final class StepCodec {
         return bytes;
     }
 
-    /** The inverse of encode. Throws {@link CorruptBytes} if the bytes are cut short, changed, or of another version. */
+    /** Decodes a change set, or throws {@link CorruptBytes} if it is truncated, corrupt or of an unknown version. */
     public static Step decode(byte[] bytes) {
         if (bytes.length < HEADER_BYTES + CRC_BYTES) {
             throw new CorruptBytes("change set is truncated at " + bytes.length + " bytes");

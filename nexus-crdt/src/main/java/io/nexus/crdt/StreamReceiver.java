@@ -70,7 +70,7 @@ public final class StreamReceiver {
         return transfer.active();
     }
 
-    /** The peer that is followed or fetched from; null: waits for {@link #upstreamChosen}. */
+    /** Returns the peer that supplies the feed or transfer, or null while waiting for {@link #upstreamChosen}. */
     public @Nullable String upstream() {
         return upstream == null ? null : upstream.peer();
     }
@@ -101,7 +101,7 @@ public final class StreamReceiver {
         return effects;
     }
 
-    /** The upstream took the subscription and has nothing to send yet. */
+    /** Reports that the upstream accepted the subscription and has nothing to send yet. */
     public List<Effect> accepted(String peer) {
         return upstream != null && upstream.peer().equals(peer) && !transfer.active() ? markCaughtUp() : List.of();
     }

@@ -20,14 +20,14 @@ public record Token(int stream, int incarnation, long seq) {
         }
     }
 
-    /** Opaque text form: base64url without padding, 19 characters. */
+    /** Returns the token's opaque text form: 19 characters of base64url without padding. */
     public String encode() {
         ByteBuffer buffer = ByteBuffer.allocate(BYTES);
         buffer.putShort((short) stream).putInt(incarnation).putLong(seq);
         return Base64.getUrlEncoder().withoutPadding().encodeToString(buffer.array());
     }
 
-    /** The inverse of {@link #encode}; empty if the text is not a token. */
+    /** Parses the result of {@link #encode}. Returns empty if the text is not a valid token. */
     public static Optional<Token> decode(String text) {
         try {
             ByteBuffer buffer = ByteBuffer.wrap(Base64.getUrlDecoder().decode(text));

@@ -6,7 +6,7 @@ public enum Verdict {
     STEPS,
     /** The change sets after the cursor were evicted. Transfer the segment or try another node. */
     TOO_OLD,
-    /** The cursor is on another branch of the stream than the sender's store. */
+    /** The cursor and the sender's store are on different branches of the stream. */
     FORK,
     /** The sender has no trustworthy replica of the stream. */
     NOT_HERE,

@@ -2,7 +2,10 @@ package io.nexus.crdt;
 
 import java.nio.ByteBuffer;
 
-/** Unsigned integers of variable length, seven bits a byte, lowest first. At most five bytes. */
+/**
+ * Encodes unsigned variable-length integers (varints) in at most five bytes, with seven bits per byte and the least
+ * significant bits first.
+ */
 public final class Vint {
     private Vint() {}
 

@@ -22,13 +22,19 @@ public final class CatchUp {
 
     /** The kind of transfer. */
     public enum Kind {
-        /** The revisions whose write the receiver does not have. */
+        /** The source sends only the revisions that the receiver's version vector does not cover. */
         NEWS,
-        /** All revisions in key order. An absent record whose write the source knew was deleted. */
+        /**
+         * The source sends all revisions in key order. The receiver deletes a record that is absent although the
+         * source's version vector covers its write.
+         */
         ABSENCE,
-        /** All revisions, without deletions. Used when two replicas differ and either may be wrong. */
+        /**
+         * The source sends all revisions, and the receiver deletes nothing. This kind is used when two replicas differ
+         * and either may be wrong.
+         */
         UNION,
-        /** All revisions in key order, from an intact replica to a corrupt one. */
+        /** An intact replica sends all revisions in key order to a corrupt one. */
         CORRECTION
     }
 

@@ -1,15 +1,15 @@
 package io.nexus.crdt.records;
 
 /**
- * A stamp of a hybrid logical clock (Kulkarni et al., "Logical Physical Clocks", 2014) in one long: 48 bits of
- * milliseconds since the epoch, 16 bits of counter. Stamps compare as numbers. Stateless.
+ * Packs a hybrid logical clock timestamp (Kulkarni et al., "Logical Physical Clocks", 2014) into one long: 48 bits of
+ * epoch milliseconds followed by a 16-bit counter. Timestamps compare as numbers. Stateless.
  */
 public final class Hlc {
     private static final int COUNTER_BITS = 16;
 
     private Hlc() {}
 
-    /** The first stamp of a millisecond. */
+    /** Returns the smallest timestamp within the given millisecond. */
     public static long ofMillis(long millis) {
         return millis << COUNTER_BITS;
     }

@@ -8,7 +8,7 @@ package io.nexus.crdt.records;
 public final class HybridClock {
     private final long offsetMaxMillis;
     private long last;
-    /** {@link Long#MAX_VALUE} if no timestamps were lost. */
+    /** The time until which timestamps may have been lost, or {@link Long#MAX_VALUE} if none were lost. */
     private long stateLostUntilMillis = Long.MAX_VALUE;
 
     /**
@@ -22,12 +22,12 @@ public final class HybridClock {
         this.last = last;
     }
 
-    /** The greatest stamp given or seen. */
+    /** Returns the greatest timestamp issued or observed so far. */
     public long last() {
         return last;
     }
 
-    /** A new stamp. */
+    /** Issues a timestamp that is greater than all earlier ones. */
     public long next(long nowMillis) {
         if (forgetful()) {
             observe(Hlc.ofMillis(Math.min(stateLostUntilMillis, nowMillis) + offsetMaxMillis + 1));

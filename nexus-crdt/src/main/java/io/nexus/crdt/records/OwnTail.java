@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The recent writes of one origin, bounded by bytes, each encoded once, for any number of readers that each keep a
- * sequence number. One writer, any reader.
+ * Buffers the recent writes of one origin, up to a size limit. Each write is encoded once for all readers, and each
+ * reader tracks its own sequence number. One thread appends and any thread may read.
  */
 public final class OwnTail {
     private final Origin origin;
@@ -37,7 +37,7 @@ public final class OwnTail {
         return head;
     }
 
-    /** The write after the head, which must be durable. */
+    /** Appends the write that directly follows the head. The write must already be durable. */
     public synchronized void append(Revision revision) {
         if (!revision.dot().equals(new Dot(origin, head + 1))) {
             throw new IllegalArgumentException(revision.dot() + " does not follow " + origin + ":" + head);

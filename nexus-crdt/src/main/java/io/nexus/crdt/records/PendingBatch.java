@@ -87,7 +87,7 @@ final class PendingBatch {
         conflicts.add(conflict);
     }
 
-    /** Null if there is nothing to write. */
+    /** Returns the batch to commit, or null if nothing has changed. */
     @Nullable
     RecordBatch batch() {
         RecordState after = state();

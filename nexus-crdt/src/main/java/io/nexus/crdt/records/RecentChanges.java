@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 public final class RecentChanges {
     private static final int CHANGES_MAX = 8_192;
     private static final long BYTES_MAX = 8L << 20;
-    /** A reader that resumes elsewhere from between two bookmarks receives a few changes twice. */
+    /**
+     * The spacing of bookmarks. A reader that stops between two bookmarks and resumes on another replica receives a few
+     * changes twice.
+     */
     private static final int CHANGES_PER_BOOKMARK = 64;
 
     private static final int MAX_DROPPED_TOMBSTONES = 8_192;
@@ -30,7 +33,7 @@ public final class RecentChanges {
 
     private final Map<Long, Change> changes = new HashMap<>();
     private final NavigableMap<Long, Bookmark> bookmarks = new TreeMap<>();
-    /** Tombstones that the replica dropped lately, by key. */
+    /** The tombstones that the replica dropped recently, by key. */
     private final Map<String, Revision> dropped = new LinkedHashMap<>();
 
     private RecordState state;
@@ -90,7 +93,7 @@ public final class RecentChanges {
         }
         state = batch.after();
         if (!traced.covers(state.collected())) {
-            dropped.clear(); // learnt from another replica, without the tombstones
+            dropped.clear(); // another replica reported these deletions without their tombstones
             forgotten = state.collected();
         }
         forgetOldest();
@@ -171,9 +174,9 @@ public final class RecentChanges {
     }
 
     /**
-     * Returns up to {@code max} changes after a number.
+     * Returns up to {@code max} changes that follow the given change number.
      *
-     * @param wanted selects the keys
+     * @param wanted selects the keys to return
      * @return null if the number is outside the buffer
      */
     public synchronized @Nullable Part after(long number, Predicate<String> wanted, int max) {

@@ -11,10 +11,10 @@ public record RecordBatch(List<Change> changes, List<Conflict> conflicts, Record
     }
 
     /**
-     * One record.
+     * The change to one record.
      *
-     * @param before null if nothing was stored
-     * @param after null if nothing shall be stored any more
+     * @param before the previous revision, or null if none was stored
+     * @param after the new revision, or null to remove the stored one
      */
     public record Change(
             @Nullable Revision before, @Nullable Revision after) {

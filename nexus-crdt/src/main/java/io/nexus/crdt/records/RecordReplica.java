@@ -48,7 +48,9 @@ public final class RecordReplica {
     private boolean mayHaveLostState;
     private String collectedUpTo = "";
 
-    /** The rules that tests switch off one by one, to see that the simulation notices. */
+    /**
+     * The convergence rules. Tests disable them one at a time to verify that the simulation detects each resulting bug.
+     */
     enum Rule {
         STAMP_ORDER,
         GAP_CHECK,
@@ -110,9 +112,9 @@ public final class RecordReplica {
         return clock.forgetful();
     }
 
-    /* --------------- own writes --------------- */
+    /* --------------- local writes --------------- */
 
-    /** The record as the next write will find it; null if it does not exist. */
+    /** Returns the record's live revision, including uncommitted writes, or null if the record does not exist. */
     public @Nullable Revision current(String key) {
         Revision revision = pending.get(key);
         return revision != null && revision.live() ? revision : null;
@@ -144,7 +146,7 @@ public final class RecordReplica {
         if (!hasAllTombstones || !clock.accepts(stamp, nowMillis)) {
             return write(before, key, value, clock.next(nowMillis));
         }
-        clock.observe(stamp); // another clock made it, and that may have been ahead of this one
+        clock.observe(stamp); // the clock that issued this timestamp may have been ahead of the local one
         return write(before, key, value, stamp);
     }
 
@@ -170,7 +172,7 @@ public final class RecordReplica {
         }
     }
 
-    /* --------------- writes of others --------------- */
+    /* --------------- remote writes --------------- */
 
     /**
      * Applies consecutive writes of one origin.
@@ -279,7 +281,10 @@ public final class RecordReplica {
                 && !theirs.digest().equals(mine.digest());
     }
 
-    /** Returns true if the peer has writes of this node that it lacks itself, so its disk was rolled back. */
+    /**
+     * Returns true if the peer has writes from this node that this node lacks, which means that the local disk was
+     * rolled back.
+     */
     public boolean wasSetBack(Statement statement) {
         return statement.state().vector().seq(self) > pending.vector().seq(self);
     }
@@ -289,9 +294,9 @@ public final class RecordReplica {
     /**
      * Drops causally stable tombstones.
      *
-     * @param others all other members; a silent member keeps every tombstone alive
+     * @param others all other cluster members; no tombstone is dropped until each of them has reported its state
      * @param max the number of tombstones to examine; the next call continues after them
-     * @return the number dropped
+     * @return the number of tombstones dropped
      */
     public int collect(Set<UUID> others, int max, long nowMillis) {
         boolean complete = updateStableFrontier(others);

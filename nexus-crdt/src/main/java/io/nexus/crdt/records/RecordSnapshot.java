@@ -2,11 +2,11 @@ package io.nexus.crdt.records;
 
 import java.util.List;
 
-/** A store at one moment. One thread at a time; holds resources until it is closed. */
+/** A point-in-time view of a record store. It holds resources until it is closed. Not thread-safe. */
 public interface RecordSnapshot extends AutoCloseable {
     RecordState state();
 
-    /** All revisions in the order of their keys. */
+    /** Returns a cursor over all revisions in key order. */
     Cursor all();
 
     /** Returns the revisions not covered by {@code known}, including those ahead of this store's own vector. */
@@ -15,7 +15,7 @@ public interface RecordSnapshot extends AutoCloseable {
     @Override
     void close();
 
-    /** Goes over revisions once; not to be used after its snapshot is closed. */
+    /** Iterates over revisions once. A cursor must not be used after its snapshot is closed. */
     interface Cursor {
         /** Returns the next page of about {@code bytesMax} bytes; empty only at the end. */
         List<Revision> next(int bytesMax);

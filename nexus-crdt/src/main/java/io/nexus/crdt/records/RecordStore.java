@@ -11,14 +11,16 @@ import org.jspecify.annotations.Nullable;
  * Failures are unchecked exceptions, after which the replica must stop.
  */
 public interface RecordStore {
-    /** The order of keys: by their UTF-8 bytes. {@link String#compareTo} differs for supplementary characters. */
+    /**
+     * Orders keys by their UTF-8 bytes. {@link String#compareTo} gives a different order for supplementary characters.
+     */
     Comparator<String> KEY_ORDER =
             Comparator.comparing(key -> key.getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
 
-    /** As of the last commit. */
+    /** Returns the replica's state as of the last commit. */
     RecordState state();
 
-    /** The current revision of a record, perhaps a tombstone; null if there is none. */
+    /** Returns the record's current revision, which may be a tombstone, or null if there is none. */
     @Nullable
     Revision get(String key);
 
@@ -34,9 +36,9 @@ public interface RecordStore {
     List<Revision> tombstones(String after, int max);
 
     /**
-     * Applies the batch whole or not at all.
+     * Applies the batch atomically.
      *
-     * @param durable when it returns, this and everything before survives a loss of power
+     * @param durable if true, this batch and all earlier ones survive a power failure once the call returns
      */
     void commit(RecordBatch batch, boolean durable);
 

@@ -19,10 +19,13 @@ import org.jspecify.annotations.Nullable;
  *     differ between replicas
  * @param value null for a tombstone; must not be modified
  */
-@SuppressWarnings("ArrayRecordComponent") // the dot says which revision this is
+@SuppressWarnings("ArrayRecordComponent") // the dot identifies the revision
 public record Revision(String key, int length, long hlc, Dot dot, VersionVector context, byte @Nullable [] value) {
 
-    /** The last writer wins; the node decides between equal stamps. Extends causality, because writers observe. */
+    /**
+     * The last-writer-wins order: by timestamp, with ties broken by dot. It is consistent with causality, because a
+     * writer's clock observes every revision that the writer has seen.
+     */
     public static final Comparator<Revision> ORDER =
             Comparator.comparingLong(Revision::hlc).thenComparing(Revision::dot);
 
@@ -37,7 +40,7 @@ public record Revision(String key, int length, long hlc, Dot dot, VersionVector 
         return value != null;
     }
 
-    /** The same write with the same result; the context may differ. */
+    /** Returns true if both revisions are the same write with the same result. Their contexts may differ. */
     boolean isSameAs(Revision other) {
         return dot.equals(other.dot) && hlc == other.hlc && length == other.length && Arrays.equals(value, other.value);
     }
@@ -51,8 +54,8 @@ public record Revision(String key, int length, long hlc, Dot dot, VersionVector 
     }
 
     /**
-     * What this adds to a replica's digest: nothing for a tombstone, which replicas drop at different times. The context
-     * is left out, because replicas may differ in it.
+     * Returns this revision's contribution to the replica's digest. A tombstone contributes nothing, because replicas
+     * drop tombstones at different times. The context is excluded because it may differ between replicas.
      */
     public Digest digest() {
         byte[] bytes = value;

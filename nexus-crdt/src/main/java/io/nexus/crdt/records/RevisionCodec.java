@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * Revisions and version vectors as they lie on disk and travel: version, key, length, stamp, dot, context, value. Numbers
- * are big-endian, lengths are {@link Vint}. Part of the durable format. Stateless; decoding fails with
- * {@link CorruptBytes}.
+ * Encodes revisions and version vectors for storage and transfer. A revision consists of: format version, key, causal
+ * length, timestamp, dot, context, value. Numbers are big-endian and lengths are {@link Vint}. The encoding is part of
+ * the durable format. Stateless; decoding fails with {@link CorruptBytes}.
  */
 public final class RevisionCodec {
     static final byte VERSION = 1;
@@ -48,12 +48,12 @@ public final class RevisionCodec {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         Revision revision = read(in);
         if (in.hasRemaining()) {
-            throw new CorruptBytes(in.remaining() + " bytes after a revision");
+            throw new CorruptBytes(in.remaining() + " unexpected bytes follow the revision");
         }
         return revision;
     }
 
-    /** Revisions one after the other. */
+    /** Decodes a concatenation of encoded revisions. */
     public static List<Revision> decodeAll(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         List<Revision> revisions = new ArrayList<>();
@@ -78,7 +78,7 @@ public final class RevisionCodec {
         byte[] value = read(in, Vint.get(in));
         boolean live = (length & 1) == 1;
         if (!live && value.length > 0) {
-            throw new CorruptBytes("tombstone with a value");
+            throw new CorruptBytes("revision is a tombstone but has a value");
         }
         return new Revision(key, length, hlc, dot, context, live ? value : null);
     }
@@ -93,14 +93,14 @@ public final class RevisionCodec {
         return readVector(ByteBuffer.wrap(bytes));
     }
 
-    /** The inverse of encoding an origin. */
+    /** Decodes the result of {@link #encode(Origin)}. */
     public static Origin decodeOrigin(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         require(in, ORIGIN_BYTES);
         return readOrigin(in);
     }
 
-    /** Always {@value #ORIGIN_BYTES} bytes; a node's later incarnations sort after its earlier ones. */
+    /** Encodes an origin in {@value #ORIGIN_BYTES} bytes. A node's later incarnations sort after its earlier ones. */
     public static byte[] encode(Origin origin) {
         ByteBuffer out = ByteBuffer.allocate(ORIGIN_BYTES);
         put(out, origin);
@@ -153,7 +153,7 @@ public final class RevisionCodec {
 
     static void require(ByteBuffer in, long bytes) {
         if (bytes > in.remaining()) {
-            throw new CorruptBytes(bytes + " bytes expected where " + in.remaining() + " are left");
+            throw new CorruptBytes(bytes + " bytes were expected, but only " + in.remaining() + " remain");
         }
     }
 }

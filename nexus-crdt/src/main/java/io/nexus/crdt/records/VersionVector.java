@@ -6,10 +6,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A set of dots, closed downwards: for each origin, all up to a sequence number. Immutable. As a replica's vector it
- * says "all of these, or what replaced them, are in here".
+ * A set of writes that contains, for each origin, every dot up to some sequence number. A replica's vector states that
+ * the replica contains each of these writes or a write that replaced it. Immutable.
  *
- * @param seqs for each origin the last sequence number, above 0
+ * @param seqs the last sequence number of each origin, always positive
  */
 public record VersionVector(SortedMap<Origin, Long> seqs) {
     public static final VersionVector EMPTY = new VersionVector(new TreeMap<>());
@@ -22,7 +22,7 @@ public record VersionVector(SortedMap<Origin, Long> seqs) {
         return EMPTY.with(dot);
     }
 
-    /** 0 where the origin is not known. */
+    /** Returns the origin's last sequence number, or 0 if the origin is unknown. */
     public long seq(Origin origin) {
         return seqs.getOrDefault(origin, 0L);
     }
@@ -44,7 +44,7 @@ public record VersionVector(SortedMap<Origin, Long> seqs) {
         return seqs.isEmpty();
     }
 
-    /** With all dots of the origin up to this one. */
+    /** Returns a vector that also covers this dot and all earlier dots of its origin. */
     public VersionVector with(Dot dot) {
         if (covers(dot)) {
             return this;
@@ -54,7 +54,7 @@ public record VersionVector(SortedMap<Origin, Long> seqs) {
         return new VersionVector(joined);
     }
 
-    /** The union. */
+    /** Returns the union of both vectors. */
     public VersionVector join(VersionVector other) {
         if (covers(other)) {
             return this;
@@ -64,7 +64,7 @@ public record VersionVector(SortedMap<Origin, Long> seqs) {
         return new VersionVector(joined);
     }
 
-    /** Returns the intersection. */
+    /** Returns the intersection of both vectors. */
     public VersionVector meet(VersionVector other) {
         SortedMap<Origin, Long> common = new TreeMap<>();
         seqs.forEach((origin, seq) -> {
@@ -76,7 +76,7 @@ public record VersionVector(SortedMap<Origin, Long> seqs) {
         return new VersionVector(common);
     }
 
-    /** The origins of which this has more than the other. */
+    /** Returns the entries in which this vector is ahead of the other. */
     public VersionVector beyond(VersionVector other) {
         SortedMap<Origin, Long> more = new TreeMap<>();
         for (Map.Entry<Origin, Long> entry : seqs.entrySet()) {

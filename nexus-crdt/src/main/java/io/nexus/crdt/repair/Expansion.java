@@ -9,24 +9,24 @@ import java.util.List;
 public sealed interface Expansion {
     KeyRange range();
 
-    /** The range cut in pieces, in order and without holes. */
+    /** The subranges of a range, in key order and without gaps. */
     record Parts(KeyRange range, List<RangePrint> parts) implements Expansion {
         public Parts {
             parts = List.copyOf(parts);
             byte[] edge = range.from();
             for (RangePrint part : parts) {
                 if (!Arrays.equals(edge, part.range().from())) {
-                    throw new CorruptBytes("the parts of a range leave a hole");
+                    throw new CorruptBytes("the subranges of a range have a gap");
                 }
                 edge = part.range().to();
             }
             if (parts.isEmpty() || !Arrays.equals(edge, range.to())) {
-                throw new CorruptBytes("the parts of a range do not reach its end");
+                throw new CorruptBytes("the subranges do not extend to the end of their range");
             }
         }
     }
 
-    /** Every row of the range, in order of keys. */
+    /** The ids of all rows in the range, in key order. */
     record Ids(KeyRange range, List<RowId> ids) implements Expansion {
         public Ids {
             ids = List.copyOf(ids);
@@ -34,14 +34,14 @@ public sealed interface Expansion {
             for (RowId id : ids) {
                 boolean ascends = last == null || Arrays.compareUnsigned(last, id.key) < 0;
                 if (!ascends || !range.contains(id.key)) {
-                    throw new CorruptBytes("the rows of a range are not in it, or not in order");
+                    throw new CorruptBytes("the listed rows are outside their range or out of order");
                 }
                 last = id.key;
             }
         }
     }
 
-    /** A row without its value. */
+    /** Identifies a row by its key and digest, without carrying its value. */
     @SuppressWarnings("ArrayRecordComponent")
     record RowId(byte[] key, Digest digest) {}
 }

@@ -3,15 +3,16 @@ package io.nexus.crdt.repair;
 import java.util.Arrays;
 
 /**
- * Keys in unsigned order from one (inclusive) to another (exclusive).
+ * A half-open range of keys in unsigned byte order.
  *
- * @param to empty: to the end
+ * @param from the inclusive lower bound
+ * @param to the exclusive upper bound, or empty for no upper bound
  */
-@SuppressWarnings("ArrayRecordComponent") // keys as they lie in the store
+@SuppressWarnings("ArrayRecordComponent") // raw stored keys
 public record KeyRange(byte[] from, byte[] to) {
     private static final byte[] EDGE = {};
 
-    /** Every key there can be. */
+    /** The range that contains all keys. */
     public static final KeyRange ALL = new KeyRange(EDGE, EDGE);
 
     public boolean contains(byte[] key) {

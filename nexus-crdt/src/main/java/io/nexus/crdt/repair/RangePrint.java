@@ -5,7 +5,7 @@ import io.nexus.crdt.Digest;
 /** The fingerprint of a key range. Replicas with equal count and digest have equal rows in the range. */
 public record RangePrint(KeyRange range, long count, Digest digest) {
 
-    /** Reads the whole range. */
+    /** Computes the fingerprint by reading every row in the range. */
     public static RangePrint of(SortedRows rows, KeyRange range) {
         Count count = new Count();
         rows.scan(range, count);

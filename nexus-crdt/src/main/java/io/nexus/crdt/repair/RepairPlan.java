@@ -19,9 +19,9 @@ import java.util.TreeMap;
  * {@link #BYTES_MAX} of rows.
  */
 public final class RepairPlan {
-    /** Ranges per request. With sixteen parts each, a response stays below 64 KB. */
+    /** The maximum number of ranges per request. With sixteen subranges each, a response stays below 64 KB. */
     public static final int RANGES_AT_ONCE = 16;
-    /** Keys per request. */
+    /** The maximum number of keys per request. */
     public static final int KEYS_AT_ONCE = 128;
     /** The size limit for corrected rows, which are written in one batch. */
     public static final long BYTES_MAX = 16L << 20;
@@ -47,10 +47,10 @@ public final class RepairPlan {
         @SuppressWarnings("ArrayRecordComponent")
         record Fetch(List<byte[]> keys) implements Next {}
 
-        /** These changes, in order of keys, make the rows those of the source. */
+        /** Apply these changes, which are in key order, to make the local rows equal to the source's. */
         record Correct(List<RowChange> changes) implements Next {}
 
-        /** Too much differs: fetch everything. */
+        /** Too many rows differ, so transfer the whole segment instead. */
         record TooMuch() implements Next {}
 
         /** The source's responses do not match its digest. */
@@ -117,7 +117,7 @@ public final class RepairPlan {
         return next();
     }
 
-    /** The source's answer to {@link Next.Fetch}. */
+    /** Handles the source's response to {@link Next.Fetch}. */
     public Next fetched(List<RowChange> rows) {
         for (RowChange row : rows) {
             byte[] value = row.value();

@@ -8,7 +8,7 @@ import java.util.List;
 
 /** The serving side of a repair, backed by a snapshot. It is stateless, so requests may come in any order. */
 public final class RepairSource {
-    /** Pieces that a range is cut in. */
+    /** The number of subranges into which a range is split. */
     public static final int FAN_OUT = 16;
     /** A range with fewer rows than this is listed row by row. */
     public static final int IDS_BELOW = 16;

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A snapshot of one replica's rows. Calls may block on disk. The rows must not change during a repair. */
 public interface SortedRows {
-    /** The rows of the range in unsigned key order. Arrays handed out belong to the visitor. */
+    /** Visits the rows of the range in unsigned key order. The visitor may keep the arrays. */
     void scan(KeyRange range, Visitor visitor);
 
     byte @Nullable [] get(byte[] key);

@@ -1,7 +1,7 @@
 /**
- * Range-based set reconciliation (A. Meyer, arXiv 2212.13567): finds the rows in which two copies differ by comparing
- * count and digest of key ranges, split by sixteen where they differ. Pure: no threads, clocks or I/O but the rows given.
- * One thread at a time uses an object.
+ * Range-based set reconciliation (A. Meyer, arXiv 2212.13567). It finds the rows in which two replicas differ by
+ * comparing the count and digest of key ranges, and splits each differing range into sixteen subranges. The package
+ * uses no threads or clocks, and its only I/O is reading the supplied rows. Its objects are not thread-safe.
  */
 @NullMarked
 package io.nexus.crdt.repair;

@@ -22,7 +22,7 @@ public final class AllocatorAudit {
     private final Findings findings = new Findings();
     private long units;
 
-    /** Units that were compared, free ones included. */
+    /** Returns the number of units compared, including free ones. */
     public long units() {
         return units;
     }
@@ -31,7 +31,7 @@ public final class AllocatorAudit {
         return findings.counts();
     }
 
-    /** The first hundred. */
+    /** Returns the first hundred violations. */
     public List<Violation> violations() {
         return findings.first();
     }
@@ -46,7 +46,7 @@ public final class AllocatorAudit {
         byte[] poolRow = rows.get(RowKeys.pool(memory.instance()));
         byte[] countersRow = rows.get(RowKeys.counters(memory.instance()));
         if (poolRow == null || countersRow == null) {
-            findings.add(Kind.ALLOCATOR, "the allocator has a pool %d that has no rows", memory.instance());
+            findings.add(Kind.ALLOCATOR, "pool instance %d exists in the allocator but has no rows", memory.instance());
             return;
         }
         try {
@@ -76,7 +76,8 @@ public final class AllocatorAudit {
                         && memory.sealed() == pool.sealed()
                         && memory.counters().equals(counters),
                 Kind.ALLOCATOR,
-                "the allocator has pool %s at revision %d, sealed %s, %s; its rows at %d, %s, %s",
+                "the allocator has pool %s at revision %d, sealed %s, %s, but the rows have revision %d,"
+                        + " sealed %s, %s",
                 id,
                 memory.revision(),
                 memory.sealed(),
@@ -86,8 +87,8 @@ public final class AllocatorAudit {
                 counters);
         findings.check(
                 memory.searchable(), Kind.ALLOCATOR, "the search summary of pool %s does not match its bitmap", id);
-        compareBitmaps("given", id, plan, memory.given(), allocated);
-        compareBitmaps("left", id, plan, memory.left(), released);
+        compareBitmaps("allocated", id, plan, memory.given(), allocated);
+        compareBitmaps("on hold or quarantined", id, plan, memory.left(), released);
         compareBitmaps("reserved", id, plan, memory.reserved(), reserved);
         RoaringBitmap taken = RoaringBitmap.or(RoaringBitmap.or(allocated, released), reserved);
         for (UnitRange range : plan.withheld()) {
@@ -97,7 +98,7 @@ public final class AllocatorAudit {
                 taken.add(first, end);
             }
         }
-        compareBitmaps("not to be found", id, plan, memory.taken(), taken);
+        compareBitmaps("unavailable", id, plan, memory.taken(), taken);
     }
 
     private void compareBitmaps(
@@ -114,7 +115,7 @@ public final class AllocatorAudit {
                         .append(inMemory.contains(unit) ? " (allocator)" : " (rows)"));
         findings.add(
                 Kind.ALLOCATOR,
-                "%d units of pool %s are %s for the allocator or for the rows, not for both:%s",
+                "%d units of pool %s are %s in only one of the allocator and the rows:%s",
                 different.getLongCardinality(),
                 pool,
                 state,

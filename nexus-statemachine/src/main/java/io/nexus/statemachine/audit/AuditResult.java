@@ -10,13 +10,13 @@ import java.util.Map;
 /**
  * The statistics and findings of one segment audit. Immutable.
  *
- * @param recount of the rows, with the position they belong to
- * @param pools number of pool instances, sealed ones included
- * @param history rows of history
- * @param indexEntries of the subscriber index that lead into the segment
- * @param counts violations of each kind; kinds without any are not in it
- * @param violations the first hundred of them
- * @param damagedIndex index entries to repair, the first thousand
+ * @param recount the totals of the rows and the position to which they belong
+ * @param pools the number of pool instances, including sealed ones
+ * @param history the number of history rows
+ * @param indexEntries the number of subscriber index entries that point into the segment
+ * @param counts the number of violations of each kind that occurred
+ * @param violations the first hundred violations
+ * @param damagedIndex the first thousand index entries that need repair
  */
 public record AuditResult(
         Recount recount,

@@ -54,7 +54,7 @@ final class AuditedPool {
 
     void unit(long unit, UnitRow row, Findings findings) {
         if (!isInside(unit)) {
-            findings.add(Kind.POOL, "%s has a row outside of it: %s", describe(unit), row.owner());
+            findings.add(Kind.POOL, "%s is outside the pool's range but has a row for %s", describe(unit), row.owner());
             return;
         }
         CountersRow known = counters;
@@ -66,7 +66,7 @@ final class AuditedPool {
             findings.check(
                     allocation.causalLength() <= floor + 1,
                     Kind.CAUSAL_LENGTH,
-                    "%s has the causal length %d, and the pool's floor is %d",
+                    "%s has causal length %d, which is too large for the pool's floor of %d",
                     describe(unit),
                     allocation.causalLength(),
                     floor);
@@ -81,16 +81,20 @@ final class AuditedPool {
             findings.check(
                     former.causalLength() <= floor,
                     Kind.CAUSAL_LENGTH,
-                    "%s has the causal length %d, and the pool's floor is %d",
+                    "%s has causal length %d, which is too large for the pool's floor of %d",
                     describe(unit),
                     former.causalLength(),
                     floor);
         }
     }
 
-    /** @param row of the same unit, if it has one */
+    /**
+     * Checks one reservation.
+     *
+     * @param row the unit's ALLOCATION row, or null if it has none
+     */
     void reservation(long unit, Claimant claimant, @Nullable UnitRow row, Findings findings) {
-        findings.check(isInside(unit), Kind.POOL, "%s is reserved, and outside of its pool", describe(unit));
+        findings.check(isInside(unit), Kind.POOL, "%s is reserved but outside the pool's range", describe(unit));
         findings.check(
                 claimants.add(claimant),
                 Kind.RESERVATION,
@@ -116,7 +120,7 @@ final class AuditedPool {
         }
     }
 
-    /** After the last row. */
+    /** Compares the pool's counters with the rows seen. Call after the last row. */
     void end(Findings findings) {
         CountersRow known = counters;
         if (known == null) {

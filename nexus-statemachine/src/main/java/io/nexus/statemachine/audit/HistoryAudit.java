@@ -28,7 +28,7 @@ final class HistoryAudit {
         return rows;
     }
 
-    /** In the order of the keys: by unit, then by time. */
+    /** Checks a history row. Calls must come in key order: by unit, then by time. */
     void row(@Nullable AuditedPool pool, byte[] key, byte[] value) {
         rows++;
         HistoryRow row = HistoryRow.decode(value);
@@ -74,7 +74,7 @@ final class HistoryAudit {
         findings.check(
                 current == null || current.sinceMillis() >= ended,
                 Kind.HISTORY,
-                "%s is reserved since %d, and was for %s until %d",
+                "%s has been reserved since %d, but a past reservation for %s ends at %d",
                 pool.describe(RowKeys.unit(key)),
                 current == null ? 0 : current.sinceMillis(),
                 row.claimant(),

@@ -52,7 +52,11 @@ final class IndexAudit {
         this.findings = findings;
     }
 
-    /** @param expected sum of the entries that the rows should have */
+    /**
+     * Runs the comparison.
+     *
+     * @param expected the digest of the index entries that the rows require
+     */
     void run(Digest expected) {
         snapshot.scanIndex(throttle, this::entry);
         endOfHash();
@@ -114,13 +118,13 @@ final class IndexAudit {
                     findings.check(
                             pool.limit() == 0 || count != pool.limit() + 1,
                             Kind.LIMIT,
-                            "%s has more than %d in pool %s",
+                            "%s exceeds the limit of %d allocations in pool %s",
                             row.owner().subscriber(),
                             pool.limit(),
                             pool.entry().spec().id());
                 }
             } catch (MalformedBytes | IllegalArgumentException e) {
-                // Found already, by the audit of the rows.
+                // The row audit has already reported this row.
             }
         }
     }
@@ -131,14 +135,14 @@ final class IndexAudit {
         byte[] value = snapshot.get(key);
         OptionalLong correctHash = value == null ? OptionalLong.empty() : rule.subscriberHash(key, value);
         if (!correctHash.equals(OptionalLong.of(subscriberHash))) {
-            damaged(subscriberHash, key, "the subscriber index leads from %016x to %s, which is %s");
+            damaged(subscriberHash, key, "the subscriber index wrongly maps %016x to %s, which is %s");
         }
     }
 
     private void checkRow(byte[] key, byte[] value) {
         OptionalLong correctHash = rule.subscriberHash(key, value);
         if (correctHash.isPresent() && !snapshot.isIndexed(correctHash.getAsLong(), key)) {
-            damaged(correctHash.getAsLong(), key, "the subscriber index does not lead from %016x to %s, which is %s");
+            damaged(correctHash.getAsLong(), key, "the subscriber index has no entry from %016x to %s, which is %s");
         }
     }
 
@@ -149,7 +153,7 @@ final class IndexAudit {
                 format,
                 subscriberHash,
                 HexFormat.of().formatHex(key),
-                value == null ? "not there" : "a row of " + subscriber(value));
+                value == null ? "missing" : "a row of " + subscriber(value));
         if (damaged.size() < DAMAGED_MAX) {
             damaged.add(new IndexEntry(subscriberHash, key.clone()));
         }
@@ -159,7 +163,7 @@ final class IndexAudit {
         try {
             return UnitRow.decode(value).owner().subscriber();
         } catch (MalformedBytes | IllegalArgumentException e) {
-            return "nobody";
+            return "an unknown subscriber";
         }
     }
 }

@@ -122,7 +122,7 @@ final class RowAudit {
         return pool;
     }
 
-    /** After the last row. */
+    /** Runs the checks that need all rows. Call after the last row. */
     void end() {
         Map<String, List<PoolEntry>> spaces = new TreeMap<>();
         for (AuditedPool pool : pools.values()) {
@@ -146,13 +146,13 @@ final class RowAudit {
             if (before != null && before.spec().stayingAddresses().overlaps(addresses)) {
                 findings.add(
                         Kind.OVERLAP,
-                        "pools %s and %s of space %s both have %s",
+                        "pools %s and %s of space %s overlap in %s",
                         before.spec().id(),
                         pool.spec().id(),
                         pool.spec().space(),
                         addresses.intersection(before.spec().stayingAddresses()));
             } else {
-                before = pool; // the wider one stays: others may lie in it too
+                before = pool; // advance only without an overlap, because the wider pool may contain further pools
             }
         }
     }
@@ -167,7 +167,7 @@ final class RowAudit {
         return history.rows();
     }
 
-    /** Sum over the index entries that the rows should have. */
+    /** Returns the digest of the index entries that the rows require. */
     Digest expectedIndex() {
         return expectedIndex;
     }

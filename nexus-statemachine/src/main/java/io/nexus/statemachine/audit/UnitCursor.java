@@ -27,9 +27,9 @@ final class UnitCursor {
     }
 
     /**
-     * The value under a key; null if there is no such row.
+     * Returns the value of the row with this key, or null if there is none.
      *
-     * @param key not smaller than the one before
+     * @param key must not be smaller than the key of the previous call
      */
     byte @Nullable [] at(byte[] key) {
         drop(key);

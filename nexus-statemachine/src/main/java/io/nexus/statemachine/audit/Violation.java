@@ -9,13 +9,13 @@ public record Violation(Kind kind, String detail) {
 
     /** The invariant that is broken. */
     public enum Kind {
-        /** The rows do not add up to the digest of their position: a row changed on disk. */
+        /** The rows do not match the digest in their position, so a row was corrupted on disk. */
         DIGEST(Remedy.REPAIR),
-        /** The subscriber index does not lead to a row, or leads nowhere. */
+        /** The subscriber index lacks an entry for a row, or has an entry without a matching row. */
         INDEX(Remedy.MEND),
-        /** A row cannot be read, or stands under the wrong key. */
+        /** A row cannot be decoded or is stored under the wrong key. */
         ROW(Remedy.STOP),
-        /** A unit outside its pool, an allocation of a pool that is sealed or unknown. */
+        /** A unit is outside its pool, or an allocation belongs to a sealed or unknown pool. */
         POOL(Remedy.STOP),
         /** Two pools of one address space share addresses. */
         OVERLAP(Remedy.STOP),
@@ -23,13 +23,13 @@ public record Violation(Kind kind, String detail) {
         WITHHELD(Remedy.STOP),
         /** One holder has two allocations or holds in one pool. */
         OWNER(Remedy.STOP),
-        /** A subscriber has more than its pool allows. */
+        /** A subscriber has more allocations than its pool allows. */
         LIMIT(Remedy.REPORT),
         /** A unit is held by one subscriber but reserved for another, or a claimant has two reservations. */
         RESERVATION(Remedy.STOP),
         /** A causal length exceeds what the pool can have issued. */
         CAUSAL_LENGTH(Remedy.STOP),
-        /** The counters of a pool do not count its rows. */
+        /** A pool's counters do not match its rows. */
         COUNTERS(Remedy.STOP),
         /** Two history entries of one unit overlap. */
         HISTORY(Remedy.STOP),

@@ -19,7 +19,9 @@ public final class BatchMessage implements Message {
     private volatile boolean perhapsInLog;
     private volatile @Nullable Result result;
 
-    /** @param encoded the batch in its durable form; not modified afterwards */
+    /**
+     * @param encoded the batch as it is written to the log; must not be modified afterwards
+     */
     public BatchMessage(Batch batch, byte[] encoded) {
         this.batch = batch;
         this.encoded = UnsafeByteOperations.unsafeWrap(encoded);
@@ -42,7 +44,10 @@ public final class BatchMessage implements Message {
         return perhapsInLog;
     }
 
-    /** Set by apply on the leader before Ratis answers; null if this JVM did not apply the batch with this object. */
+    /**
+     * Returns the result, which the leader sets when it applies the batch, before Ratis responds. Returns null if this
+     * JVM did not apply the batch through this object.
+     */
     public @Nullable Result result() {
         return result;
     }

@@ -21,7 +21,9 @@ public final class EngineTurns {
     /** The rows have been or will be replaced, so the engine's state is stale. */
     private boolean replaced;
 
-    /** @param unavailable true while the rows are being replaced, or the group does not apply any more */
+    /**
+     * @param unavailable returns true while the rows are being replaced or after the group has stopped applying entries
+     */
     EngineTurns(Engine engine, SegmentStore rows, LogApplier applier, BooleanSupplier unavailable) {
         this.engine = engine;
         this.rows = rows;
@@ -37,7 +39,7 @@ public final class EngineTurns {
     /**
      * Runs the work under the lock and returns its result, or throws if the group must stop.
      *
-     * @param work returns false if the local rows are insufficient
+     * @param work returns false if it cannot proceed until the rows are pulled from another node
      */
     synchronized boolean run(BooleanSupplier work) {
         Invariant.check(stopReason.isEmpty(), "%s", stopReason);

@@ -12,23 +12,23 @@ public interface GroupHooks extends StepListener {
     void onStep(Step step);
 
     /**
-     * The group has another leader.
+     * Reports that the group's leader changed.
      *
-     * @param leaderId node id, null while unknown
+     * @param leaderId the leader's node id, or null if the leader is unknown
      */
     void leaderChanged(int segment, @Nullable String leaderId);
 
-    /** This node leads and has applied everything that earlier leaders committed. */
+    /** Reports that this node is the leader and has applied all entries that earlier leaders committed. */
     void leaderReady(int segment, long term);
 
     void notLeader(int segment);
 
-    /** The log or the storage failed: the node must stop serving and exit. */
+    /** Reports that the log or the store failed. The node must stop serving and exit. */
     void fatal(int segment, Throwable cause);
 
     /**
-     * This group is stopped on this node, the others go on: an invariant does not hold, or the node is not a member any
-     * more.
+     * Reports that this group stopped on this node, because an invariant is broken or the node was removed from the
+     * group. The other groups keep running.
      */
     void groupStopped(int segment, Throwable cause);
 }

@@ -5,9 +5,9 @@ import java.util.UUID;
 import org.apache.ratis.protocol.RaftGroupId;
 
 /**
- * Names of the Raft groups of one cluster. Segment number and incarnation are in the low bits because Ratis names
- * threads and metrics after the last twelve digits only. The groups of a stream's first incarnation are named as before
- * there were others.
+ * Builds and parses the ids of a cluster's Raft groups. Segment number and incarnation are in the low bits, because
+ * Ratis names threads and metrics after the last twelve digits only. The incarnation is stored minus one, so the id of
+ * a first incarnation depends only on cluster and segment.
  */
 public final class GroupIds {
     private static final long SEGMENT_BITS = 0xffffL;
@@ -15,21 +15,24 @@ public final class GroupIds {
     private static final int INCARNATION_SHIFT = 16;
     private static final long INCARNATION_BITS = 0x7fff_ffffL;
 
-    /** No group ever gets to a term so large: terms of all incarnations of a segment have one order. */
+    /**
+     * The bits that the Raft term occupies in a combined term. No Raft term reaches 2^32, so combined terms are ordered
+     * across all incarnations of a segment.
+     */
     private static final int TERM_BITS = 32;
 
     private GroupIds() {}
 
-    /** The group of a segment's first incarnation. */
+    /** Returns the group id of a segment's first incarnation. */
     public static RaftGroupId of(UUID clusterId, int segment) {
         return of(clusterId, segment, 1);
     }
 
     /**
-     * The group of a segment.
+     * Returns the group id of one incarnation of a segment.
      *
-     * @param segment 0 for the meta group, at most 65535
-     * @param incarnation of its stream, from 1
+     * @param segment the segment number, from 0 (the meta group) to 65535
+     * @param incarnation the stream's incarnation, starting at 1
      */
     public static RaftGroupId of(UUID clusterId, int segment, int incarnation) {
         Invariant.check((segment & ~SEGMENT_BITS) == 0, "segment %s out of range", segment);
@@ -51,7 +54,7 @@ public final class GroupIds {
         return (incarnation - 1L) << TERM_BITS | raftTerm;
     }
 
-    /** True if the group is one of this cluster's. */
+    /** Returns true if the group belongs to the given cluster. */
     public static boolean belongs(UUID clusterId, RaftGroupId group) {
         return group.getUuid().getMostSignificantBits() == clusterId.getMostSignificantBits()
                 && incarnation(group) >= 1

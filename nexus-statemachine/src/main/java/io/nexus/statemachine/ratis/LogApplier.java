@@ -39,8 +39,8 @@ public final class LogApplier {
     private boolean loaded;
 
     /**
-     * @param genesis position of the stream before its first entry, the same on all members
-     * @param incarnation of the stream that the log belongs to
+     * @param genesis the stream's position before its first entry, identical on all replicas
+     * @param incarnation the stream incarnation to which the log belongs
      */
     public LogApplier(SegmentStore store, Position genesis, int incarnation, Engine engine, StepListener steps) {
         Invariant.check(
@@ -65,14 +65,14 @@ public final class LogApplier {
         return position().incarnation() >= incarnation;
     }
 
-    /** The last entry of this log that is in the rows; -1: none. */
+    /** Returns the index of the last entry of this log that the rows reflect, or -1 if there is none. */
     long lastAppliedIndex() {
         Position position = position();
         Invariant.check(position.incarnation() <= incarnation, "%s is past incarnation %s", position, incarnation);
         return incarnationStarted() ? position.index() : -1;
     }
 
-    /** The rows were replaced: the engine has to be loaded again before the next entry. */
+    /** Forces the engine to reload before the next entry. Called after the rows were replaced. */
     void invalidate() {
         loaded = false;
     }

@@ -58,7 +58,10 @@ public abstract class LogOnlyStateMachine implements StateMachine, StateMachine.
         return lifeCycle.getCurrentState();
     }
 
-    /** True once Ratis began to close the group. It tells the state machine only when the updater has ended. */
+    /**
+     * Returns true once Ratis has started to close the group. This must be polled, because Ratis notifies the state
+     * machine only after the updater thread has ended.
+     */
     final boolean isDivisionClosing() {
         try {
             return !Objects.requireNonNull(server)
@@ -66,11 +69,11 @@ public abstract class LogOnlyStateMachine implements StateMachine, StateMachine.
                     .getInfo()
                     .isAlive();
         } catch (IOException e) {
-            return true; // no longer one of the server's groups
+            return true; // the server no longer has this group
         }
     }
 
-    /** To be called when a snapshot took the place of the log. */
+    /** Resets the tracking of synced entries. Must be called when a snapshot has replaced the log. */
     final void logRestarted() {
         syncedLog.restart();
     }
@@ -92,7 +95,7 @@ public abstract class LogOnlyStateMachine implements StateMachine, StateMachine.
                 .setStateMachineContext(message)
                 .build();
         if (!(message instanceof BatchMessage batch)) {
-            return context.setException(new IOException("batches are proposed by the node itself"));
+            return context.setException(new IOException("only the local node may propose batches"));
         }
         String refusal = rejectionReason(batch.batch());
         if (refusal != null) {
@@ -111,7 +114,7 @@ public abstract class LogOnlyStateMachine implements StateMachine, StateMachine.
         return context;
     }
 
-    /** Never used to reject: Ratis forgets to give back the permit of a request that is rejected here. */
+    /** Never rejects, because Ratis leaks the permit of a request that is rejected here. */
     @Override
     public final TransactionContext preAppendTransaction(TransactionContext context) {
         return context;
@@ -154,7 +157,7 @@ public abstract class LogOnlyStateMachine implements StateMachine, StateMachine.
 
     /* --------------- shutdown --------------- */
 
-    /** True once the group will not apply any more on this node. Does not block. */
+    /** Returns true once the group has stopped applying entries on this node. Does not block. */
     public final boolean stopped() {
         return stopped;
     }
@@ -163,7 +166,7 @@ public abstract class LogOnlyStateMachine implements StateMachine, StateMachine.
         stopped = true;
     }
 
-    /** The group is about to be closed on purpose. */
+    /** Marks the coming shutdown as intentional, so that it is not reported as a failure. */
     final void expectClose() {
         closeExpected = true;
     }
@@ -172,7 +175,10 @@ public abstract class LogOnlyStateMachine implements StateMachine, StateMachine.
         return closeExpected || isDivisionClosing();
     }
 
-    /** Ends the group on this node, or the node; throws unless the group is being closed. */
+    /**
+     * Stops the group if an invariant is broken, or the whole node after any other failure. Throws unless the group is
+     * already closing.
+     */
     final void failed(Throwable cause) {
         stopped = true;
         if (cause instanceof InvariantBroken) {
@@ -181,9 +187,9 @@ public abstract class LogOnlyStateMachine implements StateMachine, StateMachine.
             hooks.fatal(segment, cause);
         }
         if (isClosing()) {
-            return; // Ratis' updater would spin for ever if it failed while its group is being closed
+            return; // the Ratis updater would spin forever if it failed while its group is closing
         }
-        // Thrown on the updater thread it closes the group; a failed future would only be logged.
+        // An exception on the updater thread closes the group, whereas Ratis would only log a failed future.
         throw new IllegalStateException("segment " + segment + " stopped", cause);
     }
 

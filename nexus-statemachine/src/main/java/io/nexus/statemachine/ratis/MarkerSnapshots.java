@@ -50,7 +50,7 @@ final class MarkerSnapshots implements StateMachineStorage {
     private volatile @Nullable Path directory;
     private volatile @Nullable SnapshotInfo latest;
 
-    /** Finds the newest marker, after cleaning up what a crash left in the middle of a push. */
+    /** Cleans up after a marker push that a crash interrupted, and then finds the newest marker. */
     @Override
     public void init(RaftStorage storage) throws IOException {
         RaftStorageDirectory root = storage.getStorageDir();
@@ -66,7 +66,7 @@ final class MarkerSnapshots implements StateMachineStorage {
         return latest;
     }
 
-    /** Where the newest marker is; (0, -1) if there is none. */
+    /** Returns the term and index of the newest marker, or (0, -1) if there is none. */
     TermIndex newest() {
         SnapshotInfo marker = latest;
         return marker == null ? TermIndex.INITIAL_VALUE : marker.getTermIndex();
@@ -76,7 +76,7 @@ final class MarkerSnapshots implements StateMachineStorage {
         return newest().getIndex() < index;
     }
 
-    /** Reads the newest marker from disk; false, with nothing changed, if there is none. */
+    /** Reloads the newest marker from disk. Returns false, and changes nothing, if there is none. */
     private boolean refresh() throws IOException {
         List<Marker> markers = list(directory());
         if (markers.isEmpty()) {
@@ -86,7 +86,7 @@ final class MarkerSnapshots implements StateMachineStorage {
         return true;
     }
 
-    /** Writes a marker, durably, unless the newest one says the same. */
+    /** Writes a marker durably, unless the newest marker already has this term and index. */
     void write(TermIndex position, String text) throws IOException {
         if (newest().equals(position)) {
             return;
@@ -105,7 +105,10 @@ final class MarkerSnapshots implements StateMachineStorage {
         latest = new Marker(position, marker).info();
     }
 
-    /** Finds the marker that was pushed. Waits if yet another push is moving it away at this very moment. */
+    /**
+     * Returns the position of the marker that the leader pushed. Waits if a concurrent push has moved the marker
+     * directory aside.
+     */
     TermIndex awaitInstalledMarker() throws IOException {
         long end = System.nanoTime() + INSTALL_TIMEOUT_NANOS;
         while (!refresh() && System.nanoTime() - end < 0) {
@@ -114,7 +117,7 @@ final class MarkerSnapshots implements StateMachineStorage {
         return newest();
     }
 
-    /** Makes pushed markers durable, which Ratis does not. */
+    /** Syncs pushed markers to disk, because Ratis does not. */
     void sync() {
         try {
             for (Marker marker : list(directory())) {
@@ -134,7 +137,7 @@ final class MarkerSnapshots implements StateMachineStorage {
 
     @Override
     public void format() {
-        // Ratis formats the group's directory itself; there is nothing here besides.
+        // Ratis formats the group's directory itself, and the markers need no further setup.
     }
 
     @Override
@@ -147,7 +150,7 @@ final class MarkerSnapshots implements StateMachineStorage {
         }
     }
 
-    /** First index of the group's log on disk; -1 if there is no log. */
+    /** Returns the first index of the group's log on disk, or -1 if there is no log. */
     static long logStart(RaftStorage storage) throws IOException {
         Path current = storage.getStorageDir().getCurrentDir().toPath();
         if (!Files.isDirectory(current)) {
@@ -170,7 +173,7 @@ final class MarkerSnapshots implements StateMachineStorage {
         return markers;
     }
 
-    /** Newest first. */
+    /** Returns the markers in the directory, newest first. */
     private static List<Marker> list(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return List.of();
@@ -180,7 +183,7 @@ final class MarkerSnapshots implements StateMachineStorage {
                     .sorted(Comparator.comparing(Marker::position).reversed())
                     .toList();
         } catch (NoSuchFileException | UncheckedIOException e) {
-            return List.of(); // moved away by a push
+            return List.of(); // a concurrent push moved the directory
         }
     }
 
@@ -194,8 +197,9 @@ final class MarkerSnapshots implements StateMachineStorage {
     }
 
     /**
-     * A push moves {@code sm} aside before it moves the new one in. If a crash came between the two, the old one goes
-     * back to its place: without any marker the group would replay a log whose head is gone.
+     * Deletes the temporary files of interrupted pushes and writes. A push moves {@code sm} aside before it moves the
+     * new directory in. If the node crashed between the two moves, this method restores the old directory: without a
+     * marker, the group would try to replay a log whose first entries are purged.
      */
     private static void cleanUp(Path markers, Path downloadDirectory) throws IOException {
         Path parent = markers.toAbsolutePath().getParent();

@@ -32,7 +32,7 @@ final class SegmentCatchUp implements AutoCloseable {
     private final Consumer<Throwable> onFatal;
     private final Object lock = new Object();
 
-    // guarded by lock, but for the volatile ones, which are only written under it
+    // The fields below are guarded by lock. The volatile ones may be read without it.
     private long targetIndex = -1;
     private boolean replacingCorruptRows;
     private volatile boolean corrupt;
@@ -142,7 +142,7 @@ final class SegmentCatchUp implements AutoCloseable {
         return !pending;
     }
 
-    /** Ends the pull; returns when its thread has ended, or after ten seconds. */
+    /** Cancels the pull and waits up to ten seconds for its thread to end. */
     @Override
     public void close() {
         Thread running;
@@ -220,7 +220,7 @@ final class SegmentCatchUp implements AutoCloseable {
         }
     }
 
-    /** Asks the source once; false if it has to be tried again later. */
+    /** Makes one pull attempt. Returns false if it failed and must be retried. */
     private boolean attempt(int failures) {
         long wanted;
         boolean forceFullTransfer;
@@ -280,7 +280,10 @@ final class SegmentCatchUp implements AutoCloseable {
         return position != null && position.incarnation() >= incarnation && position.index() >= index;
     }
 
-    /** The data must survive a crash before the log goes on from there. */
+    /**
+     * Returns true if the store has durably reached the index, flushing it if necessary. The rows must be able to
+     * survive a crash before later log entries are applied to them.
+     */
     private boolean isDurableAt(long index) {
         if (!covers(index, store.position())) {
             return false;

@@ -3,12 +3,13 @@ package io.nexus.statemachine.ratis;
 import io.nexus.statemachine.storage.SegmentStore;
 
 /**
- * Supplies a whole segment to a voting replica that fell behind the log, from any node at or past the required index.
+ * Supplies a whole segment to a voting replica that needs log entries which have been purged. Any node at or past the
+ * required index can serve as the source.
  */
 public interface SegmentSource {
     /**
-     * Returns true if another node appears to be about as current as this store. Otherwise corrupt rows are kept, since
-     * they are better than none. Does not block.
+     * Returns true if another node appears to be about as up to date as this store. Without such a node the replica
+     * keeps its corrupt rows, since they are better than none. Does not block.
      */
     default boolean isThere(int segment, SegmentStore store) {
         return true;

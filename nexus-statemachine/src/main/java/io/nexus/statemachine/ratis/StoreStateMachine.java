@@ -29,15 +29,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One Raft group on this node: applies its log to the segment's rows in the node's store.
+ * The Ratis state machine of one Raft group on this node. It applies the log to the segment's rows in the node's store.
  *
- * <p>Ratis' snapshot is a marker that says how far the store is durable; the rows never go through Ratis. A member that
- * is behind the log gets a marker pushed and then pulls the rows from any other node, see {@link SegmentCatchUp}; until it has
- * them it is {@link #installing} and must not serve, though it may vote, append, and even be elected.
+ * <p>A Ratis snapshot is only a marker that records how far the store is durable; rows never pass through Ratis. When a
+ * replica needs entries that the leader has purged, the leader pushes a marker, and the replica then pulls the rows
+ * from any other node (see {@link SegmentCatchUp}). Until the rows arrive, the replica is {@link #installing} and must
+ * not serve requests, although it may vote, append entries and even be elected.
  *
- * <p>Threads: Ratis applies, snapshots and reinitializes on the group's updater thread; events come from any thread,
- * some under the group's lock. What ends the group: a broken invariant stops this group only; a failure of the log or
- * of the store is fatal for the node.
+ * <p>Ratis applies entries, takes snapshots and reinitializes on the group's updater thread. Events arrive on any
+ * thread, some under the group's lock.
+ *
+ * <p>A broken invariant stops only this group. A failure of the log or the store is fatal for the node.
  */
 public final class StoreStateMachine extends LogOnlyStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(StoreStateMachine.class);
@@ -60,10 +62,10 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
     private volatile boolean paused;
 
     /**
-     * @param genesis position of the stream before its first entry, the same on all members
-     * @param incarnation of the stream that the group's log belongs to
-     * @param engine driven by this group alone
-     * @param source asked when the log does not lead from the store's position to its head
+     * @param genesis the stream's position before its first entry, identical on all replicas
+     * @param incarnation the stream incarnation to which the group's log belongs
+     * @param engine an engine that only this group uses
+     * @param source supplies the rows when the log lacks entries that the store needs
      */
     public StoreStateMachine(
             int segment,
@@ -89,7 +91,7 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
 
     /* --------------- for the node --------------- */
 
-    /** The engine; only {@link Engine#due} may be called from outside. */
+    /** Returns the engine. Callers outside the state machine may only call {@link Engine#due}. */
     public Engine engine() {
         return engine;
     }
@@ -114,9 +116,9 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
     }
 
     /**
-     * To be called before Ratis is asked to close or remove the group: ends a pull, which Ratis would wait for for ever,
-     * and makes the shutdown an expected one. Blocks until the pull has ended, at most ten seconds. Idempotent; nothing
-     * can be done with the group afterwards but to close it.
+     * Cancels any running pull, for which Ratis would wait forever, and marks the shutdown as intentional. Call this
+     * before asking Ratis to close or remove the group; afterwards the group can only be closed. Blocks for up to ten
+     * seconds until the pull has ended. Idempotent.
      */
     public void prepareClose() {
         expectClose();
@@ -143,7 +145,7 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
         lastDelivered = markers.newest();
         long logStart = MarkerSnapshots.logStart(storage);
         if (logStart > lastDelivered.getIndex() + 1) {
-            // Ratis would look for the missing entries without end, and could not even be closed.
+            // Ratis would search for the missing entries forever and could not even be closed.
             throw new IOException("the log of segment " + segment + " starts at " + logStart
                     + ", past the newest marker " + lastDelivered + ": the node's data is damaged, replace the node");
         }
@@ -162,15 +164,16 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
     }
 
     /**
-     * Adopts a pushed marker. Does not wait for the rows, the next entry does: if another marker comes while this
-     * method runs, Ratis forgets it and waits for entries that are purged.
+     * Adopts a pushed marker without waiting for the rows; the next log entry waits for them instead. This method must
+     * return quickly: if another marker arrives while it runs, Ratis forgets that marker and waits for entries that are
+     * purged.
      */
     @Override
     public void reinitialize() {
         logRestarted();
         try {
             TermIndex marker = markers.awaitInstalledMarker();
-            lastDelivered = marker; // not the store's position, which may be further: the log goes on after the marker
+            lastDelivered = marker; // the log resumes after the marker, even if the store is further ahead
             turns.replace(() -> catchUp.require(marker.getIndex()));
             LOG.atInfo()
                     .addKeyValue("segment", segment)
@@ -222,7 +225,7 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
         return DONE;
     }
 
-    /** Configuration and metadata entries: the stored position must not stay behind the log's end. */
+    /** Advances the stored position over a configuration or metadata entry, so that it keeps up with the log. */
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
         onEntry(term, index, () -> {
@@ -232,14 +235,16 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
     }
 
     /**
-     * @param work returns false if the local rows are insufficient and must be pulled
+     * Processes one log entry, skipping it if the store already contains it.
+     *
+     * @param work applies the entry, or returns false if the rows must first be pulled from another node
      */
     private void onEntry(long term, long index, BooleanSupplier work) {
         try {
             if (!ready()) {
                 return;
             }
-            // After a restart or a pull the store may be further than where Ratis starts again.
+            // After a restart or a pull, the store may be ahead of the index at which Ratis resumes.
             long stored = applier.lastAppliedIndex();
             if (index > stored) {
                 if (!applier.incarnationStarted()) {
@@ -279,7 +284,7 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
 
     /* --------------- snapshots --------------- */
 
-    /** Makes durable what the store has, of all segments; ends the node if that fails. Blocks; any thread. */
+    /** Flushes all segments of the store, and stops the node if that fails. Blocks; any thread may call it. */
     public void flush() {
         try {
             store.flush();

@@ -15,7 +15,7 @@ public class SyncedLog implements StateMachine.DataApi {
     private long end = Long.MAX_VALUE;
     private int pendingTruncations;
 
-    /** Index of the last entry of the group's log that is on disk; -1 if none is. */
+    /** Returns the index of the group's last log entry that is on disk, or -1 if there is none. */
     public static long end(RaftServer.Division division) {
         // Read in this order, or a truncation that ends between the reads could yield a stale flush index.
         long end = division.getStateMachine().data() instanceof SyncedLog log ? log.end() : Long.MAX_VALUE;
@@ -40,7 +40,7 @@ public class SyncedLog implements StateMachine.DataApi {
         return new TruncationFuture();
     }
 
-    /** Called by the log's worker before it syncs what it wrote. */
+    /** Called by the Ratis log worker before it syncs the entries that it has written. */
     @Override
     public synchronized CompletableFuture<Void> flush(long index) {
         if (pendingTruncations == 0) {

@@ -14,8 +14,8 @@ import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Stage;
 
 /**
- * Value of an ALLOCATION row for an allocated or offered unit. 48 bytes for a subscriber id of 13 characters with
- * a MAC, so that ten million allocations fit a small disk.
+ * Value of an ALLOCATION row for an allocated or offered unit. It takes 48 bytes for a subscriber id of 13 characters
+ * with a MAC, so that ten million allocations fit on a small disk.
  *
  * <pre>
  * +---------+-------+--------------------------------+---------+------------------------+------------+
@@ -36,16 +36,16 @@ import io.nexus.statemachine.model.Stage;
  * </pre>
  *
  * @param causalLength always odd, because the allocation exists
- * @param incarnation of the stream in which it was last changed
- * @param seq of the change set that last changed it
- * @param commandId of the command that made it
+ * @param incarnation the stream incarnation in which the row was last changed
+ * @param seq the seq of the change set that last changed the row
+ * @param commandId the id of the command that created the allocation
  * @param mac six octets, or empty
  * @param expiresAtMillis deadline of the lease or offer, not before renewedAtMillis; 0 if and only if permanent
  * @param attachedAtMillis when the current attachment began; allocatedAtMillis unless it moved
  * @param leaseMillis the lease time granted when the deadline was set; 0 if permanent
  * @param usage the access line and the RADIUS sessions that use it
  */
-@SuppressWarnings("ArrayRecordComponent") // mac: compared by content only in tests
+@SuppressWarnings("ArrayRecordComponent") // only tests compare the MAC by content
 public record AllocationRow(
         AllocType type,
         int causalLength,
@@ -132,7 +132,7 @@ public record AllocationRow(
                 remainingMillis(renewedAtMillis, expiresAtMillis));
     }
 
-    /** An allocation without RADIUS sessions. */
+    /** Creates an allocation without RADIUS sessions. */
     public AllocationRow(
             AllocType type,
             int causalLength,
@@ -166,7 +166,7 @@ public record AllocationRow(
                 LeaseUsage.NONE);
     }
 
-    /** The same allocation with other sessions, as changed by this step. */
+    /** Returns this allocation with new usage, marked as last changed by the given change set. */
     public AllocationRow withUsage(LeaseUsage next, int stepIncarnation, long stepSeq) {
         return new AllocationRow(
                 type,
@@ -188,11 +188,13 @@ public record AllocationRow(
 
     public AllocationRow {
         require((causalLength & 1) == 1 && causalLength > 0, "causal length of an allocation must be odd");
-        require(mac.length == 0 || mac.length == MAC_BYTES, "a mac has six octets");
-        require(owner.duid().length <= DUID_BYTES_MAX, "duid too long");
-        require(incarnation >= 0 && seq >= 0, "version out of range");
-        require(allocatedAtMillis >= 0 && renewedAtMillis >= allocatedAtMillis, "renewed before allocated");
-        require(attachedAtMillis >= allocatedAtMillis, "attached before allocated");
+        require(mac.length == 0 || mac.length == MAC_BYTES, "a MAC address must have six octets");
+        require(owner.duid().length <= DUID_BYTES_MAX, "the DUID is too long");
+        require(incarnation >= 0 && seq >= 0, "incarnation and seq must not be negative");
+        require(
+                allocatedAtMillis >= 0 && renewedAtMillis >= allocatedAtMillis,
+                "allocation time is negative or later than the renewal time");
+        require(attachedAtMillis >= allocatedAtMillis, "attachment time is earlier than the allocation time");
         boolean permanent = type == AllocType.PERMANENT;
         require(
                 permanent ? expiresAtMillis == 0 : expiresAtMillis >= renewedAtMillis,
@@ -215,7 +217,7 @@ public record AllocationRow(
         }
     }
 
-    /** True if the lease has ended by that time; never for a permanent allocation. */
+    /** Returns true if the lease has expired by the given time. A permanent allocation never expires. */
     public boolean endedBy(long clockMillis) {
         return expiresAtMillis != 0 && expiresAtMillis <= clockMillis;
     }
@@ -292,7 +294,10 @@ public record AllocationRow(
         return attachedAtMillis == allocatedAtMillis ? VERSION : VERSION_MOVED;
     }
 
-    /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if it is no such row. */
+    /**
+     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if
+     * the value is invalid.
+     */
     public static AllocationRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = version(in);
@@ -336,16 +341,16 @@ public record AllocationRow(
     private static int version(ByteReader in) {
         int version = in.u8();
         if (version < VERSION || version > VERSION_SESSIONS) {
-            throw in.malformed("allocation row of unknown version " + version);
+            throw in.malformed("allocation row has unknown version " + version);
         }
         return version;
     }
 
     /**
-     * The allocation that this row and its key describe.
+     * Builds the allocation that this row and its key describe.
      *
-     * @param pool of the instance that the key names
-     * @param unit of the key
+     * @param pool the pool instance named in the key
+     * @param unit the unit named in the key
      */
     public Allocation toAllocation(PoolEntry pool, long unit) {
         PoolSpec spec = pool.spec();

@@ -12,8 +12,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Value of the BRANCHES row: the stream's fork table. The first step of a new incarnation writes it, so a store that is
- * on an incarnation has the table that leads there. A stream that never forked has no such row.
+ * Value of the BRANCHES row: the stream's fork table. The first change set of a new incarnation writes it, so a store
+ * always has the forks up to its own incarnation. R is the seq of the fork point. A stream that never forked has no
+ * such row.
  *
  * <pre>
  * +---------+------------+---------------------------------------------------+
@@ -35,12 +36,15 @@ public final class BranchesRow {
         return out.toByteArray();
     }
 
-    /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if it is no such row. */
+    /**
+     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if
+     * the value is invalid.
+     */
     public static Branches decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
         if (version != VERSION) {
-            throw in.malformed("branches row of unknown version " + version);
+            throw in.malformed("branches row has unknown version " + version);
         }
         int count = in.count(BRANCH_BYTES_MIN);
         List<Branch> forks = new ArrayList<>(count);
@@ -51,13 +55,16 @@ public final class BranchesRow {
         return new Branches(forks);
     }
 
-    /** The fork table of a store, or of a snapshot of it. May block on disk. */
+    /** Reads the fork table from a store or snapshot. May block on disk. */
     public static Branches of(Rows rows) {
         byte[] value = rows.get(RowKeys.branches());
         return value == null ? Branches.NONE : decode(value);
     }
 
-    /** The fork table that the step writes; null if it writes none, as all do but the first of an incarnation. */
+    /**
+     * Returns the fork table that the change set writes, or null if it writes none. Only the first change set of an
+     * incarnation writes one.
+     */
     public static @Nullable Branches in(Step step) {
         for (RowChange change : step.changes()) {
             byte[] value = change.value();

@@ -4,8 +4,8 @@ import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 
 /**
- * Value of a COUNTERS row: the allocator state of a pool instance beyond its allocations, and its use for
- * reporting. Written once for each batch that touched the pool.
+ * Value of a COUNTERS row: a pool instance's allocator state other than its allocations, and its usage figures. The row
+ * is written once for each batch that changes the pool.
  *
  * <pre>
  * +---------+------------+-------------+----------------+-----------+--------------+--------------+--------------+
@@ -15,19 +15,22 @@ import io.nexus.statemachine.codec.ByteWriter;
  *
  * <p>The last two fields are omitted when they are trailing zeros.
  *
- * @param floor even; the causal length of every free unit counts as this, so a new allocation takes the next odd one
- * @param cursor the unit from which the next free one is sought: freed units rest until it comes round
+ * @param floor the causal length assumed for every free unit; it is even, and a new allocation takes the next odd
+ *     number
+ * @param cursor the unit at which the search for a free unit starts; a freed unit is not reused until the cursor
+ *     reaches it again
  * @param allocated number of allocations
- * @param size units that can be handed out: all less network, broadcast, gateway and exclusions
+ * @param size the number of allocatable units, which excludes network, broadcast, default gateway and excluded
+ *     addresses
  * @param resting unallocated units that are on hold, quarantined or declined
- * @param crossed the highest of the pool's thresholds, in percent, that counts as crossed; 0: none
- * @param leaving those of the allocations that are outside of what the pool shrinks to
+ * @param crossed the highest usage threshold that the pool has crossed, in percent, or 0 for none
+ * @param leaving the number of allocations outside the range to which the pool is shrinking
  */
 public record CountersRow(int floor, long cursor, long allocated, long size, long resting, int crossed, long leaving) {
     private static final int VERSION = 2;
     private static final int CROSSED_MAX = 100;
 
-    /** With no threshold crossed. */
+    /** Creates counters for a pool that has crossed no threshold and is not shrinking. */
     public CountersRow(int floor, long cursor, long allocated, long size, long resting) {
         this(floor, cursor, allocated, size, resting, 0, 0);
     }
@@ -62,12 +65,15 @@ public record CountersRow(int floor, long cursor, long allocated, long size, lon
         return out.toByteArray();
     }
 
-    /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if it is no such row. */
+    /**
+     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if
+     * the value is invalid.
+     */
     public static CountersRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
         if (version != VERSION) {
-            throw in.malformed("counters row of unknown version " + version);
+            throw in.malformed("counters row has unknown version " + version);
         }
         int floor = in.vint(Integer.MAX_VALUE);
         long cursor = in.vint();

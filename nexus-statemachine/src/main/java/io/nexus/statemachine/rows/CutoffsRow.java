@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *   cut-off | gateway: vint length, UTF-8 | incarnation: vint | seq: vint | clock ms: vint | left: vint | next unit: vint |
  * </pre>
  *
- * @param cutoffs in the order of their steps
+ * @param cutoffs the cut-offs in commit order
  */
 public record CutoffsRow(List<Cutoff> cutoffs) {
     public static final CutoffsRow NONE = new CutoffsRow(List.of());
@@ -65,7 +65,7 @@ public record CutoffsRow(List<Cutoff> cutoffs) {
         }
     }
 
-    /** The cut-off that ended the allocation; null: it has not ended. */
+    /** Returns the cut-off that ended the allocation, or null if none did. */
     public @Nullable Cutoff of(AllocationRow row) {
         for (Cutoff cutoff : cutoffs) {
             if (cutoff.ended(row)) {
@@ -113,7 +113,7 @@ public record CutoffsRow(List<Cutoff> cutoffs) {
         return seen != null && UnitRow.isAllocation(seen) ? seen : null;
     }
 
-    /* --------------- bytes --------------- */
+    /* --------------- encoding --------------- */
 
     public byte[] encode() {
         ByteWriter out = new ByteWriter(16 + 48 * cutoffs.size()).u8(VERSION).vint(cutoffs.size());
@@ -124,12 +124,14 @@ public record CutoffsRow(List<Cutoff> cutoffs) {
         return out.toByteArray();
     }
 
-    /** Throws {@link MalformedBytes} or IllegalArgumentException if it is no such row. */
+    /**
+     * Decodes a row value, or throws {@link MalformedBytes} or IllegalArgumentException if the value is invalid.
+     */
     public static CutoffsRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
         if (version != VERSION) {
-            throw in.malformed("cut-offs row of unknown version " + version);
+            throw in.malformed("cut-offs row has unknown version " + version);
         }
         int count = in.count(CUTOFF_BYTES_MIN);
         List<Cutoff> cutoffs = new ArrayList<>(count);

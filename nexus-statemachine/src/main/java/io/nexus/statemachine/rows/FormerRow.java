@@ -5,7 +5,7 @@ import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.model.Identity;
 
 /**
- * The other value of an ALLOCATION row: the unit is unallocated but on hold or quarantined. 34 bytes for a
+ * Value of an ALLOCATION row for a unit that is unallocated but on hold or quarantined. It takes 34 bytes for a
  * subscriber id of 13 characters.
  *
  * <pre>
@@ -20,9 +20,9 @@ import io.nexus.statemachine.model.Identity;
  * </pre>
  *
  * @param owner the previous holder
- * @param causalLength even: that of the ended allocation plus one
- * @param incarnation of the stream in which it ended
- * @param seq of the step that ended it
+ * @param causalLength the ended allocation's causal length plus one, which is even
+ * @param incarnation the stream incarnation in which the allocation ended
+ * @param seq the seq of the change set that ended the allocation
  * @param heldMillis the hold time, during which the previous holder has priority
  * @param restMillis the quarantine time after the hold, during which no new holder gets the unit
  */
@@ -42,7 +42,7 @@ public record FormerRow(
     private static final int FLAGS_KNOWN = 0x78;
     private static final byte[] NOTHING = new byte[0];
 
-    /** Why the unit is not free. The order is part of the durable format. */
+    /** The reason why the unit is not free. The order of the constants is part of the durable format. */
     public enum Kind {
         /** The previous holder may return; others must wait until hold and quarantine have ended. */
         KEPT,
@@ -61,10 +61,10 @@ public record FormerRow(
 
     public FormerRow {
         if ((causalLength & 1) != 0 || causalLength < 0 || incarnation < 0 || seq < 0) {
-            throw new IllegalArgumentException("version of a former allocation out of range");
+            throw new IllegalArgumentException("a former allocation has an invalid causal length, incarnation or seq");
         }
         if (endedAtMillis < 0 || heldMillis < 0 || restMillis < 0) {
-            throw new IllegalArgumentException("times of a former allocation out of range");
+            throw new IllegalArgumentException("a former allocation has a negative end, hold or quarantine time");
         }
     }
 
@@ -105,16 +105,19 @@ public record FormerRow(
         return out.toByteArray();
     }
 
-    /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if it is no such row. */
+    /**
+     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if
+     * the value is invalid.
+     */
     public static FormerRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
         if (version != VERSION) {
-            throw in.malformed("row of a former allocation of unknown version " + version);
+            throw in.malformed("former allocation row has unknown version " + version);
         }
         int flags = in.u8();
         if ((flags & ~FLAGS_KNOWN) != 0) {
-            throw in.malformed("row of a former allocation with unknown flags " + flags);
+            throw in.malformed("former allocation row has unknown flags " + flags);
         }
         String subscriber = in.string(AllocationRow.SUBSCRIBER_BYTES_MAX);
         byte[] duid = (flags & HAS_DUID) != 0 ? in.raw(in.u8()) : NOTHING;
@@ -132,7 +135,10 @@ public record FormerRow(
         return row;
     }
 
-    /** Quick look at the flags of a value that is no allocation: true if the subscriber index leads to it. */
+    /**
+     * Returns true if the previous holder may reclaim the unit, in which case the row is indexed by subscriber. Reads
+     * only the flags of the value, which must not be an allocation.
+     */
     static boolean isForItsOwner(byte[] value) {
         return (value[1] >>> KIND_SHIFT & 0x03) <= Kind.YIELDING.ordinal();
     }

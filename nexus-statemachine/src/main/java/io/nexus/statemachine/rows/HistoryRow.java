@@ -8,8 +8,8 @@ import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.Identity;
 
 /**
- * Value of a HISTORY row: the holder of a unit until the time in the key. Written once, when an allocation ends; 27
- * bytes for a subscriber id of 13 characters with a MAC.
+ * Value of a HISTORY row: the holder of a unit until the time in the key. The row is written once, when an allocation
+ * ends, and takes 27 bytes for a subscriber id of 13 characters with a MAC.
  *
  * <pre>
  * +---------+-------+--------------------------------+---------+------------------------+------------+
@@ -18,13 +18,13 @@ import io.nexus.statemachine.model.Identity;
  * | [gateway: vint length, UTF-8]   | [circuit: vint length, UTF-8]     | held ms: vint | [reason u8]  |
  * +---------------------------------+-----------------------------------+---------------+--------------+
  * flags: bits 0-1 {@link AllocType} code, bit 2 has mac, bit 3 has duid, bit 4 has iaid, bits 5-6 {@link EndReason},
- * bit 7 has gateway and circuit. In version 2 the reason is the last byte, for those that two bits cannot tell.
+ * bit 7 has gateway and circuit. In version 2 the reason is the last byte, for codes that exceed two bits.
  * </pre>
  *
  * @param mac six octets, or empty
  * @param heldMillis how long the holder had the unit at this attachment; positive
  */
-@SuppressWarnings("ArrayRecordComponent") // mac: compared by content only in tests
+@SuppressWarnings("ArrayRecordComponent") // only tests compare the MAC by content
 public record HistoryRow(
         EndReason reason, AllocType type, Identity owner, byte[] mac, Attachment attachment, long heldMillis) {
     private static final int VERSION = 1;
@@ -95,17 +95,20 @@ public record HistoryRow(
         int code = in.u8();
         EndReason[] reasons = EndReason.values();
         if (code <= REASON_MASK || code >= reasons.length) {
-            throw in.malformed("history row of unknown reason " + code);
+            throw in.malformed("history row has unknown reason " + code);
         }
         return reasons[code];
     }
 
-    /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if it is no such row. */
+    /**
+     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if
+     * the value is invalid.
+     */
     public static HistoryRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
         if (version != VERSION && version != VERSION_WITH_REASON) {
-            throw in.malformed("history row of unknown version " + version);
+            throw in.malformed("history row has unknown version " + version);
         }
         int flags = in.u8();
         String subscriber = in.string(AllocationRow.SUBSCRIBER_BYTES_MAX);

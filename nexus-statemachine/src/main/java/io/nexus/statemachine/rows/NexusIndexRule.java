@@ -20,7 +20,7 @@ public final class NexusIndexRule implements IndexRule {
         }
     }
 
-    /** A damaged row counts if its flags say so; the digest will not fit in any case. */
+    /** Decides by the flags alone, even for a corrupt row, which the digest check detects in any case. */
     @Override
     public boolean isLive(byte[] key, byte[] value) {
         return RowKeys.isAllocation(key) && UnitRow.isAllocation(value);

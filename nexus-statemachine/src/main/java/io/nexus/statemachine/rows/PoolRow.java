@@ -7,12 +7,12 @@ import io.nexus.statemachine.model.PoolEntry;
 import java.nio.ByteBuffer;
 
 /**
- * Value of a POOL row: a pool instance as its segment knows it. Stays after the end of the instance, sealed, so that a
- * late command cannot open it again.
+ * Value of a POOL row: the segment's definition of a pool instance. After the instance is deleted, the row remains and
+ * is marked as sealed, so that a delayed command cannot reopen the instance.
  *
  * <pre>
  * +---------+----------------------------+----------------------------+-----------------------------------+
- * | version | flags: 1 sealed, 2 forgot  | [history from ms: u64]     | entry, see {@link PoolEntryCodec} |
+ * | version | flags: 1 sealed, 2 history | [history from ms: u64]     | entry, see {@link PoolEntryCodec} |
  * +---------+----------------------------+----------------------------+-----------------------------------+
  * </pre>
  *
@@ -55,16 +55,18 @@ public record PoolRow(PoolEntry entry, boolean sealed, long historyFromMillis) {
                 .toByteArray();
     }
 
-    /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} if it is no such row. */
+    /**
+     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytes} if the value is invalid.
+     */
     public static PoolRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
         if (version != VERSION) {
-            throw in.malformed("pool row of unknown version " + version);
+            throw in.malformed("pool row has unknown version " + version);
         }
         int flags = in.u8();
         if ((flags & ~(SEALED | HAS_HISTORY_START)) != 0) {
-            throw in.malformed("pool row with unknown flags " + flags);
+            throw in.malformed("pool row has unknown flags " + flags);
         }
         boolean hasHistoryStart = (flags & HAS_HISTORY_START) != 0;
         long historyFromMillis = hasHistoryStart ? in.u64() : 0;

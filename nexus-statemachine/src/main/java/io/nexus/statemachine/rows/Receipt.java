@@ -13,7 +13,7 @@ import java.util.Set;
 /**
  * The stored result of a {@link DedupCommand.Once}. Durable format: {@code fingerprint u32, outcome bytes}.
  *
- * @param fingerprint of the request that produced the outcome
+ * @param fingerprint the fingerprint of the request that produced the outcome
  */
 public record Receipt(int fingerprint, Outcome outcome) {
     /** A caller sends the same command id again after these rejections and expects a new decision. */
@@ -25,12 +25,15 @@ public record Receipt(int fingerprint, Outcome outcome) {
             Reason.POOL_SEALED,
             Reason.REQUEST_ID_REUSED);
 
-    /** True if retries must get this outcome. The rule decides which rows exist, so it is part of the durable format. */
+    /**
+     * Returns true if retries must receive this outcome. This rule decides which rows exist, so it is part of the
+     * durable format.
+     */
     public static boolean isFinal(Outcome outcome) {
         return !(outcome instanceof Rejected rejected && TRANSIENT.contains(rejected.reason()));
     }
 
-    /** The rejection of a retry whose first attempt the engine may have forgotten. */
+    /** Returns the rejection for a retry whose first attempt the engine may have forgotten. */
     public static Rejected expired(long ageMillis, long windowMillis) {
         return Rejected.because(
                 Reason.RETRY_EXPIRED,
@@ -40,7 +43,7 @@ public record Receipt(int fingerprint, Outcome outcome) {
                 windowMillis);
     }
 
-    /** The answer to a command that has the id of this receipt. */
+    /** Returns the stored outcome for a retry, or a rejection if a different request reuses the id. */
     public Outcome replay(DedupCommand.Once once) {
         return once.fingerprint() == fingerprint
                 ? new Outcome.Replayed(outcome)
@@ -51,7 +54,7 @@ public record Receipt(int fingerprint, Outcome outcome) {
         return writer.u32(Integer.toUnsignedLong(fingerprint)).bytes(OutcomeCodec.encode(outcome));
     }
 
-    /** Throws {@link io.nexus.statemachine.codec.MalformedBytes}. */
+    /** Reads a receipt, or throws {@link io.nexus.statemachine.codec.MalformedBytes} if the input is malformed. */
     public static Receipt read(ByteReader reader) {
         return new Receipt((int) reader.u32(), OutcomeCodec.decode(ByteBuffer.wrap(reader.bytes())));
     }

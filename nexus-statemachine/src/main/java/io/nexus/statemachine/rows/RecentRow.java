@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Value of a RECENT row: the commands of one step whose answers cannot be told from the allocations themselves, kept
- * for the deduplication window so that a late repetition gets the first answer and does nothing.
+ * Value of a RECENT row: the commands of one change set whose responses cannot be derived from the allocation rows. The
+ * row is kept for the deduplication window, so that a late retry receives the original response and has no effect.
  *
  * <pre>
  * +---------+----------------+-------------+------------+
@@ -24,7 +24,7 @@ import java.util.List;
  *   ended       | instance: vint | unit: vint | allocation row: vint length, bytes |
  * </pre>
  *
- * @param clockMillis the state's clock at the step
+ * @param clockMillis the state machine time of the change set
  */
 public record RecentRow(long clockMillis, List<Entry> entries) {
     private static final int VERSION = 1;
@@ -41,16 +41,17 @@ public record RecentRow(long clockMillis, List<Entry> entries) {
         entries = List.copyOf(entries);
     }
 
-    /** One remembered decision. */
+    /** The recorded outcome of one command. */
     public sealed interface Entry {
         /** Returns the ids of the commands whose original response this entry records. */
         long[] commandIds();
     }
 
     /**
-     * A release that freed an allocation. Answers itself and the command that had made the allocation.
+     * A release that freed an allocation. The entry deduplicates both the release and the command that created the
+     * allocation.
      *
-     * @param body fingerprint of the command, to tell a reused id
+     * @param body the command's fingerprint, which detects a reused id
      */
     public record Released(long commandId, int body, Ended ended) implements Entry {
         @Override
@@ -72,7 +73,7 @@ public record RecentRow(long clockMillis, List<Entry> entries) {
         }
     }
 
-    /** A lease that ended. Answers the command that had made the allocation. */
+    /** An expired lease. The entry deduplicates the command that created the allocation. */
     public record Expired(Ended ended) implements Entry {
         @Override
         public long[] commandIds() {
@@ -93,10 +94,10 @@ public record RecentRow(long clockMillis, List<Entry> entries) {
     }
 
     /**
-     * A release of many at once. A repetition must not free what was allocated since.
+     * A bulk release. A retry must not free allocations that were made since.
      *
-     * @param body fingerprint of the command, to tell a reused id
-     * @param count of what it freed
+     * @param body the command's fingerprint, which detects a reused id
+     * @param count the number of allocations freed
      */
     public record Counted(long commandId, int body, long count) implements Entry {
         @Override
@@ -143,12 +144,15 @@ public record RecentRow(long clockMillis, List<Entry> entries) {
         out.vint(ended.instance & 0xffff_ffffL).vint(ended.unit).bytes(ended.row.encode());
     }
 
-    /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if it is no such row. */
+    /**
+     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if
+     * the value is invalid.
+     */
     public static RecentRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
         if (version != VERSION) {
-            throw in.malformed("recent row of unknown version " + version);
+            throw in.malformed("recent row has unknown version " + version);
         }
         long clockMillis = in.vint();
         int count = in.count(ENTRY_BYTES_MIN);
@@ -169,7 +173,7 @@ public record RecentRow(long clockMillis, List<Entry> entries) {
             case REPEATED -> new Repeated(in.u64(), in.u64());
             case COUNTED -> new Counted(in.u64(), (int) in.u32(), in.vint());
             case ANSWERED -> new Answered(in.u64(), Receipt.read(in));
-            default -> throw in.malformed("recent row with an entry of unknown kind " + kind);
+            default -> throw in.malformed("recent row with an entry has unknown kind " + kind);
         };
     }
 

@@ -14,9 +14,9 @@ import io.nexus.statemachine.storage.RowReader;
  * +---------+-----------------+---------+--------------+------------------+---------------+
  * </pre>
  *
- * @param incarnation that it began with
+ * @param incarnation the incarnation with which the recovery began
  * @param settled false while new allocations are blocked
- * @param adopted allocations of other copies that were entered
+ * @param adopted allocations from other replicas that were added to the segment
  * @param quarantined addresses from other replicas that are quarantined because their holder has another one
  * @param collided allocations from other replicas whose address has a different holder
  */
@@ -40,12 +40,14 @@ public record RecoveryRow(int incarnation, boolean settled, long adopted, long q
                 .toByteArray();
     }
 
-    /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} if it is no such row. */
+    /**
+     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytes} if the value is invalid.
+     */
     public static RecoveryRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
         if (version != VERSION) {
-            throw in.malformed("recovery row of unknown version " + version);
+            throw in.malformed("recovery row has unknown version " + version);
         }
         RecoveryRow row = new RecoveryRow((int) in.u32(), in.bool(), in.vint(), in.vint(), in.vint());
         in.end();

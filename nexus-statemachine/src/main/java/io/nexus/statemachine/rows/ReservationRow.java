@@ -5,8 +5,8 @@ import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.model.Claimant;
 
 /**
- * Value of a RESERVATION row: the claimant for which a unit is reserved. Once that is over the same value is a
- * PAST_RESERVATION row, whose key says until when it was.
+ * Value of a RESERVATION row: the claimant for which a unit is reserved. When the reservation ends, the same value
+ * moves to a PAST_RESERVATION row, whose key contains the end time.
  *
  * <pre>
  * +---------+----------+--------------------------+----------------+
@@ -14,7 +14,7 @@ import io.nexus.statemachine.model.Claimant;
  * +---------+----------+--------------------------+----------------+
  * </pre>
  *
- * @param sinceMillis 0: it is not known, as of a row of version 1, which does not say it
+ * @param sinceMillis the start of the reservation, or 0 if unknown because a version 1 row does not store it
  */
 public record ReservationRow(Claimant claimant, long sinceMillis) {
     private static final int VERSION_WITHOUT_SINCE = 1;
@@ -30,16 +30,18 @@ public record ReservationRow(Claimant claimant, long sinceMillis) {
                 .toByteArray();
     }
 
-    /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} if it is no such row. */
+    /**
+     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytes} if the value is invalid.
+     */
     public static ReservationRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
         if (version != VERSION && version != VERSION_WITHOUT_SINCE) {
-            throw in.malformed("reservation row of unknown version " + version);
+            throw in.malformed("reservation row has unknown version " + version);
         }
         int kind = in.u8();
         if (kind >= Claimant.Kind.values().length) {
-            throw in.malformed("reservation of unknown kind " + kind);
+            throw in.malformed("reservation has unknown kind " + kind);
         }
         Claimant claimant = new Claimant(Claimant.Kind.values()[kind], in.string(NAME_BYTES_MAX));
         long sinceMillis = version == VERSION ? in.vint() : 0;

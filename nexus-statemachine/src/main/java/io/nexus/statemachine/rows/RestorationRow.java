@@ -5,8 +5,8 @@ import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.model.Restoration;
 
 /**
- * Value of a RESTORATION row: the progress of a pool instance's restore. Stays, so that the same backup is
- * never entered twice.
+ * Value of a RESTORATION row: the progress of a pool instance's restore. The row remains after the restore, so that the
+ * same backup is never applied twice.
  *
  * <pre>
  * +---------+------------+-----------+-------+--------------+---------------+
@@ -28,17 +28,20 @@ public record RestorationRow(Restoration restoration) {
                 .toByteArray();
     }
 
-    /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if it is no such row. */
+    /**
+     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if
+     * the value is invalid.
+     */
     public static RestorationRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
         if (version != VERSION) {
-            throw in.malformed("restoration row of unknown version " + version);
+            throw in.malformed("restoration row has unknown version " + version);
         }
         long backup = in.u64();
         int stage = in.u8();
         if (stage >= Restoration.Stage.values().length) {
-            throw in.malformed("restoration of unknown stage " + stage);
+            throw in.malformed("restoration has unknown stage " + stage);
         }
         Restoration restoration =
                 new Restoration(backup, Restoration.Stage.values()[stage], in.bool(), in.vint(), in.vint());

@@ -3,8 +3,8 @@ package io.nexus.statemachine.rows;
 import java.util.Arrays;
 
 /**
- * Builds and takes apart the keys of rows; see the drawing in the package description. Instances and units are
- * unsigned 32-bit numbers; instances travel as int, units as long from 0 to 2^32-1.
+ * Builds and parses row keys; the package description shows their layout. Pool instances and units are unsigned 32-bit
+ * numbers. An instance is passed as an int, and a unit as a long from 0 to 2^32-1.
  */
 public final class RowKeys {
     public static final byte POOL = 0x01;
@@ -44,9 +44,9 @@ public final class RowKeys {
     }
 
     /**
-     * One allocation.
+     * Returns the key of a unit's ALLOCATION row.
      *
-     * @param unit 0 to 2^32-1
+     * @param unit the unit, from 0 to 2^32-1
      */
     public static byte[] allocation(int instance, long unit) {
         if (unit < 0 || unit > UNIT_MAX) {
@@ -96,12 +96,12 @@ public final class RowKeys {
 
     /* --------------- prefixes to scan --------------- */
 
-    /** All rows of a kind. */
+    /** Returns the key prefix of all rows of a kind. */
     public static byte[] allOf(byte kind) {
         return new byte[] {kind};
     }
 
-    /** All allocations of a pool instance, in order of their units. */
+    /** Returns the key prefix of a pool instance's ALLOCATION rows, which sort by unit. */
     public static byte[] allocationsOf(int instance) {
         return ofInstance(ALLOCATION, instance, INSTANCE_KEY_BYTES);
     }
@@ -113,7 +113,7 @@ public final class RowKeys {
         return key;
     }
 
-    /** One reserved unit. */
+    /** Returns the key of a unit's RESERVATION row. */
     public static byte[] reservation(int instance, long unit) {
         byte[] key = allocation(instance, unit);
         key[0] = RESERVATION;
@@ -149,14 +149,14 @@ public final class RowKeys {
         return ofInstance(RESTORATION, instance, INSTANCE_KEY_BYTES);
     }
 
-    /** All reservations of a pool instance, in order of their units. */
+    /** Returns the key prefix of a pool instance's reservations, which sort by unit. */
     public static byte[] reservationsOf(int instance) {
         return ofInstance(RESERVATION, instance, INSTANCE_KEY_BYTES);
     }
 
     /* --------------- parsing --------------- */
 
-    /** The first byte: one of the constants above, or a kind that this version does not know. */
+    /** Returns the key's first byte, which is one of the constants above or a kind unknown to this version. */
     public static byte kind(byte[] key) {
         if (key.length == 0) {
             throw new IllegalArgumentException("empty row key");
@@ -177,7 +177,7 @@ public final class RowKeys {
         return Arrays.copyOf(key, LONG_KEY_BYTES);
     }
 
-    /** True if both are HISTORY keys, or PAST_RESERVATION keys, of one unit. */
+    /** Returns true if both keys are HISTORY keys, or both are PAST_RESERVATION keys, of the same unit. */
     public static boolean isOfOneUnit(byte[] key, byte[] other) {
         return key.length == HISTORY_KEY_BYTES
                 && other.length == HISTORY_KEY_BYTES

@@ -6,7 +6,7 @@ import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.codec.IdentityCodec;
 import io.nexus.statemachine.model.Identity;
 
-/** Keys of the rows of pool groups; see the drawing in the package description. */
+/** Builds and parses the keys of pool group rows; the package description shows their layout. */
 public final class SeatKeys {
     private static final int GROUP_KEY_BYTES = 5;
     private static final byte[] NOTHING = {};
@@ -31,7 +31,7 @@ public final class SeatKeys {
                 .toByteArray();
     }
 
-    /** False for the row with a group's revision. */
+    /** Returns true for the key of a binding, and false for any other key, including that of a group's revision. */
     public static boolean isSeat(byte[] key) {
         return key.length > GROUP_KEY_BYTES && RowKeys.kind(key) == RowKeys.SEAT;
     }

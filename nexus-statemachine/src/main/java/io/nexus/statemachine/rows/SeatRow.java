@@ -7,8 +7,8 @@ import io.nexus.statemachine.model.Allocation;
 import java.nio.ByteBuffer;
 
 /**
- * Value of a SEAT row in the home of a pool group: a binding ("seat") to an allocation in another segment,
- * as it was when the holder claimed it.
+ * Value of a SEAT row in a pool group's home segment. It binds a holder to an allocation in another segment, and stores
+ * that allocation as it was when the holder claimed it.
  *
  * <pre>
  * +---------+---------------------------------------------+
@@ -26,12 +26,14 @@ public record SeatRow(Allocation claimed) {
                 .toByteArray();
     }
 
-    /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} if it is no such row. */
+    /**
+     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytes} if the value is invalid.
+     */
     public static SeatRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
         if (version != VERSION) {
-            throw in.malformed("seat row of unknown version " + version);
+            throw in.malformed("pool group binding row has unknown version " + version);
         }
         return new SeatRow(AllocationCodec.decode(ByteBuffer.wrap(value, 1, value.length - 1)));
     }

@@ -21,7 +21,10 @@ public final class SegmentPool {
         this.catalogueEntry = catalogueEntry;
     }
 
-    /** To be asked for only after a row of the pool was read. */
+    /**
+     * Returns the pool's definition. Call this only after reading a row of the pool, so that the definition is at least
+     * as new as that row.
+     */
     public PoolEntry entry() {
         PoolEntry entry = storedEntry;
         if (entry == null) {

@@ -4,8 +4,9 @@ import io.nexus.crdt.Digest;
 import java.nio.charset.StandardCharsets;
 
 /**
- * 64-bit hash of a subscriber id, the key of the index by subscriber: part of the durable format, its test vectors
- * must never change. Two ids may share a hash: index readers must compare the ids.
+ * Computes the 64-bit hash of a subscriber id, which is the key of the subscriber index. The hash is part of the
+ * durable format, so its test vectors must never change. Two ids may share a hash, so index readers must compare the
+ * ids.
  */
 public final class SubscriberHash {
     private static final byte[] NOTHING = new byte[0];

@@ -4,8 +4,8 @@ import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.model.Identity;
 
 /**
- * Value of an ALLOCATION row: the state of one unit, which is either allocated or not yet free after a release. A
- * free unit has no row. Both forms have the same header:
+ * Value of an ALLOCATION row: the state of one unit, which is either allocated or not yet free after a release. A free
+ * unit has no row. Both forms have the same header:
  *
  * <pre>
  * +---------+-------+--------------------------------+
@@ -14,8 +14,8 @@ import io.nexus.statemachine.model.Identity;
  * flags: bits 0-1 are 0 for a {@link FormerRow}, else the type of an {@link AllocationRow}.
  * </pre>
  *
- * <p>One key for both, so that a release and a return write one row and no index entry: the subscriber index leads to
- * what a subscriber has and to what it may come back to.
+ * <p>Both forms share one key, so releasing or reclaiming a unit writes one row and no index entry. The subscriber
+ * index covers both a subscriber's allocations and the units that it may reclaim.
  */
 public sealed interface UnitRow permits AllocationRow, FormerRow {
     int VERSION = 2;
@@ -23,7 +23,7 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
     int VERSION_MOVED = 3;
     /** The format version of a lease renewed for less than its remaining time. */
     int VERSION_KEPT = 4;
-    /** Of a lease with an access line or RADIUS sessions. */
+    /** The format version of a lease with an access line or RADIUS sessions. */
     int VERSION_SESSIONS = 5;
 
     int TYPE_MASK = 0x03;
@@ -32,12 +32,15 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
     /** Returns the current or previous holder. */
     Identity owner();
 
-    /** Odd for an allocation, even after its end. */
+    /** Returns the causal length, which is odd while the unit is allocated and even after the allocation has ended. */
     int causalLength();
 
     byte[] encode();
 
-    /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if it is no such row. */
+    /**
+     * Decodes a row value, or throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if
+     * the value is invalid.
+     */
     static UnitRow decode(byte[] value) {
         return isAllocation(value) ? AllocationRow.decode(value) : FormerRow.decode(value);
     }
@@ -47,7 +50,7 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
         if (version < VERSION || version > VERSION_SESSIONS) {
-            throw in.malformed("row of a unit of unknown version " + version);
+            throw in.malformed("unit row has unknown version " + version);
         }
         in.u8();
         return in.bytes(AllocationRow.SUBSCRIBER_BYTES_MAX);
@@ -58,7 +61,7 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
         return value.length > 1 && (value[1] & TYPE_MASK) != 0;
     }
 
-    /** True if the caller said where the subscriber is attached. Looks at the flags only. */
+    /** Returns true if the allocation records the BNG and circuit of its subscriber. Reads only the flags. */
     static boolean hasAttachment(byte[] value) {
         return value.length > 1 && (value[1] & HAS_ATTACHMENT) != 0;
     }

@@ -1,6 +1,6 @@
 /**
- * The rows of a segment as they lie in the store and travel in the feed: keys, values and what the store indexes.
- * Stateless functions and immutable records: any thread may use them.
+ * Defines the keys, values and indexing of a segment's rows, which have the same format in the store and in the feed.
+ * The package consists of stateless functions and immutable records that any thread may use.
  *
  * <pre>
  * key (big-endian, so that rows sort by kind, then pool instance, then unit)      value (leading byte: version)
@@ -27,7 +27,7 @@
  * +------+---------------+
  * | 0x1A | instance u32  |                RESTORATION {@link io.nexus.statemachine.rows.RestorationRow}
  * +------+---------------+
- * | 0x13 | group u32     |                REVISION    of a pool group whose home this is, u32
+ * | 0x13 | group u32     |                REVISION    of a pool group, in its home segment, u32
  * +------+---------------+--------------+
  * | 0x13 | group u32     | owner 16 B   | SEAT        {@link io.nexus.statemachine.rows.SeatRow}
  * +------+---------------+--------------+

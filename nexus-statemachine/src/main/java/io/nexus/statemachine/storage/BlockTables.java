@@ -15,7 +15,7 @@ final class BlockTables {
 
     private BlockTables() {}
 
-    /** Owned by the caller, who closes it after the database. */
+    /** Creates a block cache. The caller must close it after closing the database. */
     static Cache cache(long bytes) {
         return new LRUCache(bytes, CACHE_SHARD_BITS);
     }

@@ -9,6 +9,6 @@ import java.util.List;
  */
 @FunctionalInterface
 public interface CommitListener {
-    /** @param updates not to be modified */
+    /** Reports one commit. The listener must not modify the updates. */
     void onCommit(Position after, List<RowUpdate> updates);
 }

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Keys as they lie on disk, big-endian so that they sort by number:
+ * Builds the on-disk keys of the segment database. Numbers are big-endian so that keys sort numerically:
  *
  * <pre>
  * rows         [segment u16][generation u16][row key]
@@ -12,7 +12,7 @@ import java.util.Arrays;
  * positions    [segment u16]
  * </pre>
  *
- * Part of the durable format.
+ * This layout is part of the durable format.
  */
 final class DiskKeys {
     static final int HASH_BYTES = 8;
@@ -20,7 +20,7 @@ final class DiskKeys {
 
     private DiskKeys() {}
 
-    /** Segment and generation as one number, in key order. */
+    /** Packs segment and generation into one number that sorts in key order. */
     static int prefix(int segment, int generation) {
         return segment << 16 | generation;
     }
@@ -32,7 +32,11 @@ final class DiskKeys {
                 .array();
     }
 
-    /** @param rowKey see {@link #row} */
+    /**
+     * Returns the key of a subscriber index entry.
+     *
+     * @param rowKey the row's on-disk key, as returned by {@link #row}
+     */
     static byte[] subscriber(long hash, byte[] rowKey) {
         return ByteBuffer.allocate(HASH_BYTES + rowKey.length)
                 .putLong(hash)
@@ -48,7 +52,7 @@ final class DiskKeys {
         return ByteBuffer.wrap(positionKey).getShort() & 0xffff;
     }
 
-    /** The first key after all that start with this one; empty if there is none such. */
+    /** Returns the smallest key that is greater than all keys with this prefix, or an empty array if none exists. */
     static byte[] upperBound(byte[] start) {
         for (int i = start.length - 1; i >= 0; i--) {
             if (start[i] != (byte) 0xff) {

@@ -43,7 +43,7 @@ final class HeapIndex {
     /**
      * An entry of the index.
      *
-     * @param rowKey as it lies on disk, with segment and generation; not to be modified
+     * @param rowKey the row's on-disk key, including segment and generation; must not be modified
      */
     @SuppressWarnings("ArrayRecordComponent")
     record Entry(long hash, byte[] rowKey) {}
@@ -65,7 +65,7 @@ final class HeapIndex {
         return found;
     }
 
-    /** True if the entry should be here and is not. */
+    /** Returns true if the entry's part is resident but does not contain the entry. */
     boolean lacks(Entry entry) {
         List<byte[]> found = find(entry.hash);
         return found != null && found.stream().noneMatch(rowKey -> Arrays.equals(rowKey, entry.rowKey));
@@ -102,7 +102,7 @@ final class HeapIndex {
 
     /** Reads the current on-disk entries in an inclusive, unsigned hash range. */
     interface Disk {
-        /** @return false if the store is closed */
+        /** Passes the entries to the consumer. Returns false if the store is closed. */
         boolean read(long from, long to, Consumer<Entry> entries);
     }
 

@@ -17,7 +17,7 @@ final class HeapIndexLoader {
     private final HeapIndex index;
     private final HeapIndex.Disk disk;
     private final AtomicBoolean busy = new AtomicBoolean();
-    /* Owned by the thread that set busy. */
+    /* Only the thread that set the busy flag accesses the fields below. */
     private int nextPart;
     private long entries;
 

@@ -19,7 +19,7 @@ final class HeapIndexPart {
     private final AtomicLong bytesLeft;
     private State state = State.ABSENT;
     private int[] hashes = {};
-    /** 0: the slot is free. */
+    /** The row id in each slot; 0 marks a free slot. */
     private long[] rowIds = {};
 
     private int size;
@@ -34,7 +34,9 @@ final class HeapIndexPart {
 
     private record Change(boolean isNew, int hash, long rowId) {}
 
-    /** @param bytesLeft for all parts together */
+    /**
+     * @param bytesLeft the remaining memory budget, which all parts share
+     */
     HeapIndexPart(AtomicLong bytesLeft) {
         this.bytesLeft = bytesLeft;
     }
@@ -118,7 +120,7 @@ final class HeapIndexPart {
 
     /* --------------- slots --------------- */
 
-    /** Where the entry is, or would be. */
+    /** Returns the slot that holds the entry, or the free slot into which it would be inserted. */
     private int slotOf(int hash, long rowId) {
         int slot = homeSlot(hash);
         while (rowIds[slot] != 0 && (rowIds[slot] != rowId || hashes[slot] != hash)) {
@@ -127,7 +129,7 @@ final class HeapIndexPart {
         return slot;
     }
 
-    /** Maps hashes to slots in hash order. */
+    /** Returns the first slot to probe for a hash. The mapping preserves the order of hashes. */
     private int homeSlot(int hash) {
         return (int) ((hash & 0xffff_ffffL) * rowIds.length >>> Integer.SIZE);
     }
@@ -140,7 +142,7 @@ final class HeapIndexPart {
         return to >= from ? to - from : to - from + rowIds.length;
     }
 
-    /** Returns false, after evicting the part, if the memory limit is reached. */
+    /** Enlarges the table. If that would exceed the memory limit, evicts the part and returns false. */
     private boolean grow() {
         int[] oldHashes = hashes;
         long[] oldRowIds = rowIds;
@@ -195,6 +197,8 @@ final class HeapIndexPart {
     }
 
     /**
+     * Ends the load and replays the writes recorded during it, or evicts the part if the load is incomplete.
+     *
      * @param complete whether every entry that existed at the start was loaded
      */
     synchronized void endLoad(boolean complete) {

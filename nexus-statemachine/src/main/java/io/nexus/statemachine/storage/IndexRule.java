@@ -5,10 +5,10 @@ import java.util.OptionalLong;
 /** Tells the store which rows to index by subscriber and which to count. Pure; called by the writer and by scans. */
 @FunctionalInterface
 public interface IndexRule {
-    /** Hash of the subscriber if the row is to be found by it, empty for every other row, also for one that is damaged. */
+    /** Returns the subscriber hash under which the row is indexed, or empty if the row is not indexed or is corrupt. */
     OptionalLong subscriberHash(byte[] key, byte[] value);
 
-    /** True if the row is an allocation, one of those that a position counts. */
+    /** Returns true if the row is an allocation and therefore counts towards a position's live count. */
     default boolean isLive(byte[] key, byte[] value) {
         return subscriberHash(key, value).isPresent();
     }

@@ -8,7 +8,9 @@ final class NativeResources {
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private final String name;
 
-    /** @param name of the database, for the error message */
+    /**
+     * @param name the database's name in error messages
+     */
     NativeResources(String name) {
         this.name = name;
     }
@@ -18,7 +20,7 @@ final class NativeResources {
         return resource;
     }
 
-    /** Closes all of them even if one fails, so that a failed last sync does not leave the database locked. */
+    /** Closes every resource even if one fails, so that a failed final sync does not leave the database locked. */
     void close() {
         StorageFailure failure = null;
         while (!resources.isEmpty()) {

@@ -4,7 +4,7 @@ package io.nexus.statemachine.storage;
 public interface NodeRows {
     RowReader segment(int segment);
 
-    /** All rows found by a subscriber hash in all segments: the segment number and the row. */
+    /** Visits the rows of all segments that are indexed under this subscriber hash. */
     void holdings(long subscriberHash, HoldingVisitor visitor);
 
     /**

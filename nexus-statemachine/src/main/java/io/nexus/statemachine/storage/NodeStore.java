@@ -3,11 +3,11 @@ package io.nexus.statemachine.storage;
 import java.util.List;
 
 /**
- * Everything a node stores: one database for all segments, so that one flush serves every group and one seek finds
- * all allocations of a subscriber. Thread-safe; calls may block on disk.
+ * A node's store for all of its segments. They share one database, so that one flush serves every Raft group and one
+ * seek finds all allocations of a subscriber. Thread-safe; calls may block on disk.
  */
 public interface NodeStore extends NodeRows, AutoCloseable {
-    /** The segment's store; the same object for each call. */
+    /** Returns the segment's store. Repeated calls return the same object. */
     @Override
     SegmentStore segment(int segment);
 
@@ -32,10 +32,10 @@ public interface NodeStore extends NodeRows, AutoCloseable {
     /** Sets the commit listener, replacing any previous one. */
     void listen(CommitListener commits);
 
-    /** For the metrics; may take a millisecond. */
+    /** Returns statistics for the metrics. The call may take a millisecond. */
     StoreFigures figures();
 
-    /** Share of the subscriber index, 0 to 1, that is in memory. */
+    /** Returns the fraction of the subscriber index that is in memory, from 0 to 1. */
     default double subscribersInMemory() {
         return 1;
     }

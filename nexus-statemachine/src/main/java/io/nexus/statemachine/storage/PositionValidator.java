@@ -38,7 +38,7 @@ final class PositionValidator {
         Position from = Objects.requireNonNull(current);
         Invariant.check(
                 index > from.index() && term >= from.term() && clockMillis >= from.clockMillis(),
-                "%s cannot go to term %s, index %s, clock %s",
+                "%s cannot advance to term %s, index %s, clock %s",
                 from,
                 term,
                 index,
@@ -61,7 +61,7 @@ final class PositionValidator {
     static Position checkInstall(int segment, @Nullable Position current, Position installed) {
         if (installed.stream() != segment || (current != null && !isNotBehind(current, installed))) {
             throw new IllegalArgumentException(
-                    "segment " + segment + " is at " + current + ", cannot take " + installed);
+                    "segment " + segment + " is at " + current + " and cannot install position " + installed);
         }
         return current != null && installed.sameBranch(current) && installed.index() < current.index()
                 ? installed.atLog(current.term(), current.index(), current.clockMillis())
@@ -75,8 +75,8 @@ final class PositionValidator {
     }
 
     /**
-     * The rows with their values before. A row that is changed twice is one update; a row that is deleted though it is
-     * not there is none.
+     * Pairs the changed rows with their previous values. Several changes to one row collapse into one update, and
+     * deleting a row that does not exist produces no update.
      */
     static List<RowUpdate> updates(List<RowChange> rows, Reader reader) {
         Map<ByteBuffer, RowChange> last = new LinkedHashMap<>();
@@ -101,7 +101,7 @@ final class PositionValidator {
 
     @FunctionalInterface
     interface Reader {
-        /** The rows' values by position, null for those that are not there. */
+        /** Returns the rows' values in the order of the keys, with null for each missing row. */
         List<byte @Nullable []> get(List<byte[]> keys);
     }
 }

@@ -31,7 +31,7 @@ final class RecordDatabase implements AutoCloseable {
     private final ReadOptions readOptions;
     private final WalSyncer walSyncer;
 
-    /** Visits rows until it says false. */
+    /** Receives the rows of a scan and returns false to stop it. */
     @FunctionalInterface
     interface Visitor {
         boolean row(byte[] key, byte[] value);
@@ -111,7 +111,7 @@ final class RecordDatabase implements AutoCloseable {
         }
     }
 
-    /** Visits the rows from this key on that share its kind byte. */
+    /** Visits the rows that have the same kind byte as {@code from}, starting at that key. */
     void scan(byte[] from, Visitor visitor) {
         guard.enter();
         try (RocksIterator rows = db.newIterator(readOptions)) {

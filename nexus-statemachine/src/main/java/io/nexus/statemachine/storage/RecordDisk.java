@@ -6,7 +6,7 @@ import java.util.List;
 
 /** A {@link RecordStore} that also persists conflicts and the state of the node's last run. */
 public interface RecordDisk extends RecordStore, AutoCloseable {
-    /** Returns the last saved run state; incarnation 0, not clean and not whole if none was saved. */
+    /** Returns the last saved run state. If none was saved, the incarnation is 0 and both flags are false. */
     RecordLife life();
 
     /** Saves the run state durably. Call before an incarnation's first write and at a clean shutdown. */

@@ -8,17 +8,18 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Keys of the records' database, one byte of kind first, numbers big-endian so that they sort:
+ * Builds the keys of the record database. The first byte gives the row kind, and numbers are big-endian so that keys
+ * sort numerically:
  *
  * <pre>
  * r [record key]              the current revision
- * d [origin 24][seq u64]      the key of the record whose current revision this write is
+ * d [origin 24][seq u64]      the key of the record whose current revision has this dot
  * t [record key]              the current revision is a tombstone
  * c [number u64]              a conflict
  * m [name]                    format, state, life
  * </pre>
  *
- * Part of the durable format.
+ * This layout is part of the durable format.
  */
 final class RecordKeys {
     static final byte[] FORMAT = meta("format");
@@ -40,7 +41,7 @@ final class RecordKeys {
         return ByteBuffer.allocate(1 + bytes.length).put(kind).put(bytes).array();
     }
 
-    /** The record's key of a key of kind r or t. */
+    /** Extracts the record key from a database key of kind {@code r} or {@code t}. */
     static String text(byte[] key) {
         return new String(key, 1, key.length - 1, StandardCharsets.UTF_8);
     }
@@ -58,7 +59,7 @@ final class RecordKeys {
                 .array();
     }
 
-    /** True if both are of one origin. */
+    /** Returns true if both dot keys belong to the same origin. */
     static boolean sameOrigin(byte[] dot, byte[] other) {
         int length = other.length - 8;
         return dot.length == other.length && Arrays.equals(dot, 0, length, other, 0, length);

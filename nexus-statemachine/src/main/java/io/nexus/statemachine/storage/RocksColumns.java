@@ -69,7 +69,7 @@ final class RocksColumns {
     private final RareRowCounter rareRows = new RareRowCounter();
     /** Options for reading the latest data by full key. */
     final ReadOptions latest;
-    /** Iterations within one subscriber. */
+    /** Options for iterating over the latest index entries of one subscriber. */
     final ReadOptions latestBySubscriber;
     /** Options for reads that must not wait for the disk. */
     final ReadOptions cached;
@@ -224,7 +224,8 @@ final class RocksColumns {
     static void loadLibrary(@Nullable Path directory) throws IOException {
         if (directory != null) {
             Files.createDirectories(directory);
-            // Before the first RocksDB class, whose initializer would unpack it to the default place.
+            // This must precede the use of any RocksDB class, whose initializer would unpack the library to the default
+            // directory.
             NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
         }
         RocksDB.loadLibrary();
@@ -237,14 +238,15 @@ final class RocksColumns {
         // would otherwise leave a position without its rows. The Java API has no setter for this option.
         Properties verifiedWals = new Properties();
         verifiedWals.setProperty("track_and_verify_wals", "true");
-        return Objects.requireNonNull(DBOptions.getDBOptionsFromProps(verifiedWals), "RocksDB refuses its options")
+        return Objects.requireNonNull(
+                        DBOptions.getDBOptionsFromProps(verifiedWals), "RocksDB rejected the database options")
                 .setEnv(env)
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
-                // The files then hold rows, index and positions of one moment, and every flush frees the whole WAL.
+                // Atomic flushes keep rows, index and positions consistent, and each one frees the whole WAL.
                 .setAtomicFlush(true)
-                // A power cut may tear the WAL. Its intact prefix is a past state, which Raft or the feed brings
-                // forward.
+                // A power failure may tear the WAL. Its intact prefix is an earlier consistent state, from which Raft
+                // or the feed catches up.
                 .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
                 .setMaxTotalWalSize(2 * options.memtableBytes())
                 .setAvoidFlushDuringShutdown(!options.flushOnClose())

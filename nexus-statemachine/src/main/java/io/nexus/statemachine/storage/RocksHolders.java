@@ -21,8 +21,8 @@ final class RocksHolders implements Holders {
     private @Nullable RocksIterator index;
 
     /**
-     * @param prefix segment and generation, see {@link DiskKeys#prefix}
-     * @param fallback used when index and rows disagree because the index is being repaired
+     * @param prefix supplies the segment and generation, see {@link DiskKeys#prefix}
+     * @param fallback serves the lookup when index and rows disagree because the index is being repaired
      */
     RocksHolders(RocksColumns columns, RocksView view, IntSupplier prefix, Holders fallback) {
         this.columns = columns;

@@ -32,7 +32,7 @@ final class RocksInstall implements SegmentStore.Install {
         checkActive();
         byte[] before = lastKey;
         if (before != null && Arrays.compareUnsigned(before, key) >= 0) {
-            throw new IllegalArgumentException("rows come out of order");
+            throw new IllegalArgumentException("installed rows are not in ascending key order");
         }
         lastKey = key;
         columns.enter();

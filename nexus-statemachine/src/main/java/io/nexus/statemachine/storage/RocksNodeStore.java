@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's store in one RocksDB. Each call writes atomically, through a write-ahead log that {@link WalSyncer} syncs in
- * the background. The death of the process loses no write. A power cut leaves everything up to some call, and loses at
- * most the writes since the last sync.
+ * Implements a node's store in one RocksDB. Each call writes atomically through a write-ahead log, which
+ * {@link WalSyncer} syncs in the background. A process crash loses no write. A power failure preserves a prefix of the
+ * writes and loses at most those since the last sync.
  */
 public final class RocksNodeStore implements NodeStore {
     private static final Logger LOG = LoggerFactory.getLogger(RocksNodeStore.class);
@@ -52,10 +52,10 @@ public final class RocksNodeStore implements NodeStore {
     }
 
     /**
-     * Opens the store, or makes an empty one.
+     * Opens the store, or creates an empty one.
      *
-     * @param directory of the store alone; made if missing
-     * @throws StorageFailure if another process has it, if it is damaged, or if its format is not known
+     * @param directory a directory used only by this store; it is created if missing
+     * @throws StorageFailure if the store is locked by another process, is corrupt or has an unknown format
      */
     public static RocksNodeStore open(Path directory, IndexRule rule, StoreOptions options) {
         return open(
@@ -85,7 +85,7 @@ public final class RocksNodeStore implements NodeStore {
 
     @Override
     public RocksSegmentStore segment(int segment) {
-        Invariant.check(segment >= 0 && segment <= LAST_SEGMENT, "segment %s", segment);
+        Invariant.check(segment >= 0 && segment <= LAST_SEGMENT, "segment %s is out of range", segment);
         return segments.computeIfAbsent(segment, number -> new RocksSegmentStore(number, this, null));
     }
 
@@ -271,7 +271,7 @@ public final class RocksNodeStore implements NodeStore {
                 .log("Opened the store");
     }
 
-    /** False if the store is closed. */
+    /** Reads the on-disk index entries in an inclusive hash range. Returns false if the store is closed. */
     private boolean readIndex(long from, long to, Consumer<HeapIndex.Entry> entries) {
         if (!columns.tryEnter()) {
             return false;
@@ -306,7 +306,7 @@ public final class RocksNodeStore implements NodeStore {
         }
     }
 
-    /** The first prefix that has rows, from this one on. */
+    /** Returns the smallest prefix at or after {@code from} that has rows, or null if there is none. */
     private @Nullable Integer firstPrefix(int from) {
         try (RocksIterator rows = columns.db().newIterator(columns.rows(), columns.latest)) {
             rows.seek(DiskKeys.row(from, new byte[0]));

@@ -22,12 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The records of a node, in a RocksDB of their own. A durable commit syncs the write-ahead log before it returns, since
- * no other log has a node's own writes; {@link WalSyncer} syncs the other commits in the background. A power cut leaves
- * everything up to some commit, all durable ones included. Keys: {@link RecordKeys}.
+ * Stores a node's records in a separate RocksDB, with the key layout of {@link RecordKeys}. A durable commit syncs the
+ * write-ahead log before it returns, because no other log contains the node's own writes. {@link WalSyncer} syncs the
+ * other commits in the background. A power failure preserves a prefix of the commits that includes all durable ones.
  */
 public final class RocksRecordStore implements RecordDisk {
-    /** Conflicts that are kept; the oldest go first. */
+    /** The number of conflicts to retain. The oldest are deleted first. */
     public static final int CONFLICTS_MAX = 10_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(RocksRecordStore.class);
@@ -45,10 +45,10 @@ public final class RocksRecordStore implements RecordDisk {
     }
 
     /**
-     * Opens the store, or makes an empty one.
+     * Opens the store, or creates an empty one.
      *
-     * @param directory of the records alone; made if missing
-     * @throws StorageFailure if another process has it, if it is damaged, or if its format is not known
+     * @param directory a directory used only by this store; it is created if missing
+     * @throws StorageFailure if the store is locked by another process, is corrupt or has an unknown format
      */
     public static RocksRecordStore open(Path directory, StoreOptions options) {
         return open(

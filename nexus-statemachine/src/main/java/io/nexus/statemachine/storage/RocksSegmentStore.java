@@ -10,8 +10,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One segment in the node's database. Its rows lie under a generation number, so that a whole new set can be written
- * beside the old one and take its place at once. One writer, many readers.
+ * Stores one segment in the node's database. Row keys include a generation number, so that a complete new set of rows
+ * can be written beside the current one and replace it atomically. One thread writes and any thread may read.
  */
 final class RocksSegmentStore implements SegmentStore {
     private final int segment;
@@ -54,20 +54,20 @@ final class RocksSegmentStore implements SegmentStore {
         return flushed;
     }
 
-    /** Null before the first write. */
+    /** Returns the stored position and generation, or null before the first write. */
     @Nullable
     StoredPosition stored() {
         return stored;
     }
 
-    /** Called by the flush with what {@link #stored} was before it began. */
+    /** Records a completed flush. The argument is the value that {@link #stored} had before the flush began. */
     synchronized void flushed(StoredPosition durable) {
         if (durable.generation() == generation()) { // otherwise an install replaced and flushed the rows
             flushed = durable.position();
         }
     }
 
-    /** 0, which no row has, before the first write. */
+    /** Returns the current generation. Before the first write it returns 0, which no row uses. */
     int generation() {
         StoredPosition seen = stored;
         return seen == null ? 0 : seen.generation();
@@ -252,13 +252,13 @@ final class RocksSegmentStore implements SegmentStore {
     @Override
     public Install install() {
         if (!installing.compareAndSet(false, true)) {
-            throw new IllegalStateException("segment " + segment + " is being installed already");
+            throw new IllegalStateException("segment " + segment + " already has an install in progress");
         }
         int fresh = StoredPosition.generationAfter(generation());
         return new RocksInstall(this, node, DiskKeys.prefix(segment, fresh));
     }
 
-    /** Called by {@link RocksNodeStore#swap}. */
+    /** Switches to the installed generation and returns the old key prefix. Called by {@link RocksNodeStore#swap}. */
     synchronized int installed(StoredPosition fresh) {
         int old = prefix();
         stored = fresh;

@@ -33,7 +33,7 @@ final class RocksSnapshot implements SegmentStore.StoreSnapshot {
         this.bySubscriber = new ReadOptions().setPrefixSameAsStart(true).setSnapshot(snapshot);
         this.view = new RocksView(columns, rule, options, bySubscriber, null);
         try {
-            // Read through the snapshot, so that it belongs to the rows although the writer goes on.
+            // Read the position through the snapshot, so that it matches the rows despite concurrent writes.
             this.stored = view.position(segment);
         } catch (RuntimeException e) {
             free();
@@ -41,12 +41,12 @@ final class RocksSnapshot implements SegmentStore.StoreSnapshot {
         }
     }
 
-    /** False if the segment had no position yet: then there is nothing to read. */
+    /** Returns false if the segment had no position when the snapshot was taken, and so has no rows to read. */
     boolean present() {
         return stored != null;
     }
 
-    /** All allocations of a subscriber in the segments that are wanted, by prefix. */
+    /** Returns a subscriber's rows in the segments whose key prefix passes the filter. */
     List<RocksView.Holding> holdings(long hash, IntPredicate wanted) {
         guard.enter();
         try {

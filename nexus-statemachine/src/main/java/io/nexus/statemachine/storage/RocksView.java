@@ -80,7 +80,7 @@ final class RocksView {
         return scan(first, DiskKeys.upperBound(DiskKeys.row(prefix, start)), valid, visitor);
     }
 
-    /** Visits the rows from one key up to another; to the last one if {@code to} is empty. */
+    /** Visits the rows in the range [{@code from}, {@code to}). An empty {@code to} means no upper bound. */
     void scanRange(int prefix, byte[] from, byte[] to, RowVisitor visitor) {
         byte[] end = to.length == 0 ? DiskKeys.upperBound(DiskKeys.row(prefix, to)) : DiskKeys.row(prefix, to);
         scan(DiskKeys.row(prefix, from), end, () -> true, all(visitor));
@@ -113,8 +113,8 @@ final class RocksView {
     }
 
     /**
-     * Returns a subscriber's rows in the wanted generations, or null if a concurrent write made index and rows
-     * disagree.
+     * Returns a subscriber's rows in the generations that pass the filter, or null if a concurrent write made index and
+     * rows disagree.
      */
     @Nullable
     List<Holding> holdings(long hash, IntPredicate wanted) {
@@ -148,7 +148,7 @@ final class RocksView {
         return found;
     }
 
-    /** For any number of {@link #holdings}; the caller closes it. */
+    /** Opens an index iterator that any number of {@link #holdings} calls can share. The caller must close it. */
     RocksIterator subscriberIndex() {
         return columns.db().newIterator(columns.subscribers(), bySubscriber);
     }

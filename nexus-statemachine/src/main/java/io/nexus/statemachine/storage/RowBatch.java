@@ -97,7 +97,7 @@ final class RowBatch implements AutoCloseable {
         indexed.add(new HeapIndex.Entry(subscriberHash, rowKey));
     }
 
-    /** Takes all rows of the generation away, and leaves their entries in the index. */
+    /** Deletes all rows of the generation. The caller must remove their index entries with {@link #unindexRow}. */
     void deleteAll() {
         try {
             batch.deleteRange(columns.rows(), DiskKeys.row(prefix, new byte[0]), DiskKeys.row(prefix + 1, new byte[0]));

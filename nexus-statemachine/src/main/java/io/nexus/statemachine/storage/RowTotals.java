@@ -5,7 +5,7 @@ import io.nexus.crdt.Position;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Digest and live count of a set of rows while it changes. Single-threaded. */
+/** Maintains the digest and live count of a set of rows as rows are added and removed. Not thread-safe. */
 final class RowTotals {
     private final IndexRule rule;
     private Digest digest;
@@ -17,7 +17,7 @@ final class RowTotals {
         this.live = from == null ? 0 : from.live();
     }
 
-    /** Starts from rows as they were read. */
+    /** Returns totals that start from the result of a recount. */
     static RowTotals of(IndexRule rule, Recount found) {
         RowTotals tally = new RowTotals(rule, null);
         tally.digest = found.digest();

@@ -1,11 +1,11 @@
 package io.nexus.statemachine.storage;
 
 /**
- * The rows of one segment, read side. Keys here are without the segment and generation prefix. May block on disk.
- * Arrays handed out belong to the caller.
+ * The read interface to one segment's rows. Keys exclude the segment and generation prefix. Calls may block on disk,
+ * and returned arrays belong to the caller.
  */
 public interface Rows extends RowReader {
-    /** All rows whose key starts with the prefix, in unsigned key order. */
+    /** Visits all rows whose key starts with the prefix, in unsigned key order. */
     void scan(byte[] prefix, RowVisitor visitor);
 
     /**
@@ -15,7 +15,7 @@ public interface Rows extends RowReader {
      */
     void scan(byte[] prefix, byte[] from, RowTaker visitor);
 
-    /** All rows of this segment that are found by a subscriber with this hash (see {@link IndexRule}), in key order. */
+    /** Visits this segment's rows that are indexed under the subscriber hash (see {@link IndexRule}), in key order. */
     void holdings(long subscriberHash, RowVisitor visitor);
 
     /** Opens a reader that shares setup costs across many subscriber lookups between two writes. */
@@ -23,10 +23,13 @@ public interface Rows extends RowReader {
         return this::holdings;
     }
 
-    /** Finds rows by subscriber, as they were at the first lookup. One thread; to be closed before the next write. */
+    /**
+     * Looks up rows by subscriber, as of the first lookup. It is not thread-safe and must be closed before the next
+     * write.
+     */
     @FunctionalInterface
     interface Holders extends AutoCloseable {
-        /** Like {@link Rows#holdings}. */
+        /** Visits a subscriber's rows as {@link Rows#holdings} does. */
         void holdings(long subscriberHash, RowVisitor visitor);
 
         @Override

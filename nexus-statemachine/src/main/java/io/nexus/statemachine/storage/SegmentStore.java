@@ -21,16 +21,20 @@ public interface SegmentStore extends Rows {
     @Nullable
     Position position();
 
-    /** The least position that any crash leaves: that of the last flush, null before it. Never beyond position(). */
+    /**
+     * Returns the position of the last flush, which survives any crash, or null before the first flush. It is never
+     * ahead of {@link #position()}.
+     */
     @Nullable
     Position flushedPosition();
 
     /**
-     * Writes the rows and the position in one atomic batch, without waiting for a sync. {@code after} must be on the
-     * branch of position() with seq larger by one and a larger log index, or be the first step of a newer incarnation.
-     * The first write of a stream has seq 1, or seq 0 and no rows. Digest and live count of {@code after} are computed by the store: those given are ignored.
+     * Writes the rows and the position in one atomic batch, without waiting for a sync. {@code after} must either be on
+     * the branch of {@link #position()}, with the next seq and a larger log index, or be the first change set of a
+     * newer incarnation. The first write of a stream has seq 1, or seq 0 and no rows. The store computes the digest and
+     * live count itself and ignores those in {@code after}.
      *
-     * @return the position stored, with its digest and live count
+     * @return the stored position, including its digest and live count
      */
     Position commit(Position after, List<RowUpdate> updates);
 
@@ -43,7 +47,10 @@ public interface SegmentStore extends Rows {
      */
     Position commitStep(Step step);
 
-    /** Moves only term, index and clock of the position: for log entries that changed no row. Never goes back. */
+    /**
+     * Advances only the position's term, index and clock, for a log entry that changed no row. None of them may
+     * decrease.
+     */
     void advance(long term, long index, long clockMillis);
 
     /**
@@ -60,24 +67,27 @@ public interface SegmentStore extends Rows {
     /** Rebuilds these subscriber index entries from the current rows. May run concurrently with the writer. */
     void mendIndex(List<IndexEntry> suspects);
 
-    /** A consistent view of all rows with the position they belong to; null before the first write. */
+    /** Returns a consistent snapshot of all rows and their position, or null before the first write. */
     @Nullable
     StoreSnapshot snapshot();
 
     /**
-     * Starts to replace the whole segment by rows from elsewhere; readers keep the old rows until it is finished. One
-     * at a time.
+     * Starts replacing the whole segment with rows from another source. Readers see the old rows until the install
+     * finishes. Only one install may run at a time.
      */
     Install install();
 
-    /** Rows of one moment, in key order. Holds back compaction and the closing of the store: close it within minutes. */
+    /**
+     * A point-in-time view of the rows. An open snapshot keeps compaction from reclaiming space and the store from
+     * closing, so the caller should close it within minutes.
+     */
     interface StoreSnapshot extends Rows, AutoCloseable {
         Position position();
 
         /**
-         * The rows with keys in a range, in unsigned key order.
+         * Visits the rows in a key range, in unsigned key order.
          *
-         * @param to exclusive; empty: to the last row
+         * @param to the exclusive upper bound, or empty for no upper bound
          */
         void scanRange(byte[] from, byte[] to, RowVisitor visitor);
 
@@ -95,7 +105,7 @@ public interface SegmentStore extends Rows {
          */
         void scanIndex(IntConsumer throttle, IndexVisitor visitor);
 
-        /** True if the subscriber index leads from this hash to this row. */
+        /** Returns true if the subscriber index maps this hash to this row. */
         boolean isIndexed(long subscriberHash, byte[] key);
 
         @Override
@@ -105,12 +115,12 @@ public interface SegmentStore extends Rows {
     /**
      * An entry of the subscriber index.
      *
-     * @param key of the row that it leads to; not to be modified
+     * @param key the key of the indexed row; must not be modified
      */
     @SuppressWarnings("ArrayRecordComponent")
     record IndexEntry(long subscriberHash, byte[] key) {}
 
-    /** Must not modify the key. */
+    /** Receives subscriber index entries. It must not modify the key. */
     @FunctionalInterface
     interface IndexVisitor {
         void entry(long subscriberHash, byte[] key);
@@ -118,20 +128,20 @@ public interface SegmentStore extends Rows {
 
     /** A new generation of the segment's rows, written beside the current one. */
     interface Install extends AutoCloseable {
-        /** Ascending keys. */
+        /** Adds a row. Keys must arrive in ascending order. */
         void put(byte[] key, byte[] value);
 
         /**
-         * Makes the new rows the segment's rows and flushes: on return they survive a crash. At the seq that the store
-         * has, it keeps the log index that it has, if that is larger.
+         * Makes the new rows current and flushes them, so that they survive a crash once the call returns. If the store
+         * is already at the same seq with a larger log index, it keeps that index.
          *
-         * @throws DigestMismatch if digest and live count of the position are not those of the rows
-         * @throws IllegalArgumentException if the position is behind the one that the store has on the same branch, or
-         *     of another segment
+         * @throws DigestMismatch if the position's digest or live count does not match the rows
+         * @throws IllegalArgumentException if the position is behind the store's position on the same branch, or
+         *     belongs to another segment
          */
         void finish(Position position);
 
-        /** Abandons what was written unless finish returned. */
+        /** Discards the written rows unless {@link #finish} succeeded. */
         @Override
         void close();
     }

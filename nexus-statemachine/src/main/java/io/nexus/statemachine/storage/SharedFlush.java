@@ -4,8 +4,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Makes concurrent callers share a flush. A caller is served by any flush that began after it called; so at most one
- * flush runs, and at most one more is waited for. Thread-safe.
+ * Coalesces concurrent flush requests. Any flush that starts after a request satisfies it, so at most one flush is
+ * running and at most one more is pending. Thread-safe.
  */
 final class SharedFlush {
     private final Runnable flush;
@@ -19,7 +19,10 @@ final class SharedFlush {
         this.flush = flush;
     }
 
-    /** Returns when a flush that began after the call has ended; throws what it threw if this thread ran it. */
+    /**
+     * Blocks until a flush that started after this call has completed. If a flush fails, the thread that ran it
+     * receives the exception.
+     */
     void run() {
         lock.lock();
         try {

@@ -6,13 +6,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Resource limits of a node's store.
  *
- * @param cacheBytes decompressed rows, for all segments together; indexes and filters are beside it
- * @param memtableBytes rows not yet flushed, for all segments together; reaching it flushes
- * @param backgroundJobs threads that flush and compact
- * @param libraryDirectory where RocksDB's native library is unpacked to, made if missing; null: the JVM's directory for
- *     temporary files. The first store of a JVM decides.
- * @param flushOnClose false turns the segment store's write-ahead log off, so that closing loses every write since the
- *     last flush, as the worst power cut does: for tests
+ * @param cacheBytes the size of the cache of decompressed rows, shared by all segments; index and filter blocks use
+ *     additional memory
+ * @param memtableBytes the size of unflushed rows, across all segments, that triggers a flush
+ * @param backgroundJobs the number of flush and compaction threads
+ * @param libraryDirectory the directory into which RocksDB's native library is unpacked, created if missing, or null
+ *     for the JVM's temporary directory. Only the first store opened in a JVM uses this setting.
+ * @param flushOnClose false disables the segment store's write-ahead log, so that closing loses every write since the
+ *     last flush. Tests use this to simulate a worst-case power failure.
  */
 public record StoreOptions(
         long cacheBytes,
@@ -20,7 +21,7 @@ public record StoreOptions(
         int backgroundJobs,
         @Nullable Path libraryDirectory,
         boolean flushOnClose) {
-    /** For a node that shall stay under 400 MB. */
+    /** The default limits, sized for a node that must stay under 400 MB of memory. */
     public static final StoreOptions DEFAULT = new StoreOptions(64L << 20, 32L << 20, 3, null, true);
 
     public StoreOptions {

@@ -31,7 +31,7 @@ record StoredPosition(int generation, Position position) {
 
     static StoredPosition decode(byte[] bytes) {
         if (bytes.length != BYTES) {
-            throw new StorageFailure("a stored position has " + bytes.length + " bytes");
+            throw new StorageFailure("a stored position has the wrong length: " + bytes.length + " bytes");
         }
         ByteBuffer in = ByteBuffer.wrap(bytes);
         int generation = in.getShort() & 0xffff;
@@ -48,7 +48,7 @@ record StoredPosition(int generation, Position position) {
                 new Position(stream, incarnation, nonce, seq, term, index, clockMillis, digest, in.getLong()));
     }
 
-    /** The generation to write beside this one; never 0, so that no key prefix is all zero for segment 0. */
+    /** Returns the generation for the next install. It is never 0, so that no key prefix of segment 0 is all zeros. */
     static int generationAfter(int generation) {
         return generation % 0xffff + 1;
     }

@@ -11,14 +11,16 @@ import org.rocksdb.RocksDBException;
 
 /**
  * Syncs the write-ahead log (WAL) of one RocksDB in the background, so that no writer waits for the disk. A write is in
- * the operating system's page cache when it returns, and so survives the death of the process. It survives a power cut
- * once the next sync has ended. An idle database causes no I/O.
+ * the operating system's page cache when it returns, and so survives a process crash. It survives a power failure once
+ * the next sync has completed. An idle database causes no I/O.
  *
  * <p>A failed sync is final, because the kernel may have dropped the pages and a later sync would not report that. The
- * failure handler is called once, and every later write is refused. Thread-safe.
+ * failure handler is called once, and every later write is rejected. Thread-safe.
  */
 final class WalSyncer implements AutoCloseable {
-    /** Leaves a sync 800 ms to finish within the one second that a power cut may cost. */
+    /**
+     * A power failure may lose at most one second of writes. This interval leaves 800 ms of that for the sync itself.
+     */
     static final Duration INTERVAL = Duration.ofMillis(200);
 
     /** Forces the WAL to disk. */
@@ -32,7 +34,9 @@ final class WalSyncer implements AutoCloseable {
     private final ScheduledExecutorService timer;
     private final AtomicBoolean dirty = new AtomicBoolean();
     private volatile @Nullable StorageFailure failure;
-    /** Guarded by this, which is also held during a sync: the database is not freed under one. */
+    /**
+     * Guarded by this object's monitor. A sync also holds the monitor, so the database cannot be freed during a sync.
+     */
     private boolean closed;
 
     private WalSyncer(String threadName, Sync sync, Consumer<StorageFailure> onFailure) {
@@ -62,7 +66,7 @@ final class WalSyncer implements AutoCloseable {
         }
     }
 
-    /** Call after a write: the next sync covers it. */
+    /** Requests a sync. Call after each write, so that the next sync covers it. */
     void markDirty() {
         dirty.set(true);
     }

@@ -222,9 +222,9 @@ class SegmentAuditTest {
         assertThat(audit.counts()).containsOnlyKeys(Kind.ALLOCATOR);
         assertThat(audit.violations())
                 .extracting(Violation::detail)
-                .anyMatch(text -> text.contains("given") && text.contains("10.0.0.60/32 (rows)"))
+                .anyMatch(text -> text.contains("are allocated") && text.contains("10.0.0.60/32 (rows)"))
                 .anyMatch(text -> text.contains("reserved") && text.contains("10.0.0.50/32 (rows)"))
-                .anyMatch(text -> text.contains("not to be found"));
+                .anyMatch(text -> text.contains("are unavailable"));
     }
 
     @Test

@@ -162,7 +162,7 @@ class AllocationRowTest {
         assertThatThrownBy(() -> new AllocationRow(AllocType.PERMANENT, 1, 1, 1, 1, owner, MAC, 1, 1, 5))
                 .hasMessageContaining("deadline");
         assertThatThrownBy(() -> new AllocationRow(AllocType.SESSION, 1, 1, 1, 1, owner, new byte[5], 1, 1, 2))
-                .hasMessageContaining("mac");
+                .hasMessageContaining("MAC");
     }
 
     @Test

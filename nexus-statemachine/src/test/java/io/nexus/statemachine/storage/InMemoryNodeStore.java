@@ -331,7 +331,7 @@ public final class InMemoryNodeStore implements NodeStore {
             synchronized (lock) {
                 checkOpen();
                 if (installing) {
-                    throw new IllegalStateException("segment " + number + " is being installed already");
+                    throw new IllegalStateException("segment " + number + " already has an install in progress");
                 }
                 installing = true;
                 return new HeapInstall(this, crashes);
@@ -356,7 +356,7 @@ public final class InMemoryNodeStore implements NodeStore {
             synchronized (lock) {
                 check();
                 if (!fresh.rows.isEmpty() && Arrays.compareUnsigned(fresh.rows.lastKey(), key) >= 0) {
-                    throw new IllegalArgumentException("rows come out of order");
+                    throw new IllegalArgumentException("installed rows are not in ascending key order");
                 }
                 tally.add(key, value);
                 fresh.rows.put(key, value);
