@@ -11,13 +11,13 @@ public final class SpareBytes {
         this.bytesMax = bytesMax;
     }
 
-    /** Changes a ring's share from {@code before} to {@code now}; returns false, unchanged, if over budget. */
-    synchronized boolean tryResize(long before, long now) {
-        long wanted = borrowedBytes - before + now;
-        if (now > before && wanted > bytesMax) {
+    /** Changes a ring's share from {@code oldShare} to {@code newShare}; returns false, unchanged, if over budget. */
+    synchronized boolean tryResize(long oldShare, long newShare) {
+        long newTotal = borrowedBytes - oldShare + newShare;
+        if (newShare > oldShare && newTotal > bytesMax) {
             return false;
         }
-        borrowedBytes = wanted;
+        borrowedBytes = newTotal;
         return true;
     }
 }

@@ -14,7 +14,7 @@ public final class Hlc {
         return millis << COUNTER_BITS;
     }
 
-    public static long millis(long stamp) {
-        return stamp >>> COUNTER_BITS;
+    public static long millis(long timestamp) {
+        return timestamp >>> COUNTER_BITS;
     }
 }

@@ -6,7 +6,7 @@ package io.nexus.crdt.records;
  * When a millisecond's counter overflows, the next millisecond begins early.
  */
 public final class HybridClock {
-    private final long offsetMaxMillis;
+    private final long maxSkewMillis;
     private long last;
     /** The time until which timestamps may have been lost, or {@link Long#MAX_VALUE} if none were lost. */
     private long stateLostUntilMillis = Long.MAX_VALUE;
@@ -14,11 +14,11 @@ public final class HybridClock {
     /**
      * Creates a clock.
      *
-     * @param offsetMaxMillis the maximum clock skew between two nodes
+     * @param maxSkewMillis the maximum clock skew between two nodes
      * @param last the greatest timestamp issued or observed so far, or 0
      */
-    public HybridClock(long offsetMaxMillis, long last) {
-        this.offsetMaxMillis = offsetMaxMillis;
+    public HybridClock(long maxSkewMillis, long last) {
+        this.maxSkewMillis = maxSkewMillis;
         this.last = last;
     }
 
@@ -30,30 +30,30 @@ public final class HybridClock {
     /** Issues a timestamp that is greater than all earlier ones. */
     public long next(long nowMillis) {
         if (forgetful()) {
-            observe(Hlc.ofMillis(Math.min(stateLostUntilMillis, nowMillis) + offsetMaxMillis + 1));
+            observe(Hlc.ofMillis(Math.min(stateLostUntilMillis, nowMillis) + maxSkewMillis + 1));
             stateLostUntilMillis = Long.MAX_VALUE;
         }
         last = Math.max(last + 1, Hlc.ofMillis(nowMillis));
         return last;
     }
 
-    public boolean accepts(long stamp, long nowMillis) {
-        return dueInMillis(stamp, nowMillis) <= 0;
+    public boolean accepts(long timestamp, long nowMillis) {
+        return dueInMillis(timestamp, nowMillis) <= 0;
     }
 
     /** Returns the time until the timestamp becomes acceptable; 0 or less if it already is. */
-    long dueInMillis(long stamp, long nowMillis) {
-        return Hlc.millis(stamp) - nowMillis - offsetMaxMillis;
+    long dueInMillis(long timestamp, long nowMillis) {
+        return Hlc.millis(timestamp) - nowMillis - maxSkewMillis;
     }
 
     /** Ensures that all later timestamps are greater than this one. */
-    public void observe(long stamp) {
-        last = Math.max(last, stamp);
+    public void observe(long timestamp) {
+        last = Math.max(last, timestamp);
     }
 
     /** Observes another node's clock, which may be wrong, capped at the maximum skew. */
     public void observe(long clock, long nowMillis) {
-        observe(Math.min(clock, Hlc.ofMillis(nowMillis + offsetMaxMillis)));
+        observe(Math.min(clock, Hlc.ofMillis(nowMillis + maxSkewMillis)));
     }
 
     /**

@@ -16,14 +16,14 @@ public record Join(Revision winner, @Nullable Revision loser, boolean concurrent
         if (local == null) {
             return new Join(incoming, null, false);
         }
-        VersionVector seen = local.context().join(incoming.context());
+        VersionVector mergedContext = local.context().join(incoming.context());
         if (local.dot().equals(incoming.dot())) {
-            return new Join(local.withContext(seen), null, false);
+            return new Join(local.withContext(mergedContext), null, false);
         }
         boolean newer = order.compare(incoming, local) > 0;
         Revision winner = newer ? incoming : local;
         Revision loser = newer ? local : incoming;
         boolean concurrent = !winner.knew(loser.dot()) && !loser.knew(winner.dot());
-        return new Join(winner.withContext(seen.with(loser.dot())), loser, concurrent);
+        return new Join(winner.withContext(mergedContext.with(loser.dot())), loser, concurrent);
     }
 }

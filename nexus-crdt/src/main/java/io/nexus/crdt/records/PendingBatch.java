@@ -56,9 +56,9 @@ final class PendingBatch {
 
     /** Replaces a revision without updating the digest, for repairs in which the digest already covers the new one. */
     void overwrite(@Nullable Revision current, @Nullable Revision next) {
-        Change now = new Change(current, next);
-        Change known = changes.get(now.key());
-        changes.put(now.key(), known == null ? now : new Change(known.before(), next));
+        Change change = new Change(current, next);
+        Change earlier = changes.get(change.key());
+        changes.put(change.key(), earlier == null ? change : new Change(earlier.before(), next));
     }
 
     void recounted(Digest digestDelta, long liveDelta) {

@@ -79,7 +79,7 @@ public final class RecentChanges {
 
     /** Adds a committed batch. Batches must be added in commit order. */
     public synchronized void add(RecordBatch batch) {
-        VersionVector traced = state.collected();
+        VersionVector accountedFor = state.collected();
         for (Change change : batch.changes()) {
             if (isVisibleToReaders(change)) {
                 append(change);
@@ -88,11 +88,11 @@ public final class RecentChanges {
             dropped.remove(change.key());
             if (change.after() == null && before != null && !before.live()) {
                 dropped.put(change.key(), before.withContext(VersionVector.EMPTY));
-                traced = traced.with(before.dot());
+                accountedFor = accountedFor.with(before.dot());
             }
         }
         state = batch.after();
-        if (!traced.covers(state.collected())) {
+        if (!accountedFor.covers(state.collected())) {
             dropped.clear(); // another replica reported these deletions without their tombstones
             forgotten = state.collected();
         }
@@ -176,10 +176,10 @@ public final class RecentChanges {
     /**
      * Returns up to {@code max} changes that follow the given change number.
      *
-     * @param wanted selects the keys to return
+     * @param keyFilter selects the keys to return
      * @return null if the number is outside the buffer
      */
-    public synchronized @Nullable Part after(long number, Predicate<String> wanted, int max) {
+    public synchronized @Nullable Part after(long number, Predicate<String> keyFilter, int max) {
         if (number < oldest() || number > head) {
             return null;
         }
@@ -188,7 +188,7 @@ public final class RecentChanges {
         while (next < head && found.size() < max) {
             next++;
             Change change = changes.get(next);
-            if (change != null && wanted.test(change.key())) {
+            if (change != null && keyFilter.test(change.key())) {
                 found.add(change);
             }
         }
@@ -210,12 +210,12 @@ public final class RecentChanges {
      * Returns the revisions that a reader needs to catch up with the replica.
      *
      * @param from a bookmark for which {@link #reach} returns {@link Reach#YES}
-     * @param now a snapshot taken after the last added change; closed together with the result
+     * @param snapshot a snapshot taken after the last added change; closed together with the result
      */
-    public synchronized Difference difference(Bookmark from, RecordSnapshot now) {
+    public synchronized Difference difference(Bookmark from, RecordSnapshot snapshot) {
         List<Revision> missedDeletions = dropped.values().stream()
                 .filter(tombstone -> !from.seen().covers(tombstone.dot()))
                 .toList();
-        return new Difference(from, missedDeletions, now, place(head));
+        return new Difference(from, missedDeletions, snapshot, place(head));
     }
 }

@@ -20,17 +20,17 @@ final class RecordCorrector {
     }
 
     void apply(Revision correct, long nowMillis) {
-        PendingBatch draft = replica.pendingBatch();
+        PendingBatch batch = replica.pendingBatch();
         Revision local = readOrNull(correct.key());
         if (local != null && isNewerThanSource(local)) {
             replica.merge(correct, nowMillis);
             return;
         }
         replica.clock().observe(correct.hlc());
-        if (!draft.vector().covers(correct.dot())) {
-            draft.replace(local, correct);
+        if (!batch.vector().covers(correct.dot())) {
+            batch.replace(local, correct);
         } else if (local == null || !local.isSameAs(correct)) {
-            draft.overwrite(local, correct);
+            batch.overwrite(local, correct);
         }
     }
 

@@ -52,7 +52,7 @@ public final class RecordReplica {
      * The convergence rules. Tests disable them one at a time to verify that the simulation detects each resulting bug.
      */
     enum Rule {
-        STAMP_ORDER,
+        TIMESTAMP_ORDER,
         GAP_CHECK,
         STABLE_TOMBSTONES
     }
@@ -101,8 +101,8 @@ public final class RecordReplica {
      *
      * @param untilMillis the time after which nothing can have been lost
      */
-    public void renew(Origin fresh, long untilMillis) {
-        self = fresh;
+    public void renew(Origin newOrigin, long untilMillis) {
+        self = newOrigin;
         mayHaveLostState = !pending.vector().isEmpty();
         clock.forgot(untilMillis);
     }
@@ -133,31 +133,31 @@ public final class RecordReplica {
      * Restores a record from a backup with its original timestamp, so that any later write wins on every replica. If a
      * later tombstone may have been dropped, the record gets a new timestamp instead.
      *
-     * @param stamp the timestamp of the original write
+     * @param timestamp the timestamp of the original write
      * @return null, without writing, if an equally new or newer revision or tombstone exists
      */
-    public @Nullable Revision restore(String key, byte[] value, long stamp, long nowMillis) {
+    public @Nullable Revision restore(String key, byte[] value, long timestamp, long nowMillis) {
         Revision before = pending.get(key);
-        if (before != null && before.hlc() >= stamp) {
+        if (before != null && before.hlc() >= timestamp) {
             return null;
         }
         boolean hasAllTombstones =
                 !mayHaveLostState && pending.state().collected().isEmpty();
-        if (!hasAllTombstones || !clock.accepts(stamp, nowMillis)) {
+        if (!hasAllTombstones || !clock.accepts(timestamp, nowMillis)) {
             return write(before, key, value, clock.next(nowMillis));
         }
-        clock.observe(stamp); // the clock that issued this timestamp may have been ahead of the local one
-        return write(before, key, value, stamp);
+        clock.observe(timestamp); // the clock that issued this timestamp may have been ahead of the local one
+        return write(before, key, value, timestamp);
     }
 
-    private Revision write(@Nullable Revision before, String key, byte @Nullable [] value, long stamp) {
+    private Revision write(@Nullable Revision before, String key, byte @Nullable [] value, long timestamp) {
         int length = before == null ? 0 : before.length();
         boolean togglesExistence = (length & 1) == 1 != (value != null);
         Dot dot = new Dot(self, pending.vector().seq(self) + 1);
         VersionVector seen = before == null
                 ? VersionVector.EMPTY
                 : before.context().beyond(stableFrontier).with(before.dot());
-        Revision written = new Revision(key, togglesExistence ? length + 1 : length, stamp, dot, seen, value);
+        Revision written = new Revision(key, togglesExistence ? length + 1 : length, timestamp, dot, seen, value);
         pending.replace(before, written);
         pending.advance(VersionVector.of(dot));
         return written;
@@ -209,11 +209,11 @@ public final class RecordReplica {
     }
 
     /** Chooses the kind of transfer for a receiver with the given version vector. */
-    public static CatchUp.Kind kindFor(RecordState source, VersionVector theirs, boolean everything) {
+    public static CatchUp.Kind kindFor(RecordState source, VersionVector remote, boolean everything) {
         if (everything) {
             return CatchUp.Kind.UNION;
         }
-        return theirs.covers(source.collected()) ? CatchUp.Kind.NEWS : CatchUp.Kind.ABSENCE;
+        return remote.covers(source.collected()) ? CatchUp.Kind.NEWS : CatchUp.Kind.ABSENCE;
     }
 
     /** Starts to receive a bulk transfer. Several transfers may run at once. */
@@ -232,7 +232,7 @@ public final class RecordReplica {
     void mergeAnyway(Revision incoming, long nowMillis) {
         clock.observe(incoming.hlc());
         Revision local = pending.get(incoming.key());
-        Join join = Join.of(local, incoming, rules.contains(Rule.STAMP_ORDER) ? Revision.ORDER : LENGTH_FIRST);
+        Join join = Join.of(local, incoming, rules.contains(Rule.TIMESTAMP_ORDER) ? Revision.ORDER : LENGTH_FIRST);
         pending.replace(local, join.winner());
         Revision loser = join.loser();
         if (join.concurrent() && loser != null) {
@@ -273,12 +273,12 @@ public final class RecordReplica {
 
     /** Returns true if the same writes produced different digests, so one replica is corrupt. */
     public boolean diverges(Statement statement) {
-        RecordState mine = pending.state();
-        RecordState theirs = statement.state();
-        return theirs.vector().equals(mine.vector())
-                && theirs.exact()
-                && mine.exact()
-                && !theirs.digest().equals(mine.digest());
+        RecordState local = pending.state();
+        RecordState remote = statement.state();
+        return remote.vector().equals(local.vector())
+                && remote.exact()
+                && local.exact()
+                && !remote.digest().equals(local.digest());
     }
 
     /**

@@ -13,14 +13,14 @@ public sealed interface Expansion {
     record Parts(KeyRange range, List<RangePrint> parts) implements Expansion {
         public Parts {
             parts = List.copyOf(parts);
-            byte[] edge = range.from();
+            byte[] boundary = range.from();
             for (RangePrint part : parts) {
-                if (!Arrays.equals(edge, part.range().from())) {
+                if (!Arrays.equals(boundary, part.range().from())) {
                     throw new CorruptBytes("the subranges of a range have a gap");
                 }
-                edge = part.range().to();
+                boundary = part.range().to();
             }
-            if (parts.isEmpty() || !Arrays.equals(edge, range.to())) {
+            if (parts.isEmpty() || !Arrays.equals(boundary, range.to())) {
                 throw new CorruptBytes("the subranges do not extend to the end of their range");
             }
         }

@@ -10,10 +10,10 @@ import java.util.Arrays;
  */
 @SuppressWarnings("ArrayRecordComponent") // raw stored keys
 public record KeyRange(byte[] from, byte[] to) {
-    private static final byte[] EDGE = {};
+    private static final byte[] UNBOUNDED = {};
 
     /** The range that contains all keys. */
-    public static final KeyRange ALL = new KeyRange(EDGE, EDGE);
+    public static final KeyRange ALL = new KeyRange(UNBOUNDED, UNBOUNDED);
 
     public boolean contains(byte[] key) {
         return Arrays.compareUnsigned(from, key) <= 0 && (to.length == 0 || Arrays.compareUnsigned(key, to) < 0);

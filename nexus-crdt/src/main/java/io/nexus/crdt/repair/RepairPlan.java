@@ -30,7 +30,7 @@ public final class RepairPlan {
 
     private final SortedRows localRows;
     private final RangePrint before;
-    private final RangePrint goal;
+    private final RangePrint target;
     private final Deque<RangePrint> rangesToExpand = new ArrayDeque<>();
     private final Deque<byte[]> keysToFetch = new ArrayDeque<>();
     private final Map<ByteBuffer, RowChange> corrections = new TreeMap<>(RepairPlan::compareKeys);
@@ -62,21 +62,21 @@ public final class RepairPlan {
      *
      * @param localRows the rows to correct
      * @param before the recounted fingerprint of the local rows
-     * @param goal the recounted fingerprint of the source's rows
+     * @param target the recounted fingerprint of the source's rows
      */
-    public RepairPlan(SortedRows localRows, RangePrint before, RangePrint goal) {
+    public RepairPlan(SortedRows localRows, RangePrint before, RangePrint target) {
         this.localRows = localRows;
         this.before = before;
-        this.goal = goal;
+        this.target = target;
         this.digest = before.digest();
         this.count = before.count();
-        if (!before.sameRows(goal)) {
-            rangesToExpand.add(goal);
+        if (!before.sameRows(target)) {
+            rangesToExpand.add(target);
         }
     }
 
     public Next next() {
-        if (differing + rangesToExpand.size() > Math.max(before.count(), goal.count()) / FULL_FETCH_DIVISOR
+        if (differing + rangesToExpand.size() > Math.max(before.count(), target.count()) / FULL_FETCH_DIVISOR
                 || bytes > BYTES_MAX) {
             boolean isFirstRound = rangesToExpand.size() == 1 && differing == 0;
             if (!isFirstRound) {
@@ -97,20 +97,20 @@ public final class RepairPlan {
             }
             return new Next.Fetch(keys);
         }
-        boolean reached = digest.equals(goal.digest()) && count == goal.count();
+        boolean reached = digest.equals(target.digest()) && count == target.count();
         return reached ? new Next.Correct(List.copyOf(corrections.values())) : new Next.NotWhatItSaid();
     }
 
     /** Handles the response to {@link Next.Expand} by comparing it with the local rows. */
-    public Next expanded(List<Expansion> answers) {
-        for (Expansion answer : answers) {
-            if (answer instanceof Expansion.Parts parts) {
+    public Next expanded(List<Expansion> expansions) {
+        for (Expansion expansion : expansions) {
+            if (expansion instanceof Expansion.Parts parts) {
                 for (RangePrint part : parts.parts()) {
                     if (!RangePrint.of(localRows, part.range()).sameRows(part)) {
                         rangesToExpand.add(part);
                     }
                 }
-            } else if (answer instanceof Expansion.Ids ids) {
+            } else if (expansion instanceof Expansion.Ids ids) {
                 compare(ids);
             }
         }
@@ -134,20 +134,20 @@ public final class RepairPlan {
         return next();
     }
 
-    private void compare(Expansion.Ids theirs) {
+    private void compare(Expansion.Ids sourceIds) {
         Map<ByteBuffer, Digest> missing = new TreeMap<>(RepairPlan::compareKeys);
-        for (RowId id : theirs.ids()) {
+        for (RowId id : sourceIds.ids()) {
             missing.put(ByteBuffer.wrap(id.key()), id.digest());
         }
-        localRows.scan(theirs.range(), (key, value) -> {
-            Digest mine = Digest.of(key, value);
+        localRows.scan(sourceIds.range(), (key, value) -> {
+            Digest localDigest = Digest.of(key, value);
             ByteBuffer name = ByteBuffer.wrap(key);
             Digest other = missing.get(name);
-            if (mine.equals(other)) {
+            if (localDigest.equals(other)) {
                 missing.remove(name);
                 return;
             }
-            digest = digest.minus(mine);
+            digest = digest.minus(localDigest);
             count--;
             if (other == null) {
                 differing++;

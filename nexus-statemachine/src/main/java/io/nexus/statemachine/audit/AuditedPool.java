@@ -22,7 +22,7 @@ final class AuditedPool {
     private @Nullable CountersRow counters;
     private long allocated;
     private long leaving;
-    private long resting;
+    private long blocked;
 
     /** Throws IllegalArgumentException if the pool definition is invalid. */
     AuditedPool(PoolRow row) {
@@ -57,8 +57,8 @@ final class AuditedPool {
             findings.add(Kind.POOL, "%s is outside the pool's range but has a row for %s", describe(unit), row.owner());
             return;
         }
-        CountersRow known = counters;
-        int floor = known == null ? 0 : known.floor();
+        CountersRow storedCounters = counters;
+        int floor = storedCounters == null ? 0 : storedCounters.floor();
         if (row instanceof AllocationRow allocation) {
             allocated++;
             leaving += plan.stays(unit) ? 0 : 1;
@@ -77,7 +77,7 @@ final class AuditedPool {
                     describe(unit),
                     allocation.owner().subscriber());
         } else if (row instanceof FormerRow former) {
-            resting++;
+            blocked++;
             findings.check(
                     former.causalLength() <= floor,
                     Kind.CAUSAL_LENGTH,
@@ -122,25 +122,25 @@ final class AuditedPool {
 
     /** Compares the pool's counters with the rows seen. Call after the last row. */
     void end(Findings findings) {
-        CountersRow known = counters;
-        if (known == null) {
+        CountersRow storedCounters = counters;
+        if (storedCounters == null) {
             findings.add(Kind.COUNTERS, "pool %s has no counters", entry.spec().id());
             return;
         }
         findings.check(
-                known.allocated() == allocated
-                        && known.resting() == resting
-                        && known.leaving() == leaving
-                        && known.size() == plan.allocatable()
-                        && known.cursor() < plan.unitCount(),
+                storedCounters.allocated() == allocated
+                        && storedCounters.resting() == blocked
+                        && storedCounters.leaving() == leaving
+                        && storedCounters.size() == plan.allocatable()
+                        && storedCounters.cursor() < plan.unitCount(),
                 Kind.COUNTERS,
                 "pool %s of instance %d has %d allocations and %d blocked units of %d, but its counters are %s",
                 entry.spec().id(),
                 entry.instance(),
                 allocated,
-                resting,
+                blocked,
                 plan.allocatable(),
-                known);
+                storedCounters);
     }
 
     boolean isInside(long unit) {

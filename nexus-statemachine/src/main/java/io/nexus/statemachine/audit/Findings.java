@@ -13,8 +13,8 @@ final class Findings {
     private final Map<Kind, Long> counts = new EnumMap<>(Kind.class);
     private final List<Violation> first = new ArrayList<>();
 
-    void check(boolean holds, Kind kind, String format, Object... args) {
-        if (!holds) {
+    void check(boolean condition, Kind kind, String format, Object... args) {
+        if (!condition) {
             add(kind, format, args);
         }
     }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks a segment's rows against each other in key order. Not thread-safe. */
 final class RowAudit {
-    private static final byte[] NOTHING = {};
+    private static final byte[] NO_BYTES = {};
 
     private final int segment;
     private final StoreSnapshot snapshot;
@@ -178,6 +178,6 @@ final class RowAudit {
                         .putLong(hash)
                         .put(key)
                         .array(),
-                NOTHING);
+                NO_BYTES);
     }
 }

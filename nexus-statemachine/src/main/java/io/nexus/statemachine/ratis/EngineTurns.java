@@ -74,8 +74,8 @@ public final class EngineTurns {
         if (replaced || !applier.isLoaded() || unavailable.getAsBoolean()) {
             return null;
         }
-        Belief belief = engine.belief(instance, unit);
-        SegmentStore.StoreSnapshot snapshot = belief == null ? null : rows.snapshot();
-        return belief == null || snapshot == null ? null : new Inspection(belief, snapshot);
+        Belief memoryState = engine.belief(instance, unit);
+        SegmentStore.StoreSnapshot snapshot = memoryState == null ? null : rows.snapshot();
+        return memoryState == null || snapshot == null ? null : new Inspection(memoryState, snapshot);
     }
 }

@@ -35,14 +35,15 @@ public final class LogApplier {
     private final Position genesis;
     private final int incarnation;
     private final Engine engine;
-    private final StepListener steps;
+    private final StepListener changeSetListener;
     private boolean loaded;
 
     /**
      * @param genesis the stream's position before its first entry, identical on all replicas
      * @param incarnation the stream incarnation to which the log belongs
      */
-    public LogApplier(SegmentStore store, Position genesis, int incarnation, Engine engine, StepListener steps) {
+    public LogApplier(
+            SegmentStore store, Position genesis, int incarnation, Engine engine, StepListener changeSetListener) {
         Invariant.check(
                 genesis.stream() == store.segment(),
                 "genesis position %s does not belong to segment %s",
@@ -52,7 +53,7 @@ public final class LogApplier {
         this.genesis = genesis;
         this.incarnation = incarnation;
         this.engine = engine;
-        this.steps = steps;
+        this.changeSetListener = changeSetListener;
     }
 
     Position position() {
@@ -90,13 +91,13 @@ public final class LogApplier {
 
     /** Applies a batch. Returns null, with no effect, if the rows must be pulled from a node at or past this index. */
     public BatchMessage.@Nullable Result apply(long term, long index, Batch batch) {
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         ensureLoaded();
         List<Outcome> outcomes =
                 incarnationStarted() ? applyBatch(term, index, batch) : beginIncarnation(term, index, batch);
         return outcomes == null
                 ? null
-                : new BatchMessage.Result(outcomes, position().token(), began, System.nanoTime());
+                : new BatchMessage.Result(outcomes, position().token(), startNanos, System.nanoTime());
     }
 
     private List<Outcome> applyBatch(long term, long index, Batch batch) {
@@ -126,7 +127,7 @@ public final class LogApplier {
                 .findFirst()
                 .orElse(null);
         if (first == null) {
-            return refuse(batch, null);
+            return rejectAllExcept(batch, null);
         }
         Incarnation next = ((BeginIncarnation) first.command()).incarnation();
         Position before = position();
@@ -148,7 +149,7 @@ public final class LogApplier {
                 before.digest(),
                 before.live());
         commit(after, updates);
-        return refuse(batch, first);
+        return rejectAllExcept(batch, first);
     }
 
     private boolean startsThisIncarnation(Envelope envelope) {
@@ -157,12 +158,12 @@ public final class LogApplier {
     }
 
     /** Rejects every command of the batch except {@code accepted}, which may be null. */
-    private List<Outcome> refuse(Batch batch, @Nullable Envelope accepted) {
-        Outcome refusal =
+    private List<Outcome> rejectAllExcept(Batch batch, @Nullable Envelope accepted) {
+        Outcome rejection =
                 Outcome.Rejected.because(Reason.SEGMENT_RECOVERING, "segment %d is being rebuilt", store.segment());
         List<Outcome> outcomes = new ArrayList<>(batch.commands().size());
         for (Envelope each : batch.commands()) {
-            outcomes.add(each == accepted ? Outcome.Accepted.CHANGED : refusal);
+            outcomes.add(each == accepted ? Outcome.Accepted.CHANGED : rejection);
         }
         return outcomes;
     }
@@ -188,7 +189,7 @@ public final class LogApplier {
         for (RowUpdate update : updates) {
             changes.add(new RowChange(update.key(), update.after()));
         }
-        steps.onStep(new Step(stored, changes));
+        changeSetListener.onStep(new Step(stored, changes));
     }
 
     private static Position next(Position p, long term, long index, long clockMillis) {

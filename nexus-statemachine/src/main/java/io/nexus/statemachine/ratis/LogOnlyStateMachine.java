@@ -97,9 +97,9 @@ public abstract class LogOnlyStateMachine implements StateMachine, StateMachine.
         if (!(message instanceof BatchMessage batch)) {
             return context.setException(new IOException("only the local node may propose batches"));
         }
-        String refusal = rejectionReason(batch.batch());
-        if (refusal != null) {
-            return context.setException(new IOException(refusal));
+        String rejection = rejectionReason(batch.batch());
+        if (rejection != null) {
+            return context.setException(new IOException(rejection));
         }
         batch.started();
         return context;

@@ -142,10 +142,10 @@ final class MarkerSnapshots implements StateMachineStorage {
 
     @Override
     public void cleanupOldSnapshots(@Nullable SnapshotRetentionPolicy policy) throws IOException {
-        int kept = Math.max(
+        int retained = Math.max(
                 MIN_RETAINED_MARKERS, policy == null ? MIN_RETAINED_MARKERS : policy.getNumSnapshotsRetained());
         List<Marker> markers = list(directory());
-        for (Marker old : markers.subList(Math.min(kept, markers.size()), markers.size())) {
+        for (Marker old : markers.subList(Math.min(retained, markers.size()), markers.size())) {
             deleteTree(old.path());
         }
     }
@@ -203,13 +203,13 @@ final class MarkerSnapshots implements StateMachineStorage {
      */
     private static void cleanUp(Path markers, Path downloadDirectory) throws IOException {
         Path parent = markers.toAbsolutePath().getParent();
-        String aside = markers.getFileName() + ".tmp";
+        String backupPrefix = markers.getFileName() + ".tmp";
         if (parent == null || !Files.isDirectory(parent)) {
             return;
         }
         List<Path> leftovers;
         try (Stream<Path> entries = Files.list(parent)) {
-            leftovers = entries.filter(entry -> entry.getFileName().toString().startsWith(aside))
+            leftovers = entries.filter(entry -> entry.getFileName().toString().startsWith(backupPrefix))
                     .sorted(Comparator.reverseOrder())
                     .toList();
         }

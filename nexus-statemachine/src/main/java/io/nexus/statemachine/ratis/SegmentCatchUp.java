@@ -171,7 +171,7 @@ final class SegmentCatchUp implements AutoCloseable {
                     .addKeyValue("segment", segment)
                     .addKeyValue("position", store.position())
                     .log("Pulling the segment because it is behind the log or corrupt");
-            long since = System.nanoTime();
+            long startNanos = System.nanoTime();
             for (int failures = 0; !closed && !finish(); ) {
                 failures = attempt(failures) ? 0 : failures + 1;
                 if (failures > 0) {
@@ -181,7 +181,7 @@ final class SegmentCatchUp implements AutoCloseable {
             LOG.atInfo()
                     .addKeyValue("segment", segment)
                     .addKeyValue("position", store.position())
-                    .addKeyValue("millis", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since))
+                    .addKeyValue("millis", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos))
                     .log(pending ? "Abandoned the segment pull" : "Pulled the segment");
         } catch (Throwable t) {
             synchronized (lock) {
@@ -200,18 +200,18 @@ final class SegmentCatchUp implements AutoCloseable {
 
     /** Releases the waiters and returns true if the store has durably reached the target. */
     private boolean finish() {
-        long wanted;
+        long requiredIndex;
         synchronized (lock) {
-            wanted = targetIndex;
+            requiredIndex = targetIndex;
             if (replacingCorruptRows) {
                 return false;
             }
         }
-        if (!isDurableAt(wanted)) {
+        if (!isDurableAt(requiredIndex)) {
             return false;
         }
         synchronized (lock) {
-            pending = targetIndex > wanted || replacingCorruptRows;
+            pending = targetIndex > requiredIndex || replacingCorruptRows;
             if (!pending) {
                 worker = null; // under the same lock, so that a later request starts a new worker
                 lock.notifyAll();
@@ -222,10 +222,10 @@ final class SegmentCatchUp implements AutoCloseable {
 
     /** Makes one pull attempt. Returns false if it failed and must be retried. */
     private boolean attempt(int failures) {
-        long wanted;
+        long requiredIndex;
         boolean forceFullTransfer;
         synchronized (lock) {
-            wanted = targetIndex;
+            requiredIndex = targetIndex;
             replacingCorruptRows |= corrupt;
             corrupt = false;
             forceFullTransfer = replacingCorruptRows;
@@ -236,10 +236,10 @@ final class SegmentCatchUp implements AutoCloseable {
             source.pull(
                     segment,
                     incarnation,
-                    forceFullTransfer && covers(wanted, store.position()) ? 0 : wanted,
+                    forceFullTransfer && covers(requiredIndex, store.position()) ? 0 : requiredIndex,
                     forceFullTransfer,
                     store);
-            if (!covers(wanted, store.position())) {
+            if (!covers(requiredIndex, store.position())) {
                 throw new IOException("the source was behind: pulled " + store.position());
             }
             synchronized (lock) {
@@ -252,7 +252,7 @@ final class SegmentCatchUp implements AutoCloseable {
             // Warn only occasionally: a node may wait for its peers for hours.
             LOG.atLevel(failures % 100 == 0 && !closed ? Level.WARN : Level.DEBUG)
                     .addKeyValue("segment", segment)
-                    .addKeyValue("wantedIndex", wanted)
+                    .addKeyValue("wantedIndex", requiredIndex)
                     .addKeyValue("failures", failures + 1)
                     .setCause(e)
                     .log("The segment pull failed and will be retried");

@@ -20,7 +20,8 @@ public interface SegmentSource {
      * segment run one at a time on a dedicated thread. When the group closes, the thread is interrupted and must
      * abandon the install promptly. If this method throws, the caller backs off and retries.
      *
-     * @param anew true if the local rows are corrupt and must be transferred even from a source at the same position
+     * @param forceFullTransfer true if the local rows are corrupt and must be transferred even from a source at the same position
      */
-    void pull(int segment, int minIncarnation, long minLogIndex, boolean anew, SegmentStore store) throws Exception;
+    void pull(int segment, int minIncarnation, long minLogIndex, boolean forceFullTransfer, SegmentStore store)
+            throws Exception;
 }

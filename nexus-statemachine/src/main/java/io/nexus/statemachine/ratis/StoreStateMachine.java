@@ -203,8 +203,8 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
     @Override
     @Nullable
     String rejectionReason(Batch batch) {
-        boolean begins = batch.commands().get(0).command() instanceof BeginIncarnation;
-        return (begins ? pulling() : installing()) || stopped()
+        boolean beginsIncarnation = batch.commands().get(0).command() instanceof BeginIncarnation;
+        return (beginsIncarnation ? pulling() : installing()) || stopped()
                 ? "segment " + segment + " is not ready on this node"
                 : null;
     }
@@ -212,13 +212,13 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext context) {
         LogEntryProto entry = Objects.requireNonNull(context.getLogEntry());
-        BatchMessage own = context.getStateMachineContext() instanceof BatchMessage message ? message : null;
+        BatchMessage localMessage = context.getStateMachineContext() instanceof BatchMessage message ? message : null;
         onEntry(entry.getTerm(), entry.getIndex(), () -> {
             ByteString data = entry.getStateMachineLogEntry().getLogData();
-            Batch batch = own != null ? own.batch() : decoder.decode(data.asReadOnlyByteBuffer());
+            Batch batch = localMessage != null ? localMessage.batch() : decoder.decode(data.asReadOnlyByteBuffer());
             BatchMessage.Result result = applier.apply(entry.getTerm(), entry.getIndex(), batch);
-            if (own != null && result != null) {
-                own.setResult(result);
+            if (localMessage != null && result != null) {
+                localMessage.setResult(result);
             }
             return result != null;
         });

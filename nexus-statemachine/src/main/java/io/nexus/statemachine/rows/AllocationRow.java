@@ -72,7 +72,7 @@ public record AllocationRow(
     public static final int MAC_BYTES = 6;
     public static final int SUBSCRIBER_BYTES_MAX = 256;
     public static final int DUID_BYTES_MAX = 130;
-    private static final byte[] NOTHING = new byte[0];
+    private static final byte[] NO_BYTES = new byte[0];
 
     /** Creates an active allocation without an attachment. */
     public AllocationRow(
@@ -167,12 +167,12 @@ public record AllocationRow(
     }
 
     /** Returns this allocation with new usage, marked as last changed by the given change set. */
-    public AllocationRow withUsage(LeaseUsage next, int stepIncarnation, long stepSeq) {
+    public AllocationRow withUsage(LeaseUsage next, int changeIncarnation, long changeSeq) {
         return new AllocationRow(
                 type,
                 causalLength,
-                stepIncarnation,
-                stepSeq,
+                changeIncarnation,
+                changeSeq,
                 commandId,
                 owner,
                 mac,
@@ -211,8 +211,8 @@ public record AllocationRow(
         return expiresAtMillis == 0 ? 0 : expiresAtMillis - renewedAtMillis;
     }
 
-    private static void require(boolean holds, String message) {
-        if (!holds) {
+    private static void require(boolean condition, String message) {
+        if (!condition) {
             throw new IllegalArgumentException(message);
         }
     }
@@ -303,8 +303,8 @@ public record AllocationRow(
         int version = version(in);
         int flags = in.u8();
         String subscriber = in.string(SUBSCRIBER_BYTES_MAX);
-        byte[] mac = (flags & HAS_MAC) != 0 ? in.raw(MAC_BYTES) : NOTHING;
-        byte[] duid = (flags & HAS_DUID) != 0 ? in.raw(in.u8()) : NOTHING;
+        byte[] mac = (flags & HAS_MAC) != 0 ? in.raw(MAC_BYTES) : NO_BYTES;
+        byte[] duid = (flags & HAS_DUID) != 0 ? in.raw(in.u8()) : NO_BYTES;
         int iaid = (flags & HAS_IAID) != 0 ? (int) in.u32() : 0;
         Attachment attachment =
                 (flags & HAS_ATTACHMENT) != 0 ? new Attachment(in.string(), in.string()) : Attachment.NONE;

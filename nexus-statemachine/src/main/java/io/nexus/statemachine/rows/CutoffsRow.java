@@ -90,8 +90,8 @@ public record CutoffsRow(List<Cutoff> cutoffs) {
 
     /** Returns true if the value is an allocation that no cut-off has ended. */
     public boolean isHeld(byte[] value) {
-        boolean mayBeOver = !cutoffs.isEmpty() && UnitRow.hasAttachment(value);
-        return UnitRow.isAllocation(value) && !(mayBeOver && of(AllocationRow.decode(value)) != null);
+        boolean mayHaveEnded = !cutoffs.isEmpty() && UnitRow.hasAttachment(value);
+        return UnitRow.isAllocation(value) && !(mayHaveEnded && of(AllocationRow.decode(value)) != null);
     }
 
     /**
@@ -99,18 +99,18 @@ public record CutoffsRow(List<Cutoff> cutoffs) {
      * is not allocated. Costs two reads if the allocation has a BNG, otherwise none.
      */
     public static byte @Nullable [] held(RowReader rows, byte[] key, byte[] value) {
-        byte[] seen = value;
-        while (seen != null && UnitRow.isAllocation(seen) && UnitRow.hasAttachment(seen)) {
-            if (!in(rows, RowKeys.instance(key)).isHeld(seen)) {
+        byte[] current = value;
+        while (current != null && UnitRow.isAllocation(current) && UnitRow.hasAttachment(current)) {
+            if (!in(rows, RowKeys.instance(key)).isHeld(current)) {
                 return null;
             }
-            byte[] now = rows.get(key); // if the row is unchanged, the cut-offs just read apply to it
-            if (Arrays.equals(seen, now)) {
-                return seen;
+            byte[] reread = rows.get(key); // if the row is unchanged, the cut-offs just read apply to it
+            if (Arrays.equals(current, reread)) {
+                return current;
             }
-            seen = now;
+            current = reread;
         }
-        return seen != null && UnitRow.isAllocation(seen) ? seen : null;
+        return current != null && UnitRow.isAllocation(current) ? current : null;
     }
 
     /* --------------- encoding --------------- */

@@ -40,7 +40,7 @@ public record FormerRow(
     private static final int HAS_IAID = 0x10;
     private static final int KIND_SHIFT = 5;
     private static final int FLAGS_KNOWN = 0x78;
-    private static final byte[] NOTHING = new byte[0];
+    private static final byte[] NO_BYTES = new byte[0];
 
     /** The reason why the unit is not free. The order of the constants is part of the durable format. */
     public enum Kind {
@@ -70,20 +70,20 @@ public record FormerRow(
 
     /** Returns the end of the hold. */
     public long heldUntilMillis() {
-        return sum(endedAtMillis, heldMillis);
+        return saturatedAdd(endedAtMillis, heldMillis);
     }
 
     /** Returns the time at which the unit becomes free for any subscriber. */
     public long freeAtMillis() {
-        return sum(heldUntilMillis(), restMillis);
+        return saturatedAdd(heldUntilMillis(), restMillis);
     }
 
     /** Returns the end of the quarantine if the hold is ignored. */
     public long restedAtMillis() {
-        return sum(endedAtMillis, restMillis);
+        return saturatedAdd(endedAtMillis, restMillis);
     }
 
-    private static long sum(long time, long more) {
+    private static long saturatedAdd(long time, long more) {
         return more > Long.MAX_VALUE - time ? Long.MAX_VALUE : time + more;
     }
 
@@ -120,7 +120,7 @@ public record FormerRow(
             throw in.malformed("former allocation row has unknown flags " + flags);
         }
         String subscriber = in.string(AllocationRow.SUBSCRIBER_BYTES_MAX);
-        byte[] duid = (flags & HAS_DUID) != 0 ? in.raw(in.u8()) : NOTHING;
+        byte[] duid = (flags & HAS_DUID) != 0 ? in.raw(in.u8()) : NO_BYTES;
         int iaid = (flags & HAS_IAID) != 0 ? (int) in.u32() : 0;
         FormerRow row = new FormerRow(
                 Kind.values()[flags >>> KIND_SHIFT],
@@ -139,7 +139,7 @@ public record FormerRow(
      * Returns true if the previous holder may reclaim the unit, in which case the row is indexed by subscriber. Reads
      * only the flags of the value, which must not be an allocation.
      */
-    static boolean isForItsOwner(byte[] value) {
+    static boolean isReclaimable(byte[] value) {
         return (value[1] >>> KIND_SHIFT & 0x03) <= Kind.YIELDING.ordinal();
     }
 }

@@ -36,7 +36,7 @@ public record HistoryRow(
     private static final int HAS_IAID = 0x10;
     private static final int REASON_SHIFT = 5;
     private static final int HAS_ATTACHMENT = 0x80;
-    private static final byte[] NOTHING = new byte[0];
+    private static final byte[] NO_BYTES = new byte[0];
 
     public HistoryRow {
         if (heldMillis <= 0 || (mac.length != 0 && mac.length != AllocationRow.MAC_BYTES)) {
@@ -112,8 +112,8 @@ public record HistoryRow(
         }
         int flags = in.u8();
         String subscriber = in.string(AllocationRow.SUBSCRIBER_BYTES_MAX);
-        byte[] mac = (flags & HAS_MAC) != 0 ? in.raw(AllocationRow.MAC_BYTES) : NOTHING;
-        byte[] duid = (flags & HAS_DUID) != 0 ? in.raw(in.u8()) : NOTHING;
+        byte[] mac = (flags & HAS_MAC) != 0 ? in.raw(AllocationRow.MAC_BYTES) : NO_BYTES;
+        byte[] duid = (flags & HAS_DUID) != 0 ? in.raw(in.u8()) : NO_BYTES;
         int iaid = (flags & HAS_IAID) != 0 ? (int) in.u32() : 0;
         Attachment attachment =
                 (flags & HAS_ATTACHMENT) != 0 ? new Attachment(in.string(), in.string()) : Attachment.NONE;

@@ -13,8 +13,8 @@ public final class NexusIndexRule implements IndexRule {
         }
         try {
             byte[] subscriber = UnitRow.subscriberBytes(value);
-            boolean isFound = UnitRow.isAllocation(value) || FormerRow.isForItsOwner(value);
-            return isFound ? OptionalLong.of(SubscriberHash.of(subscriber)) : OptionalLong.empty();
+            boolean isIndexed = UnitRow.isAllocation(value) || FormerRow.isReclaimable(value);
+            return isIndexed ? OptionalLong.of(SubscriberHash.of(subscriber)) : OptionalLong.empty();
         } catch (MalformedBytes e) {
             return OptionalLong.empty(); // a corrupt row stays unindexed; the digest check will detect it
         }

@@ -9,7 +9,7 @@ import io.nexus.statemachine.model.Identity;
 /** Builds and parses the keys of pool group rows; the package description shows their layout. */
 public final class SeatKeys {
     private static final int GROUP_KEY_BYTES = 5;
-    private static final byte[] NOTHING = {};
+    private static final byte[] NO_BYTES = {};
 
     private SeatKeys() {}
 
@@ -19,10 +19,10 @@ public final class SeatKeys {
     }
 
     /** Returns the key of a holder's binding. It uses a 128-bit hash to stay short; the row has the full identity. */
-    public static byte[] seat(int group, Identity owner) {
+    public static byte[] seat(int group, Identity holder) {
         ByteWriter name = new ByteWriter(64);
-        IdentityCodec.write(name, owner);
-        Digest digest = Digest.of(name.toByteArray(), NOTHING);
+        IdentityCodec.write(name, holder);
+        Digest digest = Digest.of(name.toByteArray(), NO_BYTES);
         return new ByteWriter(GROUP_KEY_BYTES + 16)
                 .u8(RowKeys.SEAT)
                 .u32(group)

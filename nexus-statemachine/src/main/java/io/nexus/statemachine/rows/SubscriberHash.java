@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
  * ids.
  */
 public final class SubscriberHash {
-    private static final byte[] NOTHING = new byte[0];
+    private static final byte[] NO_BYTES = new byte[0];
 
     private SubscriberHash() {}
 
@@ -19,6 +19,6 @@ public final class SubscriberHash {
 
     /** Hashes a subscriber id given as UTF-8 bytes. */
     public static long of(byte[] utf8) {
-        return Digest.of(utf8, NOTHING).hi();
+        return Digest.of(utf8, NO_BYTES).hi();
     }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Computer Programming" 3, 6.4, algorithms L and R). Thread-safe.
  */
 final class HeapIndexPart {
-    private static final long[] NOTHING = {};
+    private static final long[] NO_ROW_IDS = {};
     private static final int INITIAL_SLOTS = 16;
     private static final int SLOT_BYTES = Integer.BYTES + Long.BYTES;
     private static final double MAX_LOAD_FACTOR = 0.8;
@@ -52,7 +52,7 @@ final class HeapIndexPart {
             count += hashes[slot] == hash ? 1 : 0;
         }
         if (count == 0) {
-            return NOTHING;
+            return NO_ROW_IDS;
         }
         long[] found = new long[count];
         for (int slot = first; count > 0; slot = nextSlot(slot)) {
@@ -151,18 +151,18 @@ final class HeapIndexPart {
         }
         for (int slot = 0; slot < oldRowIds.length; slot++) {
             if (oldRowIds[slot] != 0) {
-                int fresh = slotOf(oldHashes[slot], oldRowIds[slot]);
-                hashes[fresh] = oldHashes[slot];
-                rowIds[fresh] = oldRowIds[slot];
+                int newSlot = slotOf(oldHashes[slot], oldRowIds[slot]);
+                hashes[newSlot] = oldHashes[slot];
+                rowIds[newSlot] = oldRowIds[slot];
             }
         }
         return true;
     }
 
     private boolean allocate(int slots) {
-        long more = (long) SLOT_BYTES * (slots - rowIds.length);
-        if (bytesLeft.addAndGet(-more) < 0) {
-            bytesLeft.addAndGet(more);
+        long extraBytes = (long) SLOT_BYTES * (slots - rowIds.length);
+        if (bytesLeft.addAndGet(-extraBytes) < 0) {
+            bytesLeft.addAndGet(extraBytes);
             evict();
             return false;
         }

@@ -34,12 +34,12 @@ final class RocksHolders implements Holders {
     @Override
     public void holdings(long subscriberHash, RowVisitor visitor) {
         enter();
-        int own = prefix.getAsInt();
-        IntPredicate wanted = seen -> seen == own;
+        int currentPrefix = prefix.getAsInt();
+        IntPredicate prefixFilter = candidate -> candidate == currentPrefix;
         List<byte[]> rowKeys = columns.heapIndex().find(subscriberHash);
         List<RocksView.Holding> found = rowKeys != null
-                ? view.holdings(rowKeys, subscriberHash, wanted)
-                : view.holdings(indexIterator(), subscriberHash, wanted);
+                ? view.holdings(rowKeys, subscriberHash, prefixFilter)
+                : view.holdings(indexIterator(), subscriberHash, prefixFilter);
         if (found == null) {
             fallback.holdings(subscriberHash, visitor);
         } else {

@@ -12,7 +12,7 @@ final class RocksInstall implements SegmentStore.Install {
     private final RocksNodeStore node;
     private final RocksColumns columns;
     private final int prefix;
-    private final RowTotals tally;
+    private final RowTotals totals;
     private final RowBatch batch;
     private byte @Nullable [] lastKey;
     private boolean open = true;
@@ -23,8 +23,8 @@ final class RocksInstall implements SegmentStore.Install {
         this.node = node;
         this.columns = node.columns();
         this.prefix = prefix;
-        this.tally = new RowTotals(node.rule(), null);
-        this.batch = new RowBatch(columns, prefix, tally);
+        this.totals = new RowTotals(node.rule(), null);
+        this.batch = new RowBatch(columns, prefix, totals);
     }
 
     @Override
@@ -50,7 +50,7 @@ final class RocksInstall implements SegmentStore.Install {
     public void finish(Position position) {
         checkActive();
         Position validated = PositionValidator.checkInstall(segment.segment(), segment.position(), position);
-        StoredPosition installed = new StoredPosition(prefix & 0xffff, tally.verify(validated));
+        StoredPosition installed = new StoredPosition(prefix & 0xffff, totals.verify(validated));
         columns.enter();
         try {
             batch.position(installed);

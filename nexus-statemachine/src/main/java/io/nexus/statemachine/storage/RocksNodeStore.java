@@ -36,9 +36,9 @@ public final class RocksNodeStore implements NodeStore {
     private final Map<Integer, RocksSegmentStore> segments = new ConcurrentHashMap<>();
     private final SharedFlush sharedFlush = new SharedFlush(this::flushNow);
     /** Counts started and finished generation swaps, so that a multi-segment read can detect an overlapping swap. */
-    private final AtomicLong swapsBegun = new AtomicLong();
+    private final AtomicLong swapsStarted = new AtomicLong();
 
-    private final AtomicLong swapsDone = new AtomicLong();
+    private final AtomicLong swapsFinished = new AtomicLong();
 
     private volatile CommitListener listener = (after, updates) -> {};
 
@@ -150,20 +150,20 @@ public final class RocksNodeStore implements NodeStore {
     List<RocksView.Holding> currentHoldings(RocksView readView, long hash, int segment) {
         columns.enter();
         try {
-            long done = swapsDone.get();
-            if (done != swapsBegun.get()) {
+            long done = swapsFinished.get();
+            if (done != swapsStarted.get()) {
                 return null;
             }
             List<RocksView.Holding> found = readView.holdings(hash, prefix -> isCurrent(prefix, segment));
-            return done == swapsBegun.get() ? found : null;
+            return done == swapsStarted.get() ? found : null;
         } finally {
             columns.leave();
         }
     }
 
-    private boolean isCurrent(int prefix, int wantedSegment) {
+    private boolean isCurrent(int prefix, int requestedSegment) {
         int segment = prefix >>> 16;
-        return (wantedSegment == ANY_SEGMENT || wantedSegment == segment)
+        return (requestedSegment == ANY_SEGMENT || requestedSegment == segment)
                 && segment(segment).generation() == (prefix & 0xffff);
     }
 
@@ -224,11 +224,11 @@ public final class RocksNodeStore implements NodeStore {
 
     /** Makes a written and flushed generation current, and returns the key prefix of the old one. */
     int swap(RocksSegmentStore segment, StoredPosition installed) {
-        swapsBegun.incrementAndGet();
+        swapsStarted.incrementAndGet();
         try {
             return segment.installed(installed);
         } finally {
-            swapsDone.incrementAndGet();
+            swapsFinished.incrementAndGet();
         }
     }
 

@@ -45,8 +45,8 @@ final class RocksSegmentStore implements SegmentStore {
 
     @Override
     public @Nullable Position position() {
-        StoredPosition seen = stored;
-        return seen == null ? null : seen.position();
+        StoredPosition current = stored;
+        return current == null ? null : current.position();
     }
 
     @Override
@@ -69,8 +69,8 @@ final class RocksSegmentStore implements SegmentStore {
 
     /** Returns the current generation. Before the first write it returns 0, which no row uses. */
     int generation() {
-        StoredPosition seen = stored;
-        return seen == null ? 0 : seen.generation();
+        StoredPosition current = stored;
+        return current == null ? 0 : current.generation();
     }
 
     private int prefix() {
@@ -156,7 +156,7 @@ final class RocksSegmentStore implements SegmentStore {
     public Position commit(Position after, List<RowUpdate> updates) {
         Position current = position();
         PositionValidator.checkCommit(segment, current, after, updates);
-        return write(new RowTotals(rule, current), updates, tally -> tally.applyTo(after));
+        return write(new RowTotals(rule, current), updates, totals -> totals.applyTo(after));
     }
 
     @Override
@@ -165,7 +165,7 @@ final class RocksSegmentStore implements SegmentStore {
         try {
             List<RowUpdate> updates = PositionValidator.updates(step.changes(), this::valuesOf);
             PositionValidator.checkCommit(segment, position(), step.after(), updates);
-            return write(new RowTotals(rule, position()), updates, tally -> tally.verify(step.after()));
+            return write(new RowTotals(rule, position()), updates, totals -> totals.verify(step.after()));
         } finally {
             columns.leave();
         }
@@ -177,7 +177,7 @@ final class RocksSegmentStore implements SegmentStore {
         columns.enter();
         try {
             List<RowUpdate> updates = PositionValidator.updates(changes, this::valuesOf);
-            write(RowTotals.of(rule, found), updates, tally -> tally.verify(validated));
+            write(RowTotals.of(rule, found), updates, totals -> totals.verify(validated));
         } finally {
             columns.leave();
         }
@@ -194,15 +194,15 @@ final class RocksSegmentStore implements SegmentStore {
         return columns.getRows(diskKeys);
     }
 
-    private Position write(RowTotals tally, List<RowUpdate> updates, Function<RowTotals, Position> label) {
+    private Position write(RowTotals totals, List<RowUpdate> updates, Function<RowTotals, Position> positionOf) {
         StoredPosition before = stored;
         int generation = before == null ? StoredPosition.generationAfter(0) : before.generation();
         columns.enter();
-        try (RowBatch batch = new RowBatch(columns, DiskKeys.prefix(segment, generation), tally)) {
+        try (RowBatch batch = new RowBatch(columns, DiskKeys.prefix(segment, generation), totals)) {
             for (RowUpdate update : updates) {
                 batch.change(update.key(), update.before(), update.after());
             }
-            StoredPosition next = new StoredPosition(generation, label.apply(tally));
+            StoredPosition next = new StoredPosition(generation, positionOf.apply(totals));
             batch.position(next);
             synchronized (writeLock) {
                 batch.write();
@@ -254,15 +254,15 @@ final class RocksSegmentStore implements SegmentStore {
         if (!installing.compareAndSet(false, true)) {
             throw new IllegalStateException("segment " + segment + " already has an install in progress");
         }
-        int fresh = StoredPosition.generationAfter(generation());
-        return new RocksInstall(this, node, DiskKeys.prefix(segment, fresh));
+        int nextGeneration = StoredPosition.generationAfter(generation());
+        return new RocksInstall(this, node, DiskKeys.prefix(segment, nextGeneration));
     }
 
     /** Switches to the installed generation and returns the old key prefix. Called by {@link RocksNodeStore#swap}. */
-    synchronized int installed(StoredPosition fresh) {
+    synchronized int installed(StoredPosition newPosition) {
         int old = prefix();
-        stored = fresh;
-        flushed = fresh.position();
+        stored = newPosition;
+        flushed = newPosition.position();
         return old;
     }
 

@@ -47,10 +47,11 @@ final class RocksSnapshot implements SegmentStore.StoreSnapshot {
     }
 
     /** Returns a subscriber's rows in the segments whose key prefix passes the filter. */
-    List<RocksView.Holding> holdings(long hash, IntPredicate wanted) {
+    List<RocksView.Holding> holdings(long hash, IntPredicate prefixFilter) {
         guard.enter();
         try {
-            List<RocksView.Holding> found = view.holdings(hash, prefix -> wanted.test(prefix) && isCurrent(prefix));
+            List<RocksView.Holding> found =
+                    view.holdings(hash, prefix -> prefixFilter.test(prefix) && isCurrent(prefix));
             Invariant.check(found != null, "the subscriber index refers to missing rows for hash %x", hash);
             return Objects.requireNonNull(found);
         } finally {
@@ -120,7 +121,7 @@ final class RocksSnapshot implements SegmentStore.StoreSnapshot {
     public Recount recount(IntConsumer throttle, RowVisitor visitor) {
         Counter counter = new Counter(new RowTotals(rule, null), throttle, visitor);
         scanRange(new byte[0], new byte[0], counter);
-        return counter.tally.recounted(position(), counter.rows, counter.bytes);
+        return counter.totals.recounted(position(), counter.rows, counter.bytes);
     }
 
     @Override
@@ -144,21 +145,21 @@ final class RocksSnapshot implements SegmentStore.StoreSnapshot {
     }
 
     private static final class Counter implements RowVisitor {
-        private final RowTotals tally;
+        private final RowTotals totals;
         private final IntConsumer throttle;
         private final RowVisitor visitor;
         private long rows;
         private long bytes;
 
-        private Counter(RowTotals tally, IntConsumer throttle, RowVisitor visitor) {
-            this.tally = tally;
+        private Counter(RowTotals totals, IntConsumer throttle, RowVisitor visitor) {
+            this.totals = totals;
             this.throttle = throttle;
             this.visitor = visitor;
         }
 
         @Override
         public void row(byte[] key, byte[] value) {
-            tally.add(key, value);
+            totals.add(key, value);
             rows++;
             bytes += key.length + value.length;
             throttle.accept(key.length + value.length);
@@ -168,8 +169,8 @@ final class RocksSnapshot implements SegmentStore.StoreSnapshot {
 
     @Override
     public void holdings(long subscriberHash, RowVisitor visitor) {
-        int own = prefix();
-        for (RocksView.Holding holding : holdings(subscriberHash, prefix -> prefix == own)) {
+        int segmentPrefix = prefix();
+        for (RocksView.Holding holding : holdings(subscriberHash, prefix -> prefix == segmentPrefix)) {
             visitor.row(holding.key(), holding.value());
         }
     }

@@ -117,29 +117,29 @@ final class RocksView {
      * rows disagree.
      */
     @Nullable
-    List<Holding> holdings(long hash, IntPredicate wanted) {
+    List<Holding> holdings(long hash, IntPredicate prefixFilter) {
         List<byte[]> rowKeys = heapIndex == null ? null : heapIndex.find(hash);
         if (rowKeys != null) {
-            return holdings(rowKeys, hash, wanted);
+            return holdings(rowKeys, hash, prefixFilter);
         }
         try (RocksIterator index = subscriberIndex()) {
-            return holdings(index, hash, wanted);
+            return holdings(index, hash, prefixFilter);
         }
     }
 
     /** Resolves index entries that were read earlier; returns null if they disagree with the rows. */
     @Nullable
-    List<Holding> holdings(List<byte[]> rowKeys, long hash, IntPredicate wanted) {
+    List<Holding> holdings(List<byte[]> rowKeys, long hash, IntPredicate prefixFilter) {
         if (rowKeys.size() > rowsMax) {
             throw new NotCached();
         }
         List<Holding> found = new ArrayList<>(rowKeys.size());
         for (byte[] rowKey : rowKeys) {
             int prefix = ByteBuffer.wrap(rowKey).getInt();
-            if (wanted.test(prefix)) {
+            if (prefixFilter.test(prefix)) {
                 byte[] key = Arrays.copyOfRange(rowKey, DiskKeys.PREFIX_BYTES, rowKey.length);
                 byte[] value = columns.get(columns.rows(), options, rowKey);
-                if (value == null || !holds(key, value, hash)) {
+                if (value == null || !isIndexedUnder(key, value, hash)) {
                     return null;
                 }
                 found.add(new Holding(prefix >>> 16, key, value));
@@ -155,7 +155,7 @@ final class RocksView {
 
     /** Looks up through an open iterator, whose entries may be older than the rows. */
     @Nullable
-    List<Holding> holdings(RocksIterator index, long hash, IntPredicate wanted) {
+    List<Holding> holdings(RocksIterator index, long hash, IntPredicate prefixFilter) {
         List<byte[]> rowKeys = new ArrayList<>(2);
         byte[] start = ByteBuffer.allocate(DiskKeys.HASH_BYTES).putLong(hash).array();
         index.seek(start);
@@ -168,13 +168,13 @@ final class RocksView {
             index.next();
         }
         check(index);
-        return holdings(rowKeys, hash, wanted);
+        return holdings(rowKeys, hash, prefixFilter);
     }
 
     /** Visits index entries from a hash on, in unsigned order, until the visitor returns false. */
     void scanIndex(long from, Predicate<HeapIndex.Entry> visitor) {
-        try (ReadOptions whole = new ReadOptions(options).setTotalOrderSeek(true);
-                RocksIterator index = columns.db().newIterator(columns.subscribers(), whole)) {
+        try (ReadOptions totalOrder = new ReadOptions(options).setTotalOrderSeek(true);
+                RocksIterator index = columns.db().newIterator(columns.subscribers(), totalOrder)) {
             index.seek(ByteBuffer.allocate(DiskKeys.HASH_BYTES).putLong(from).array());
             boolean more = true;
             while (more && index.isValid()) {
@@ -228,7 +228,7 @@ final class RocksView {
                 != null;
     }
 
-    private boolean holds(byte[] key, byte[] value, long hash) {
+    private boolean isIndexedUnder(byte[] key, byte[] value, long hash) {
         var actual = rule.subscriberHash(key, value);
         return actual.isPresent() && actual.getAsLong() == hash;
     }

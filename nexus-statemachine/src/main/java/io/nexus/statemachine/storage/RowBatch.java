@@ -12,11 +12,11 @@ import org.rocksdb.WriteBatch;
  * to date. Not thread-safe; the caller holds the guard.
  */
 final class RowBatch implements AutoCloseable {
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY_VALUE = {};
 
     private final RocksColumns columns;
     private final int prefix;
-    private final RowTotals tally;
+    private final RowTotals totals;
     private final WriteBatch batch = new WriteBatch();
     private final List<HeapIndex.Entry> indexed = new ArrayList<>();
     private final List<HeapIndex.Entry> unindexed = new ArrayList<>();
@@ -24,16 +24,16 @@ final class RowBatch implements AutoCloseable {
     private int rareRemoved;
 
     /** @param prefix segment and generation, see {@link DiskKeys#prefix} */
-    RowBatch(RocksColumns columns, int prefix, RowTotals tally) {
+    RowBatch(RocksColumns columns, int prefix, RowTotals totals) {
         this.columns = columns;
         this.prefix = prefix;
-        this.tally = tally;
+        this.totals = totals;
     }
 
     void change(byte[] key, byte @Nullable [] before, byte @Nullable [] after) {
-        OptionalLong oldHash = before == null ? OptionalLong.empty() : tally.remove(key, before);
-        OptionalLong newHash = after == null ? OptionalLong.empty() : tally.add(key, after);
-        if (tally.isRare(key)) {
+        OptionalLong oldHash = before == null ? OptionalLong.empty() : totals.remove(key, before);
+        OptionalLong newHash = after == null ? OptionalLong.empty() : totals.add(key, after);
+        if (totals.isRare(key)) {
             rareAdded += after == null ? 0 : 1;
             rareRemoved += before == null ? 0 : 1;
         }
@@ -76,7 +76,7 @@ final class RowBatch implements AutoCloseable {
         if (hash.isPresent()) {
             unindex(hash.getAsLong(), DiskKeys.row(prefix, key));
         }
-        rareRemoved += tally.isRare(key) ? 1 : 0;
+        rareRemoved += totals.isRare(key) ? 1 : 0;
     }
 
     private void unindex(long subscriberHash, byte[] rowKey) {
@@ -90,7 +90,7 @@ final class RowBatch implements AutoCloseable {
 
     private void index(long subscriberHash, byte[] rowKey) {
         try {
-            batch.put(columns.subscribers(), DiskKeys.subscriber(subscriberHash, rowKey), NOTHING);
+            batch.put(columns.subscribers(), DiskKeys.subscriber(subscriberHash, rowKey), EMPTY_VALUE);
         } catch (RocksDBException e) {
             throw new StorageFailure("cannot add an index entry to the write batch", e);
         }

@@ -18,11 +18,11 @@ final class RowTotals {
     }
 
     /** Returns totals that start from the result of a recount. */
-    static RowTotals of(IndexRule rule, Recount found) {
-        RowTotals tally = new RowTotals(rule, null);
-        tally.digest = found.digest();
-        tally.live = found.live();
-        return tally;
+    static RowTotals of(IndexRule rule, Recount recount) {
+        RowTotals totals = new RowTotals(rule, null);
+        totals.digest = recount.digest();
+        totals.live = recount.live();
+        return totals;
     }
 
     Recount recounted(Position position, long rows, long bytes) {

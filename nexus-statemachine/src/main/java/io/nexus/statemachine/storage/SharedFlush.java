@@ -10,9 +10,9 @@ import java.util.concurrent.locks.ReentrantLock;
 final class SharedFlush {
     private final Runnable flush;
     private final ReentrantLock lock = new ReentrantLock();
-    private final Condition ended = lock.newCondition();
-    private long begun;
-    private long done;
+    private final Condition flushEnded = lock.newCondition();
+    private long started;
+    private long completed;
     private boolean running;
 
     SharedFlush(Runnable flush) {
@@ -26,15 +26,15 @@ final class SharedFlush {
     void run() {
         lock.lock();
         try {
-            long wanted = begun + 1;
-            while (running && done < wanted) {
-                ended.awaitUninterruptibly();
+            long requiredFlush = started + 1;
+            while (running && completed < requiredFlush) {
+                flushEnded.awaitUninterruptibly();
             }
-            if (done >= wanted) {
+            if (completed >= requiredFlush) {
                 return;
             }
             running = true;
-            begun++;
+            started++;
         } finally {
             lock.unlock();
         }
@@ -47,9 +47,9 @@ final class SharedFlush {
             try {
                 running = false;
                 if (succeeded) {
-                    done = begun;
+                    completed = started;
                 }
-                ended.signalAll();
+                flushEnded.signalAll();
             } finally {
                 lock.unlock();
             }
