@@ -52,9 +52,8 @@ final class PoolCatchUp {
         }
         awaitLocalReplicas(segment, incarnation, timeoutNanos);
         SegmentStore catalogue = store.segment(META_SEGMENT);
-        int nextInstance = LocalReplicaInspector.nextPoolInstance(
-                catalogue); // Read before the pools: a pool too new for this catalogue replica must not count as
-        // deleted.
+        // Read before the pools: a pool too new for this catalogue replica must not count as deleted.
+        int nextInstance = LocalReplicaInspector.nextPoolInstance(catalogue);
         List<Command> commands = new ArrayList<>();
         store.segment(segment).scan(RowKeys.allOf(RowKeys.POOL), (key, value) -> {
             PoolRow known = PoolRow.decode(value.clone());

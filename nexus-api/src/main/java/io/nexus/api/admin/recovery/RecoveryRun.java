@@ -322,8 +322,9 @@ final class RecoveryRun implements RecoverySequencer.Steps {
     private @Nullable RebuiltGroup unsettledGroup(int segment) throws IOException {
         RebuiltGroup group = started.get(segment);
         if (segment == META_SEGMENT && group != null) {
-            return group; // The local catalogue may lag. For other segments, the pool update has already waited for the
-            // local replica.
+            // The local catalogue may lag. For other segments, the pool update has already waited for the local
+            // replica.
+            return group;
         }
         Incarnation next = context.incarnations().of(segment);
         if (next == null || !PendingOrphanStore.isUnsettled(context.store(), segment)) {

@@ -115,10 +115,8 @@ final class RecoverySequencer {
                 boolean isSettled = steps.settle(segment);
                 settled.add(segment);
                 if (isSettled) {
-                    steps.updatePools(
-                            segment,
-                            isFinalAttempt); // Some pools are deleted only if empty, which is known only after
-                                             // adoption.
+                    // Some pools are deleted only if empty, which is known only after adoption.
+                    steps.updatePools(segment, isFinalAttempt);
                 }
             }
         });

@@ -37,8 +37,8 @@ public record ObservedCluster(
     public long stalenessMillis(int segment) {
         GroupState state = self.groups().group(segment);
         if (state.condition() == Condition.INSTALLING || !self.intact().test(segment)) {
-            return -1; // the position may be current while the rows do not match it, or while listeners have not seen
-            // them
+            // The position may be current while the rows do not match it, or while listeners have not seen them.
+            return -1;
         }
         // The leader of a group with one voting replica is never stale: no other node can commit entries.
         boolean soleVoter = state.leaderReady() && state.members().equals(List.of(selfId()));
