@@ -64,8 +64,8 @@ public final class Caller implements AutoCloseable {
     }
 
     /**
-     * Like {@link #call}, for a call that already holds a permit from {@link #acquirePermit}. The permit is released when the
-     * call finishes.
+     * Like {@link #call}, for a call that already holds a permit from {@link #acquirePermit}. The permit is released
+     * when the call finishes.
      */
     public <Q, R> Runnable callWithPermit(CallSpec<Q, R> spec, long timeoutNanos, CallCallback<R> callback) {
         RetryingCall<Q, R> call = new RetryingCall<>(this, spec, System.nanoTime() + timeoutNanos, callback);

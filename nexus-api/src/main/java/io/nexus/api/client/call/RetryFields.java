@@ -25,8 +25,8 @@ public final class RetryFields {
     }
 
     /**
-     * Marks the request as a retry, and adds to the age that its caller stated. Returns a message without that field, or
-     * with an invalid age, unchanged.
+     * Marks the request as a retry, and adds to the age that its caller stated. A message without that field, or with
+     * an invalid age, is returned unchanged.
      *
      * @param elapsedNanos since the first attempt was sent
      */

@@ -10,9 +10,9 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Sends one allocate, possibly many times from the offline queue. After an unknown outcome every further call states its
- * age, so the cluster does not apply it again beyond the deduplication window. An allocate that certainly was not applied
- * can wait for any time. Releases need no age, because they name a generation.
+ * Sends one allocate, possibly many times from the offline queue. After an unknown outcome every further call states
+ * its age, so the cluster does not apply it again beyond the deduplication window. An allocate that certainly was not
+ * applied can wait for any time. Releases need no age, because they name a generation.
  *
  * <p>At most one call is in flight at a time.
  */

@@ -68,7 +68,8 @@ final class AllocationCache implements WatchListener {
     /**
      * Creates an empty cache.
      *
-     * @param onReconnect runs without the lock when the watch delivers its first event after a disconnect; must not block
+     * @param onReconnect runs without the lock when the watch delivers its first event after a disconnect; must not
+     *     block
      */
     AllocationCache(PoolGroups groups, InstantSource clock, LongSupplier nanoClock, Runnable onReconnect) {
         this.groups = groups;

@@ -273,8 +273,10 @@ public final class Gateway implements AutoCloseable {
      * passed. A later allocation that the holder gets through another BNG is not renewed.
      *
      * @param ttlSeconds the lease time of each renewal, or 0 for the pool's default
-     * @return a future that completes when the lease has expired, another client has released it, or there is none; the
-     *     BNG should then end the subscriber's session. {@link #release}, {@link #leave} and {@link #close} cancel it.
+     * @return a future that completes once the cluster reports that the lease has expired, that another client has
+     *     released it, or that there is none; the BNG should then end the subscriber's session. It does not complete
+     *     during an outage, so check {@link #find} for expiry by the local clock. {@link #release}, {@link #leave} and
+     *     {@link #close} cancel it.
      */
     public CompletableFuture<Void> keep(Holder holder, long ttlSeconds) {
         CompletableFuture<Void> lost = renewer.track(holder, ttlSeconds);

@@ -49,8 +49,8 @@ public record GatewaySettings(
     }
 
     /** Returns a copy with the given interval between retries and renewal checks. */
-    public GatewaySettings withRetryEvery(Duration pause) {
-        return new GatewaySettings(pools, queueMax, parallelMax, pause, patience);
+    public GatewaySettings withRetryEvery(Duration interval) {
+        return new GatewaySettings(pools, queueMax, parallelMax, interval, patience);
     }
 
     /** Returns a copy with the given time that an allocate waits before the cache serves it. */

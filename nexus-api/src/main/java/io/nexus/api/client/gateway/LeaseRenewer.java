@@ -35,22 +35,23 @@ final class LeaseRenewer {
      *
      * @param ttlSeconds the lease time in seconds, or 0 for the pool's default
      * @param generation the allocation's generation in its pool, or 0 while the holder's request is pending
-     * @param markLost completes when the lease is lost, and is cancelled when tracking stops
+     * @param lost completes when the lease is lost, and is cancelled when tracking stops
      */
-    private record TrackedLease(long ttlSeconds, String pool, long generation, CompletableFuture<Void> markLost) {
+    private record TrackedLease(long ttlSeconds, String pool, long generation, CompletableFuture<Void> lost) {
         boolean matches(Allocation allocation) {
             return generation == allocation.getGeneration() && pool.equals(allocation.getPoolId());
         }
 
         TrackedLease withAllocation(Allocation allocation) {
-            return new TrackedLease(ttlSeconds, allocation.getPoolId(), allocation.getGeneration(), markLost);
+            return new TrackedLease(ttlSeconds, allocation.getPoolId(), allocation.getGeneration(), lost);
         }
     }
 
     /**
      * Creates a renewer without leases.
      *
-     * @param hasPendingRequest tests whether a holder has a request in flight or queued, which may change its allocation
+     * @param hasPendingRequest tests whether a holder has a request in flight or queued, which may change its
+     *     allocation
      */
     LeaseRenewer(NexusClient client, AllocationCache cache, InstantSource clock, Predicate<Holder> hasPendingRequest) {
         this.client = client;
@@ -68,10 +69,10 @@ final class LeaseRenewer {
         Cached cached = hasPendingRequest.test(holder) ? null : cache.find(holder);
         CompletableFuture<Void> lost = new CompletableFuture<>();
         TrackedLease current = tracked.compute(holder, (alias, previous) -> {
-            TrackedLease pending = new TrackedLease(ttlSeconds, "", 0, previous == null ? lost : previous.markLost);
+            TrackedLease pending = new TrackedLease(ttlSeconds, "", 0, previous == null ? lost : previous.lost);
             return cached == null ? pending : pending.withAllocation(cached.allocation());
         });
-        return current.markLost;
+        return current.lost;
     }
 
     /** Switches a tracked holder to the allocation that this gateway has just received. */
@@ -88,13 +89,13 @@ final class LeaseRenewer {
     private void cancelTracking(Holder holder) {
         TrackedLease removed = tracked.remove(holder);
         if (removed != null) {
-            removed.markLost.cancel(false);
+            removed.lost.cancel(false);
         }
     }
 
     private void markLost(Holder holder, TrackedLease lease) {
         if (tracked.remove(holder, lease)) {
-            lease.markLost.complete(null);
+            lease.lost.complete(null);
         }
     }
 
