@@ -20,7 +20,7 @@ public record BootstrapConfig(
     public BootstrapConfig {
         if (!self.peerAddr().equals(peers.self())) {
             throw new IllegalArgumentException("advertised peer address " + self.peerAddr()
-                    + " differs from this node's entry in the peer list, " + peers.self() + peers.self());
+                    + " differs from this node's entry in the peer list, " + peers.self());
         }
     }
 

@@ -97,7 +97,7 @@ record DiskRollbackCheck(
         return rollbackException("node " + peer + " received disk mark " + missingMark.getCount() + " of run "
                 + missingMark.getRun()
                 + " from this node, but the disk lacks that mark and ends with mark " + last.getCount() + " of run "
-                + last.getRun() + last.getRun());
+                + last.getRun());
     }
 
     private static DataDirectoryException rollbackException(String evidence) {

@@ -164,8 +164,7 @@ final class GroupAdmin implements AutoCloseable {
             return CompletableFuture.completedFuture(null);
         }
         if (!hasOld) {
-            return refuse(
-                    "node " + oldNodeId + " is not a voting replica of segment " + group.segment() + group.segment());
+            return refuse("node " + oldNodeId + " is not a voting replica of segment " + group.segment());
         }
         if (current.size() == 1) {
             return refuse("segment " + group.segment()
@@ -221,7 +220,7 @@ final class GroupAdmin implements AutoCloseable {
                 .orElseThrow();
         return transfer(group.segment(), other, TRANSFER_TIMEOUT_MILLIS)
                 .thenCompose(done -> refuse("this node has transferred the leadership of segment " + group.segment()
-                        + "; retry on node " + other + other));
+                        + "; retry on node " + other));
     }
 
     private CompletableFuture<Void> setConfiguration(HostedGroup group, List<RaftPeer> from, List<RaftPeer> to) {
