@@ -341,6 +341,7 @@
                       <include>io.nexus.api.client.watch.WatchListener</include>
                       <include>io.nexus.api.client.node.NodeStats</include>
                       <include>io.nexus.api.client.call.CallCounters$Totals</include>
+                      <include>io.nexus.api.client.call.Failure$Kind</include>
                       <include>io.nexus.api.config</include>
                       <include>io.nexus.api.node.NexusNode</include>
                       <include>io.nexus.api.consensus.FatalHandler</include>
