@@ -173,15 +173,15 @@ public final class BackupRun {
         }
         String name = "segment-" + segment + ".rows.gz";
         Path file = stagingDir.resolve(name);
-        SegmentResult read;
+        SegmentResult result;
         try (RowFile.Writer out = new RowFile.Writer(file);
                 RowDiffWriter difference =
                         new RowDiffWriter(base == null || basePart == null ? null : base.rows(segment), out)) {
-            read = read(segment, difference, counter);
+            result = read(segment, difference, counter);
         }
-        long age = AgeLimit.age(cluster, read.age);
+        long age = AgeLimit.age(cluster, result.ageMillis);
         maxAge.require(Map.of(segment, age));
-        Position position = read.position;
+        Position position = result.position;
         return new SegmentPart(
                 segment,
                 position.incarnation(),
@@ -191,9 +191,9 @@ public final class BackupRun {
                 age,
                 position.live(),
                 Base64.getEncoder().encodeToString(PositionCodec.encode(position)),
-                read.rows,
+                result.rows,
                 name,
-                read.written,
+                result.written,
                 RowFile.sha256(file));
     }
 
@@ -206,7 +206,7 @@ public final class BackupRun {
                         && now.digest().equals(basePosition.digest()));
     }
 
-    private record SegmentResult(Position position, long age, long rows, long written) {}
+    private record SegmentResult(Position position, long ageMillis, long rows, long written) {}
 
     private SegmentResult read(int segment, RowDiffWriter difference, Counter counter) throws IOException {
         Iterator<SegmentRows> messages = node.readSegment(

@@ -22,7 +22,7 @@ public final class ConflictFile implements Consumer<RestoreConflict>, AutoClosea
 
     private final Path path;
     private final Writer out;
-    private final List<RestoreConflict> first = new ArrayList<>();
+    private final List<RestoreConflict> firstConflicts = new ArrayList<>();
     private long count;
 
     /** Opens the file for appending, because the conflicts of earlier runs are not reported again. */
@@ -44,8 +44,8 @@ public final class ConflictFile implements Consumer<RestoreConflict>, AutoClosea
             throw new BackupException("Cannot write to " + path + " (" + e + "). This conflict was not recorded: "
                     + conflict.getWhat() + " of " + conflict.getSubscriberId() + ", " + conflict.getWhy());
         }
-        if (first.size() < MAX_RETAINED) {
-            first.add(conflict);
+        if (firstConflicts.size() < MAX_RETAINED) {
+            firstConflicts.add(conflict);
         }
         count++;
     }
@@ -60,8 +60,8 @@ public final class ConflictFile implements Consumer<RestoreConflict>, AutoClosea
     }
 
     /** Returns the first conflicts of this run, at most {@value #MAX_RETAINED}. */
-    public List<RestoreConflict> first() {
-        return List.copyOf(first);
+    public List<RestoreConflict> firstConflicts() {
+        return List.copyOf(firstConflicts);
     }
 
     @Override

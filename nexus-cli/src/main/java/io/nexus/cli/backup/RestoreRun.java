@@ -243,10 +243,10 @@ public final class RestoreRun {
     private void restoreCatalogue(RestoreTarget target, BackupCatalogue catalogue, List<BackupSegment> segments)
             throws IOException {
         for (List<ByteString> groups : batches(catalogue.groupEntries())) {
-            restore(target, RestoreCatalogueRequest.newBuilder().addAllGroups(groups));
+            sendCatalogue(target, RestoreCatalogueRequest.newBuilder().addAllGroups(groups));
         }
         for (List<ByteString> isps : batches(catalogue.ispEntries())) {
-            restore(target, RestoreCatalogueRequest.newBuilder().addAllIsps(isps));
+            sendCatalogue(target, RestoreCatalogueRequest.newBuilder().addAllIsps(isps));
         }
         Map<Integer, List<ByteString>> bindings = new TreeMap<>();
         for (BackupSegment segment : segments) {
@@ -270,7 +270,7 @@ public final class RestoreRun {
     private void sendBindings(RestoreTarget target, @Nullable GroupEntry group, List<ByteString> bindings) {
         if (group != null && !bindings.isEmpty() && !absentGroups.contains(group.id())) {
             try {
-                restore(
+                sendCatalogue(
                         target,
                         RestoreCatalogueRequest.newBuilder()
                                 .setClaimsOf(group.id())
@@ -283,7 +283,7 @@ public final class RestoreRun {
         bindings.clear();
     }
 
-    private void restore(RestoreTarget target, RestoreCatalogueRequest.Builder request) {
+    private void sendCatalogue(RestoreTarget target, RestoreCatalogueRequest.Builder request) {
         target.callOnce(request::build, RestoreServiceBlockingStub::restoreCatalogue)
                 .getConflictsList()
                 .forEach(conflicts);

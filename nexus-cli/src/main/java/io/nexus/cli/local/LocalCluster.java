@@ -126,7 +126,7 @@ public final class LocalCluster {
     }
 
     /** Returns whether every running node has the same position and digest in every segment. */
-    public boolean isConverged() {
+    private boolean isConverged() {
         List<List<String>> views = new ArrayList<>();
         for (NodeProcess node : nodes) {
             if (node.running()) {

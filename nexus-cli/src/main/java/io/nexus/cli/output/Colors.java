@@ -18,10 +18,6 @@ public record Colors(boolean on) {
         return wrap(Style.fg_green, text);
     }
 
-    public String yellow(String text) {
-        return wrap(Style.fg_yellow, text);
-    }
-
     public String red(String text) {
         return wrap(Style.fg_red, text);
     }

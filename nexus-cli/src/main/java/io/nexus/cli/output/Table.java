@@ -24,10 +24,6 @@ public final class Table {
         return this;
     }
 
-    public boolean isEmpty() {
-        return rows.isEmpty();
-    }
-
     public void print(PrintWriter out, Colors colors) {
         int[] widths = new int[header.size()];
         boolean[] numeric = new boolean[header.size()];

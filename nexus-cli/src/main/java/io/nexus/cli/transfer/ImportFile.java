@@ -120,7 +120,7 @@ public final class ImportFile {
     public void read(BufferedReader in) throws IOException {
         in.mark(1);
         int first = in.read();
-        boolean hasByteOrderMark = first == '\ufeff'; // byte order mark
+        boolean hasByteOrderMark = first == '\ufeff';
         if (!hasByteOrderMark) {
             in.reset();
         }

@@ -38,7 +38,7 @@ public final class ImportPlan {
     }
 
     /**
-     * Marks rows as unchanged, conflicting or expired. Blocks.
+     * Marks rows as unchanged, conflicting or ended. Blocks.
      *
      * @param existing the ids of the cluster's pools
      * @param nowSeconds the current Unix time

@@ -22,7 +22,7 @@ public final class PoolPlan {
     private final List<PoolSpec> missing = new ArrayList<>();
     private final List<PoolSpec> toDrain = new ArrayList<>();
     private final List<String> conflicts = new ArrayList<>();
-    private final int requested;
+    private final int requestedCount;
 
     /**
      * Classifies the pools of the file.
@@ -31,7 +31,7 @@ public final class PoolPlan {
      * @param drain whether to drain existing pools that the file marks as draining
      */
     public PoolPlan(Collection<PoolSpec> requested, Map<String, PoolSpec> existing, boolean drain) {
-        this.requested = requested.size();
+        this.requestedCount = requested.size();
         for (PoolSpec pool : requested) {
             PoolSpec current = existing.get(pool.getId());
             if (current == null) {
@@ -75,7 +75,7 @@ public final class PoolPlan {
     }
 
     public int unchanged() {
-        return requested - missing.size() - toDrain.size() - conflicts.size();
+        return requestedCount - missing.size() - toDrain.size() - conflicts.size();
     }
 
     /** Returns the number of existing pools that this import drains. */
@@ -95,9 +95,9 @@ public final class PoolPlan {
     /** Returns whether every field that the file sets has the same value in the existing pool. */
     static boolean matches(PoolSpec requested, PoolSpec existing) {
         for (Map.Entry<FieldDescriptor, Object> field : requested.getAllFields().entrySet()) {
-            boolean isLength = field.getKey().getName().equals("prefix_length")
+            boolean isIpv4PrefixLength = field.getKey().getName().equals("prefix_length")
                     && !existing.getCidr().contains(":");
-            if (!isLength && !field.getValue().equals(existing.getField(field.getKey()))) {
+            if (!isIpv4PrefixLength && !field.getValue().equals(existing.getField(field.getKey()))) {
                 return false;
             }
         }

@@ -15,6 +15,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
+/** Implements {@code nexus bench check}, which compares performance ratios with a baseline file. */
 @Command(
         name = "check",
         description = {

@@ -15,6 +15,7 @@ import io.nexus.cli.command.cluster.DemoCommand;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.common.Plurals;
 import io.nexus.cli.output.Colors;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** Implements {@code nexus bench}, which runs one workload against a cluster and prints the report. */
 @Command(
         name = "bench",
         description = {
@@ -205,7 +207,7 @@ public final class BenchCommand implements Callable<Integer> {
         if (cluster == 0) {
             return new BenchRun(chosen, plan, server.servers, connections, keep, true).run(progress, null);
         }
-        progress.step("start " + cluster + " nodes");
+        progress.step("start " + Plurals.count(cluster, "node"));
         try (BenchCluster started = BenchCluster.start(
                 cluster, dir, basePort, DemoCommand.launcher(), keep, BenchCluster.segmentsEnvironment(segments))) {
             return new BenchRun(chosen, plan, started.servers(), connections, keep, false).run(progress, started);

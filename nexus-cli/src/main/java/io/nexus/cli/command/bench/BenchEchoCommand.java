@@ -7,6 +7,9 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+/**
+ * Implements the hidden {@code nexus bench echo}, which runs the gRPC echo server that benchmarks compare Nexus with.
+ */
 @Command(
         name = "echo",
         hidden = true,

@@ -21,6 +21,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
+/** Implements {@code nexus bench peers}, which runs the same job against Nexus and other systems. */
 @Command(
         name = "peers",
         description = {

@@ -190,7 +190,7 @@ public final class VerifyCommand implements Callable<Integer> {
         long violations =
                 audits.stream().mapToLong(SegmentAudit::getViolationCount).sum();
         if (violations > 0) {
-            return violations + " VIOLATIONS";
+            return Plurals.count(violations, "VIOLATION", "VIOLATIONS");
         }
         if (compared == null) {
             return "not compared";

@@ -207,14 +207,14 @@ public final class ImportCommand implements Callable<Integer> {
         }
         pools.conflicts().forEach(cluster::print);
         reserved.conflicts().stream().limit(MAX_PROBLEMS_SHOWN).forEach(cluster::print);
-        boolean isConflict = counts.getOrDefault(State.CONFLICTING, 0L) > 0;
-        if (isConflict) {
+        boolean hasConflictingRows = counts.getOrDefault(State.CONFLICTING, 0L) > 0;
+        if (hasConflictingRows) {
             writeConflicts(input.rows());
         }
         if (!apply) {
             cluster.print("Nothing was changed. Add --apply to import the new rows.");
         }
-        return isConflict
+        return hasConflictingRows
                         || !pools.conflicts().isEmpty()
                         || !reserved.conflicts().isEmpty()
                 ? ExitCode.REFUSED.code()

@@ -164,7 +164,7 @@ public final class RestoreCommand implements Callable<Integer> {
         }
         server.print("Skipped " + Plurals.count(conflictFile.count(), "item") + " in conflict with newer data:");
         Table table = new Table("WHAT", "SUBSCRIBER", "WHY");
-        for (RestoreConflict conflict : conflictFile.first()) {
+        for (RestoreConflict conflict : conflictFile.firstConflicts()) {
             table.row(conflict.getWhat(), conflict.getSubscriberId(), conflict.getWhy());
         }
         server.show(table);
