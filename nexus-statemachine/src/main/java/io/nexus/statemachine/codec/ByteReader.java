@@ -35,7 +35,8 @@ public final class ByteReader {
     /** Throws {@link MalformedBytes} if any bytes are unread. */
     public void end() {
         if (buffer.hasRemaining()) {
-            throw malformed("The input has " + buffer.remaining() + " trailing bytes");
+            int trailing = buffer.remaining();
+            throw malformed("The input has " + trailing + (trailing == 1 ? " trailing byte" : " trailing bytes"));
         }
     }
 

@@ -32,7 +32,8 @@ final class SegmentCatchUp implements AutoCloseable {
     private final Consumer<Throwable> onFatal;
     private final Object lock = new Object();
 
-    // The fields below are guarded by lock. The volatile ones may be read without it.
+    // The fields below are guarded by lock, except that the volatile ones may be read without it and markCorrupt() sets
+    // its flag without it.
     private long targetIndex = -1;
     private boolean replacingCorruptRows;
     private volatile boolean corrupt;
@@ -269,7 +270,9 @@ final class SegmentCatchUp implements AutoCloseable {
                     lock.wait(left);
                 } catch (InterruptedException e) {
                     // close() sets its flag before it interrupts, so the loop ends; a stray interrupt does not matter.
-                    LOG.atDebug().addKeyValue("segment", segment).log("interrupted");
+                    LOG.atDebug()
+                            .addKeyValue("segment", segment)
+                            .log("The segment pull was interrupted during its backoff");
                 }
                 left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
             }

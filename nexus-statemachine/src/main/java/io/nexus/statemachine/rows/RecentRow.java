@@ -173,7 +173,7 @@ public record RecentRow(long clockMillis, List<Entry> entries) {
             case REPEATED -> new Repeated(in.u64(), in.u64());
             case COUNTED -> new Counted(in.u64(), (int) in.u32(), in.vint());
             case ANSWERED -> new Answered(in.u64(), Receipt.read(in));
-            default -> throw in.malformed("recent row with an entry has unknown kind " + kind);
+            default -> throw in.malformed("recent row has an entry of unknown kind " + kind);
         };
     }
 

@@ -103,7 +103,7 @@ class ByteReaderTest {
     @Test
     void end_withBytesLeft_isRefused() {
         assertThatThrownBy(() -> new ByteReader(new byte[] {1}).end())
-                .hasMessage("The input has 1 trailing bytes, at offset 0");
+                .hasMessage("The input has 1 trailing byte, at offset 0");
         assertThatThrownBy(() -> new ByteReader(new byte[] {2}).bool()).isInstanceOf(MalformedBytes.class);
     }
 }
