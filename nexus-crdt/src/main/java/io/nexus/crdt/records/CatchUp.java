@@ -17,7 +17,7 @@ public final class CatchUp {
     private final Kind kind;
     private final RecordState source;
     private final VersionVector initialVector;
-    private final RecordCorrector correction;
+    private final RecordCorrector corrector;
     private String lastKey = "";
 
     /** The kind of transfer. */
@@ -43,7 +43,7 @@ public final class CatchUp {
         this.kind = kind;
         this.source = source;
         this.initialVector = replica.state().vector();
-        this.correction = new RecordCorrector(replica, source.vector());
+        this.corrector = new RecordCorrector(replica, source.vector());
     }
 
     /** Merges a chunk. Returns false if a timestamp is too far in the future; abort and retry later. */
@@ -60,7 +60,7 @@ public final class CatchUp {
                 lastKey = revision.key();
             }
             if (kind == Kind.CORRECTION) {
-                correction.apply(revision, nowMillis);
+                corrector.apply(revision, nowMillis);
             } else if (kind == Kind.UNION) {
                 replica.mergeAnyway(revision, nowMillis);
             } else {
@@ -115,7 +115,7 @@ public final class CatchUp {
             page = replica.store().range(from, before, PAGE_SIZE);
             for (Revision local : page) {
                 if (kind == Kind.CORRECTION) {
-                    correction.removeAbsent(local);
+                    corrector.removeAbsent(local);
                 } else if (source.vector().covers(local.dot())) {
                     replica.pendingBatch().replace(local, null);
                 }

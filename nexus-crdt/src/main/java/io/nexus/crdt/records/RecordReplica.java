@@ -30,9 +30,12 @@ import org.jspecify.annotations.Nullable;
  * new write could be older than a tombstone that its peers have already dropped.
  */
 public final class RecordReplica {
+    /** A deliberately wrong order, used only when a test disables {@link Rule#TIMESTAMP_ORDER}. */
     private static final Comparator<Revision> LENGTH_FIRST =
             Comparator.comparingInt(Revision::length).thenComparing(Revision.ORDER);
+    /** An unsafe tombstone lifetime, used only when a test disables {@link Rule#STABLE_TOMBSTONES}. */
     private static final long BROKEN_TTL_MILLIS = 50;
+
     private static final int PAGE_BYTES = 64 << 10;
 
     private final RecordStore store;

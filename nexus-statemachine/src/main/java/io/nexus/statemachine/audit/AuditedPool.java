@@ -21,7 +21,9 @@ final class AuditedPool {
     private final Set<Claimant> claimants = new HashSet<>();
     private @Nullable CountersRow counters;
     private long allocated;
+    /** The allocations outside the range to which the pool is shrinking. */
     private long leaving;
+    /** The unallocated units that are on hold, quarantined or declined. */
     private long blocked;
 
     /** Throws IllegalArgumentException if the pool definition is invalid. */

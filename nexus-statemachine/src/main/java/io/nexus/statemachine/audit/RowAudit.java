@@ -109,8 +109,8 @@ final class RowAudit {
         AuditedPool pool = poolOf(key);
         if (pool != null) {
             long unit = RowKeys.unit(key);
-            byte[] holder = snapshot.get(RowKeys.allocation(RowKeys.instance(key), unit));
-            pool.reservation(unit, row.claimant(), holder == null ? null : UnitRow.decode(holder), findings);
+            byte[] unitRow = snapshot.get(RowKeys.allocation(RowKeys.instance(key), unit));
+            pool.reservation(unit, row.claimant(), unitRow == null ? null : UnitRow.decode(unitRow), findings);
         }
     }
 

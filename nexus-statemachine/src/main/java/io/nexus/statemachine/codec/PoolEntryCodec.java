@@ -21,7 +21,7 @@ import java.util.TreeMap;
  */
 public final class PoolEntryCodec {
     private static final int VERSION = 2;
-    /** The lease policy's flags are this one and THRESHOLDS. The thresholds follow only if their flag is set. */
+    /** DRAINING and THRESHOLDS are the lease policy's flags. The thresholds follow only if their flag is set. */
     private static final int DRAINING = 0x01;
 
     private static final int THRESHOLDS = 0x02;

@@ -27,7 +27,10 @@ final class RestoreCodec {
     private static final int GROUP = 5;
     private static final int ISP = 6;
     private static final int RECORDS = 7;
-    /** Like {@link #BEGIN}, whose encoding existing logs fix, followed by the time from which history is complete. */
+    /**
+     * Like {@link #BEGIN}, followed by the time from which history is complete. It has its own subtype, so that
+     * existing log entries keep their encoding.
+     */
     private static final int BEGIN_HISTORY = 8;
 
     private static final int ROW_BYTES_MIN = 2;

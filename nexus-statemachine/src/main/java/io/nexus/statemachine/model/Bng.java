@@ -85,7 +85,10 @@ public record Bng(String name, String ipv4, String ipv6, String source) implemen
                 || gateway.equals(new String(name.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
     }
 
-    /** This BNG with what a later packet adds. The later source wins, because accounting may take another path. */
+    /**
+     * Returns this BNG with its unknown attributes taken from a later packet. The later source wins, because accounting
+     * may take another path.
+     */
     public Bng completedBy(Bng later) {
         return new Bng(
                 name.isEmpty() ? later.name : name,
@@ -94,7 +97,7 @@ public record Bng(String name, String ipv4, String ipv6, String source) implemen
                 later.source.isEmpty() ? source : later.source);
     }
 
-    /** The name and an address, for people. */
+    /** Returns the name and an address, for display. */
     public String describe() {
         String address = ipv4.isEmpty() ? ipv6 : ipv4;
         if (name.isEmpty() || address.isEmpty()) {

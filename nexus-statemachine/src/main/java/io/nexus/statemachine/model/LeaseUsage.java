@@ -16,12 +16,13 @@ public record LeaseUsage(@Nullable Binding binding, List<AccountingSession> sess
     public static final LeaseUsage NONE = new LeaseUsage(null, List.of());
 
     /**
-     * What the latest login established.
+     * The access line and lease parameters that the latest login established.
      *
-     * @param leases how many leases the login asked for, in all pools
+     * @param leases the number of leases that the login asked for, in all pools
      * @param hasIpv4 one of those leases is an IPv4 address
      * @param leaseSecondsMin the shortest extension that fits the report interval which the BNG was given
-     * @param gatewayHash of the gateway id that RADIUS attached the lease to; another one shows that an API call moved it
+     * @param gatewayHash the hash of the gateway id that RADIUS attached the lease to; a different gateway id shows
+     *     that an API call moved the lease
      */
     public record Binding(AccessLine line, int leases, boolean hasIpv4, long leaseSecondsMin, int gatewayHash) {
         public Binding {
@@ -70,7 +71,7 @@ public record LeaseUsage(@Nullable Binding binding, List<AccountingSession> sess
         return latest;
     }
 
-    /** Until when a session of another line may use the address; 0 if there is none. */
+    /** Returns the time until which a session of another line may use the address, or 0 if there is no such session. */
     public long foreignUseUntilMillis() {
         long until = 0;
         for (AccountingSession session : sessions) {

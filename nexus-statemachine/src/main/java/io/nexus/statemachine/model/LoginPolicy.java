@@ -1,7 +1,7 @@
 package io.nexus.statemachine.model;
 
 /**
- * How RADIUS logins of one ISP are admitted.
+ * The admission rules for the RADIUS logins of one ISP.
  *
  * @param rejectSecondLine a second line under one user name is rejected instead of getting another address
  * @param admitPartial a login is admitted with the address families that are available instead of all or nothing

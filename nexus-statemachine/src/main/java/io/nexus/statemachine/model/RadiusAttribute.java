@@ -56,7 +56,7 @@ public enum RadiusAttribute {
         return Parsed.bad("%s is not one of %s", Quoted.of(text), known);
     }
 
-    /** Why this attribute cannot carry units of the given family and length; null if it can. */
+    /** Returns the reason why this attribute cannot carry units of the given family and length, or null if it can. */
     @Nullable
     String mismatch(Family family, int length) {
         if ((this == FRAMED_IP_ADDRESS) != (family == Family.IPV4)) {

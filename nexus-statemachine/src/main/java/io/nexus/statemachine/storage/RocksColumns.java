@@ -277,8 +277,8 @@ final class RocksColumns {
     }
 
     /**
-     * Uses universal compaction, triggered at {@value #FILES_TO_MERGE} files. Log truncation forces a flush every few
-     * seconds under load, which creates many small files. Each row is rewritten half as often as with leveled
+     * Uses universal compaction, triggered at {@value #COMPACTION_TRIGGER_FILES} files. Log truncation forces a flush
+     * every few seconds under load, which creates many small files. Each row is rewritten half as often as with leveled
      * compaction, and checking the extra Bloom filters is cheap.
      */
     private Column column(byte[] name, StoreOptions options) {

@@ -93,8 +93,8 @@ final class RocksView {
         };
     }
 
-    private boolean scan(byte[] first, byte[] last, BooleanSupplier valid, RowTaker visitor) {
-        try (Slice end = new Slice(last);
+    private boolean scan(byte[] first, byte[] upperBound, BooleanSupplier valid, RowTaker visitor) {
+        try (Slice end = new Slice(upperBound);
                 ReadOptions bounded = new ReadOptions(options).setIterateUpperBound(end);
                 RocksIterator rows = columns.db().newIterator(columns.rows(), bounded)) {
             if (!valid.getAsBoolean()) {
