@@ -142,7 +142,9 @@ public final class Auditor implements Scrubber.SegmentVerifier {
         if (!rows.damagedIndex().isEmpty()) {
             dependencies.store.segment(segment).mendIndex(rows.damagedIndex());
             dependencies.metrics.recordIndexRepairs(rows.damagedIndex().size());
-            actions.add(rows.damagedIndex().size() + " index entries were rebuilt from the rows");
+            int rebuilt = rows.damagedIndex().size();
+            actions.add(
+                    rebuilt + (rebuilt == 1 ? " index entry was" : " index entries were") + " rebuilt from the rows");
         }
         if (counts.keySet().stream().anyMatch(kind -> kind.remedy() == Remedy.STOP)) {
             boolean hosted = dependencies.groupStopper.stopGroup(

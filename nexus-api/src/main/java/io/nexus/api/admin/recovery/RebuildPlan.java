@@ -133,7 +133,8 @@ record RebuildPlan(
         return new RebuildPlan(
                 segment,
                 Verdict.LOST,
-                availableVoters + " of " + voters.size() + " voters are available, " + majority + " are needed",
+                availableVoters + " of " + voters.size() + " voters are available, " + majority
+                        + (majority == 1 ? " is needed" : " are needed"),
                 source,
                 nextIncarnationNumber(replicas, highestIncarnation),
                 members(segment, voters, replicas, source),

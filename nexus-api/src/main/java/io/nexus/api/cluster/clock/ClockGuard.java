@@ -142,7 +142,7 @@ public final class ClockGuard {
                 ? "leases use the median instead"
                 : "beyond " + settings.max.toMillis() + " ms, leases use the median instead";
         return Optional.of("this node's clock is " + Math.abs(offset) + " ms " + (offset > 0 ? "ahead of" : "behind")
-                + " the median of the cluster's clocks (" + readings.size() + " other clocks known): synchronize it; "
+                + " the median of the cluster's clocks (other clocks known: " + readings.size() + "): synchronize it; "
                 + consequence);
     }
 
