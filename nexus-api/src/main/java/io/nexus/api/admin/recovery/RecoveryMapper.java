@@ -14,7 +14,7 @@ import java.util.Objects;
 final class RecoveryMapper {
     private RecoveryMapper() {}
 
-    static RecoverEvent surveyEvent(RebuildPlan plan, RecoveryPeerClient survey, TopologyTracker topology) {
+    static RecoverEvent surveyEvent(RebuildPlan plan, RecoveryPeerClient peerClient, TopologyTracker topology) {
         SegmentSurvey.Builder message = SegmentSurvey.newBuilder()
                 .setSegment(plan.segment())
                 .setVerdict(plan.verdict().name())
@@ -24,7 +24,7 @@ final class RecoveryMapper {
         if (source != null) {
             message.setSource(source.name());
         }
-        plan.members().forEach(member -> message.addMembers(NodeEntry.nameOf(member, survey.nodes())));
+        plan.members().forEach(member -> message.addMembers(NodeEntry.nameOf(member, peerClient.nodes())));
         List<String> voters = topology.current().seats().get(plan.segment());
         plan.replicas().forEach(replica -> message.addCopies(replicaMessage(replica, plan, voters)));
         TailPlan tails = plan.tails();

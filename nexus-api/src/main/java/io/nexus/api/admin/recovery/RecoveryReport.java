@@ -91,7 +91,7 @@ final class RecoveryReport {
 
     private RecoveredAddress outcomeOf(OrphanSearch.Candidate candidate, List<Allocation> allocations) {
         Orphan orphan = candidate.orphan();
-        String foundOn = name(candidate);
+        String foundOn = nodeNameOf(candidate);
         Allocation current = allocations.stream()
                 .filter(allocation -> allocation.instance() == orphan.instance() && allocation.unit() == orphan.unit())
                 .findFirst()
@@ -116,13 +116,13 @@ final class RecoveryReport {
                 .orElseGet(() -> address(candidate, AdoptionOutcome.UNPLACED, foundOn, ""));
     }
 
-    private String name(OrphanSearch.Candidate candidate) {
-        ReplicaReport at = orphans.get(candidate);
-        return at == null ? "" : at.name();
+    private String nodeNameOf(OrphanSearch.Candidate candidate) {
+        ReplicaReport replica = orphans.get(candidate);
+        return replica == null ? "" : replica.name();
     }
 
     private RecoveredAddress address(
-            OrphanSearch.Candidate candidate, AdoptionOutcome outcome, String foundOn, String now) {
+            OrphanSearch.Candidate candidate, AdoptionOutcome outcome, String foundOn, String currentHolderOrAddress) {
         PoolEntry pool = pool(candidate.orphan().instance());
         Identity holder = candidate.holder();
         return RecoveredAddress.newBuilder()
@@ -137,7 +137,7 @@ final class RecoveryReport {
                                         .toString())
                 .setSubscriberId(holder.subscriber())
                 .setFoundOn(foundOn)
-                .setNow(now)
+                .setNow(currentHolderOrAddress)
                 .build();
     }
 

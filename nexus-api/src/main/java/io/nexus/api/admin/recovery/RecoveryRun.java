@@ -65,7 +65,7 @@ final class RecoveryRun implements RecoverySequencer.Steps {
     private final RecoverRequest request;
     private final Consumer<RecoverEvent> events;
     private final RandomGenerator random;
-    private final RecoveryPeerClient survey;
+    private final RecoveryPeerClient peerClient;
     private final OrphanCollector orphans;
     private final PoolCatchUp poolCatchUp;
     private final TailReplay tails;
@@ -89,9 +89,9 @@ final class RecoveryRun implements RecoverySequencer.Steps {
         this.request = request;
         this.events = events;
         this.random = random;
-        this.survey = new RecoveryPeerClient(context);
-        this.orphans = new OrphanCollector(context.files(), survey, request.getAcceptDataLoss());
-        this.tails = new TailReplay(context.files(), survey);
+        this.peerClient = new RecoveryPeerClient(context);
+        this.orphans = new OrphanCollector(context.files(), peerClient, request.getAcceptDataLoss());
+        this.tails = new TailReplay(context.files(), peerClient);
         this.poolCatchUp = new PoolCatchUp(context.store(), context.incarnations());
     }
 
@@ -127,7 +127,7 @@ final class RecoveryRun implements RecoverySequencer.Steps {
 
     private void recover(List<Integer> segments) throws InterruptedException {
         List<RebuildPlan> plans = plans(segments);
-        plans.forEach(plan -> events.accept(RecoveryMapper.surveyEvent(plan, survey, context.topology())));
+        plans.forEach(plan -> events.accept(RecoveryMapper.surveyEvent(plan, peerClient, context.topology())));
         if (request.getExecute()) {
             new RecoverySequencer(request.getAcceptDataLoss(), this).run(plans);
         }
@@ -143,13 +143,13 @@ final class RecoveryRun implements RecoverySequencer.Steps {
     }
 
     private List<RebuildPlan> plans(List<Integer> segments) {
-        Map<String, InspectReply> replies = survey.inspect(segments, false);
+        Map<String, InspectReply> replies = peerClient.inspect(segments, false);
         List<RebuildPlan> plans = new ArrayList<>();
         for (int segment : segments) {
-            List<ReplicaReport> replicas = survey.replicaReports(segment, replies);
+            List<ReplicaReport> replicas = peerClient.replicaReports(segment, replies);
             RebuildPlan plan = plan(segment, replicas, replies);
             if (plan.verdict() != RebuildPlan.Verdict.HEALTHY) {
-                plan = plan(segment, survey.withLogs(segment, replicas), replies)
+                plan = plan(segment, peerClient.withLogs(segment, replicas), replies)
                         .replayedOn(context.selfId());
             }
             plans.add(orphans.checkEarlierRecoveries(plan));
@@ -163,7 +163,7 @@ final class RecoveryRun implements RecoverySequencer.Steps {
                 context.topology().current().seats().get(segment),
                 replicas,
                 request.getSource(),
-                survey.highestIncarnation(segment, replies),
+                peerClient.highestIncarnation(segment, replies),
                 context.incarnations().of(segment));
     }
 
@@ -185,7 +185,7 @@ final class RecoveryRun implements RecoverySequencer.Steps {
         }
         RebuiltGroup group = new RebuiltGroup(next, source, plan.losses(), found);
         if (plan.segment() != META_SEGMENT) {
-            group.report(context).saveOrphans(survey::replicateOrphans);
+            group.report(context).saveOrphans(peerClient::replicateOrphans);
         }
         reportProgress(plan.segment(), "committing the decision for incarnation " + next.number());
         decide(next);
@@ -258,7 +258,7 @@ final class RecoveryRun implements RecoverySequencer.Steps {
             return;
         }
         for (String member : next.members()) {
-            String refusal = survey.proposeMetaIncarnation(member, next);
+            String refusal = peerClient.proposeMetaIncarnation(member, next);
             if (refusal != null) {
                 throw Problem.of(
                                 Reason.NO_LEADER,
@@ -269,16 +269,16 @@ final class RecoveryRun implements RecoverySequencer.Steps {
             }
         }
         // The other nodes would learn the decision from the feed, but this makes them leave the old Raft group at once.
-        survey.nodes().stream()
+        peerClient.nodes().stream()
                 .filter(node -> !next.members().contains(node.nodeId()))
-                .forEach(node -> survey.proposeMetaIncarnation(node.nodeId(), next));
+                .forEach(node -> peerClient.proposeMetaIncarnation(node.nodeId(), next));
     }
 
     private void awaitGroupStart(Incarnation next) {
         long deadlineNanos = System.nanoTime() + GROUP_START_TIMEOUT_NANOS;
         while (System.nanoTime() - deadlineNanos < 0) {
-            Map<String, InspectReply> replies = survey.inspect(List.of(next.segment()), false);
-            boolean started = survey.replicaReports(next.segment(), replies).stream()
+            Map<String, InspectReply> replies = peerClient.inspect(List.of(next.segment()), false);
+            boolean started = peerClient.replicaReports(next.segment(), replies).stream()
                     .anyMatch(replica -> replica.readyLeader() && replica.hostedIncarnation() == next.number());
             if (started) {
                 return;
@@ -388,7 +388,7 @@ final class RecoveryRun implements RecoverySequencer.Steps {
     /** Gives the rebuilt catalogue the pools that the segments know, and the instance numbers already in use. */
     private void settlePools() throws IOException, InterruptedException {
         List<InspectReply> replies =
-                new ArrayList<>(survey.inspect(List.of(), true).values());
+                new ArrayList<>(peerClient.inspect(List.of(), true).values());
         replies.add(poolsInTails());
         for (PoolsPage page : KnownPools.of(replies, random.nextLong())) {
             submit(META_SEGMENT, page, random.nextLong());

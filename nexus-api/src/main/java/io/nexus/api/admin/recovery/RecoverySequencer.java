@@ -112,9 +112,9 @@ final class RecoverySequencer {
         return attempt(segment, () -> {
             steps.updatePools(segment, isFinalAttempt);
             if (!settled.contains(segment)) {
-                boolean isSettled = steps.settle(segment);
+                boolean newlySettled = steps.settle(segment);
                 settled.add(segment);
-                if (isSettled) {
+                if (newlySettled) {
                     // Some pools are deleted only if empty, which is known only after adoption.
                     steps.updatePools(segment, isFinalAttempt);
                 }

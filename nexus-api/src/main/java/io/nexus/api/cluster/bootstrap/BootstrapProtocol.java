@@ -308,8 +308,8 @@ public final class BootstrapProtocol implements AutoCloseable {
         });
     }
 
-    private void replace(StoredIdentity stored, List<String> cluster) {
-        String address = cluster.get(replaceAttempts++ % cluster.size());
+    private void replace(StoredIdentity stored, List<String> memberAddresses) {
+        String address = memberAddresses.get(replaceAttempts++ % memberAddresses.size());
         ReplaceRequest request = ReplaceRequest.newBuilder()
                 .setNode(TopologyMapper.toWire(config.self().entry(stored.nodeId())))
                 .setSupportedFeatureLevel(FeatureLevel.HIGHEST)

@@ -127,10 +127,10 @@ public final class LeaseClock implements TimestampSource {
     }
 
     private long advance(long target, long now) {
-        return started(target, now).advance(target, now);
+        return getOrStartClock(target, now).advance(target, now);
     }
 
-    private SlewingClock started(long target, long now) {
+    private SlewingClock getOrStartClock(long target, long now) {
         if (clock == null) {
             clock = new SlewingClock(target, now, tolerance);
         }
@@ -155,7 +155,7 @@ public final class LeaseClock implements TimestampSource {
         }
         long target = wallTime.getAsLong();
         long now = nanos.getAsLong();
-        SlewingClock running = started(target, now);
+        SlewingClock running = getOrStartClock(target, now);
         long before = running.advance(target, now);
         long[] others = peers.values().stream()
                 .filter(reading -> !established || now - reading.receivedNanos <= READING_TTL_NANOS)

@@ -49,7 +49,7 @@ public final class FailureDetector implements PeerReports {
     private record PeerState(
             @Nullable PeerReport report,
             @Nullable PeerReport previousReport,
-            int recordFailure,
+            int consecutiveFailures,
             long sinceNanos,
             String failure,
             State loggedState) {}
@@ -78,7 +78,7 @@ public final class FailureDetector implements PeerReports {
                         new PeerState(
                                 before.report,
                                 before.previousReport,
-                                before.recordFailure + 1,
+                                before.consecutiveFailures + 1,
                                 before.sinceNanos,
                                 failure,
                                 before.loggedState)));
@@ -137,7 +137,7 @@ public final class FailureDetector implements PeerReports {
         long age = nanos.getAsLong() - peer.sinceNanos;
         State state = age > settings.ttl().toNanos()
                 ? State.DOWN
-                : peer.report == null || peer.recordFailure >= settings.suspectAfter() ? State.SUSPECT : State.UP;
+                : peer.report == null || peer.consecutiveFailures >= settings.suspectAfter() ? State.SUSPECT : State.UP;
         return new Liveness(state, peer.report == null ? -1 : TimeUnit.NANOSECONDS.toMillis(age));
     }
 
@@ -153,6 +153,6 @@ public final class FailureDetector implements PeerReports {
                 .addKeyValue("because", peer.failure)
                 .log("A peer's state changed");
         return new PeerState(
-                peer.report, peer.previousReport, peer.recordFailure, peer.sinceNanos, peer.failure, state);
+                peer.report, peer.previousReport, peer.consecutiveFailures, peer.sinceNanos, peer.failure, state);
     }
 }

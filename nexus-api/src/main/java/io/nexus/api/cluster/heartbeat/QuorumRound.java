@@ -71,10 +71,6 @@ final class QuorumRound {
         return sentNanos;
     }
 
-    Collection<Claim> claims() {
-        return List.copyOf(claims.values());
-    }
-
     Claim claim(GroupState state, String selfId) {
         Claim claim = new Claim(state);
         claims.put(claim.segment, claim);

@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
 public record ImmutableSettings(
         @Nullable String clusterId, int segmentCount, long hashSeed, int formatVersion, int virtualNodes) {
     public static final int FORMAT_VERSION = 2;
-    public static final int SEGMENTS_MAX = 64;
+    private static final int MAX_SEGMENTS = 64;
 
     public ImmutableSettings {
         if (clusterId != null) {
             clusterId = NodeIdentity.uuidText("cluster id", clusterId);
         }
-        if (segmentCount < 1 || segmentCount > SEGMENTS_MAX) {
+        if (segmentCount < 1 || segmentCount > MAX_SEGMENTS) {
             throw new IllegalArgumentException(
-                    "segment count must be between 1 and " + SEGMENTS_MAX + ", but is " + segmentCount);
+                    "segment count must be between 1 and " + MAX_SEGMENTS + ", but is " + segmentCount);
         }
         if (virtualNodes < 1) {
             throw new IllegalArgumentException("the number of virtual nodes must be positive, but is " + virtualNodes);

@@ -28,7 +28,7 @@ final class TargetPlacement {
     }
 
     private record CachedTarget(
-            ClusterPlan compute, List<String> staying, List<String> eligible, List<List<String>> assignments) {}
+            ClusterPlan plan, List<String> staying, List<String> eligible, List<List<String>> assignments) {}
 
     PlacementSettings settings() {
         return settings;
@@ -49,13 +49,13 @@ final class TargetPlacement {
         List<String> reachable = staying.stream()
                 .filter(node -> !isUnreachableTooLong(snapshot, node))
                 .filter(node -> !snapshot.excluded().contains(node)
-                        || plan.seats().stream().anyMatch(assignments -> assignments.contains(node)))
+                        || plan.seats().stream().anyMatch(assigned -> assigned.contains(node)))
                 .toList();
         boolean enough = reachable.size() >= replicaCount(staying.size());
         List<String> eligible = enough ? reachable : staying;
         CachedTarget target = cached;
         if (target == null
-                || !target.compute.equals(plan)
+                || !target.plan.equals(plan)
                 || !target.staying.equals(staying)
                 || !target.eligible.equals(eligible)) {
             target = new CachedTarget(plan, staying, eligible, compute(plan, staying, eligible));
@@ -89,8 +89,8 @@ final class TargetPlacement {
     /** Returns the target voters of the meta group. An unreachable voter stays if no other node can replace it. */
     private static List<String> metaAssignment(HashRing ring, List<String> previous, List<String> staying) {
         int voters = RingPlanner.metaVoters(staying.size());
-        Set<String> assignments = new LinkedHashSet<>(RingPlanner.assignMetaVoters(ring, voters, previous));
-        previous.stream().filter(staying::contains).forEach(assignments::add);
-        return List.copyOf(assignments).subList(0, Math.min(voters, assignments.size()));
+        Set<String> nodes = new LinkedHashSet<>(RingPlanner.assignMetaVoters(ring, voters, previous));
+        previous.stream().filter(staying::contains).forEach(nodes::add);
+        return List.copyOf(nodes).subList(0, Math.min(voters, nodes.size()));
     }
 }

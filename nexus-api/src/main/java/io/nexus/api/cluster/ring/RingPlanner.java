@@ -71,12 +71,12 @@ public final class RingPlanner {
      * @param voters the desired number, limited to the number of nodes
      */
     public static List<String> assignMetaVoters(HashRing ring, int voters, List<String> previous) {
-        List<String> assignments = new ArrayList<>(previous);
-        assignments.retainAll(ring.nodes());
+        List<String> candidates = new ArrayList<>(previous);
+        candidates.retainAll(ring.nodes());
         List<String> spare = ring.clockwiseFrom(0);
-        spare.removeAll(assignments);
-        assignments.addAll(spare);
-        return List.copyOf(assignments.subList(0, Math.min(voters, assignments.size())));
+        spare.removeAll(candidates);
+        candidates.addAll(spare);
+        return List.copyOf(candidates.subList(0, Math.min(voters, candidates.size())));
     }
 
     /** Returns the maximum number of voting replicas per node, not counting the meta group. */

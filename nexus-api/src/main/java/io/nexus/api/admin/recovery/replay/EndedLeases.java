@@ -21,7 +21,7 @@ final class EndedLeases {
     /** Precedes the allocation key, so that the store neither indexes nor counts these rows. */
     private static final byte KIND = 0x7f;
 
-    private static final int PAGE = 1_000;
+    private static final int LEASES_PER_PAGE = 1_000;
 
     private final SegmentStore table;
     private long commits;
@@ -72,7 +72,7 @@ final class EndedLeases {
         List<LeaseHold> page = new ArrayList<>();
         table.scan(new byte[] {KIND}, (key, value) -> {
             page.add(decode(key, value));
-            if (page.size() == PAGE) {
+            if (page.size() == LEASES_PER_PAGE) {
                 consumer.accept(List.copyOf(page));
                 page.clear();
             }

@@ -120,8 +120,8 @@ public final class RecoveryFiles {
     private void saveGroup(int segment, int incarnation) {
         createdGroups.put(segment, incarnation);
         StringBuilder text = new StringBuilder();
-        createdGroups.forEach(
-                (of, number) -> text.append(of).append(' ').append(number).append('\n'));
+        createdGroups.forEach((createdSegment, number) ->
+                text.append(createdSegment).append(' ').append(number).append('\n'));
         write(groupsFile, text.toString().getBytes(StandardCharsets.UTF_8));
     }
 
