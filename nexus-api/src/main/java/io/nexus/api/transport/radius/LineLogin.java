@@ -114,7 +114,7 @@ final class LineLogin implements LoginTransaction {
             if (isElsewhere && is(LineOccupancy.OTHER_LINE, unit)) {
                 throw Problem.of(
                                 Reason.SUBSCRIBER_LIMIT,
-                                "%s is online on another line, and the policy allows one line for each user name",
+                                "Subscriber %s is online on another line, and the policy allows one line for each user name.",
                                 subscriber.id())
                         .exception();
             }

@@ -34,15 +34,21 @@ public final class ReportText {
         for (BenchReport.Phase phase : report.phases()) {
             phase.result()
                     .failures()
-                    .forEach((reason, count) -> out.println(
-                            String.format(Locale.ROOT, "%s: %,d calls failed with %s", phase.name(), count, reason)));
+                    .forEach((reason, count) -> out.println(String.format(
+                            Locale.ROOT,
+                            "%s: %,d %s failed with %s",
+                            phase.name(),
+                            count,
+                            count == 1 ? "call" : "calls",
+                            reason)));
             if (phase.result().notStarted() > 0) {
                 out.println(String.format(
                         Locale.ROOT,
-                        "%s: %,d scheduled calls never started because the rate is too high. The latencies are"
+                        "%s: %,d scheduled %s never started because the rate is too high. The latencies are"
                                 + " lower bounds.",
                         phase.name(),
-                        phase.result().notStarted()));
+                        phase.result().notStarted(),
+                        phase.result().notStarted() == 1 ? "call" : "calls"));
             }
         }
         report.notes().forEach(out::println);
@@ -112,7 +118,7 @@ public final class ReportText {
                 : loadModel.inFlight() + " in flight";
     }
 
-    /** Formats a value with at least three significant digits. */
+    /** Formats a value with two decimals below 10, one below 100, and none from there on. */
     static String number(double value) {
         return String.format(
                 Locale.ROOT, Math.abs(value) < 10 ? "%.2f" : Math.abs(value) < 100 ? "%.1f" : "%,.0f", value);

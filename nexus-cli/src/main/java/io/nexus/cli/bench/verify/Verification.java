@@ -2,6 +2,7 @@ package io.nexus.cli.bench.verify;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.LongAdder;
@@ -42,7 +43,14 @@ public final class Verification {
 
     @Override
     public String toString() {
+        long responseCount = responses();
+        long violationCount = violations();
         return String.format(
-                java.util.Locale.ROOT, "verified %,d responses, %,d violations", responses(), violations());
+                Locale.ROOT,
+                "verified %,d %s, %,d %s",
+                responseCount,
+                responseCount == 1 ? "response" : "responses",
+                violationCount,
+                violationCount == 1 ? "violation" : "violations");
     }
 }

@@ -6,6 +6,7 @@ import io.nexus.cli.bench.load.LoadModel;
 import io.nexus.cli.bench.load.RunLimits;
 import io.nexus.cli.bench.report.BenchReport;
 import io.nexus.cli.bench.verify.PoolLedger;
+import io.nexus.cli.common.Plurals;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -90,8 +91,8 @@ final class ExpiryWorkload implements Workload {
         }
         if (pool.getAllocated() > 0) {
             context.report()
-                    .note(pool.getAllocated() + " leases were still allocated " + EXPIRY_TIMEOUT.toSeconds()
-                            + " s after the last one expired.");
+                    .note(Plurals.count(pool.getAllocated(), "lease was", "leases were") + " still allocated "
+                            + EXPIRY_TIMEOUT.toSeconds() + " s after the last one expired.");
             return;
         }
         double delaySeconds = (System.currentTimeMillis() - lastExpiryMillis) / 1e3;

@@ -5,6 +5,7 @@ import io.nexus.cli.bench.load.FunctionJob;
 import io.nexus.cli.bench.load.Job;
 import io.nexus.cli.bench.load.LoadModel;
 import io.nexus.cli.bench.load.RunLimits;
+import io.nexus.cli.common.Plurals;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -39,8 +40,8 @@ final class SyncWorkload implements Workload {
             context.report().add(probe.row());
             if (probe.skipped() > 0) {
                 context.report()
-                        .note(probe.node().name() + ": " + probe.skipped()
-                                + " writes were not sampled, because too many samples were in flight.");
+                        .note(probe.node().name() + ": " + Plurals.count(probe.skipped(), "write was", "writes were")
+                                + " not sampled, because too many samples were in flight.");
             }
         }
         if (!leaders(context, checked).equals(leaders)) {

@@ -72,13 +72,13 @@ class ReportJsonTest {
         StringWriter text = new StringWriter();
         ReportText.print(report, new PrintWriter(text), new Colors(false));
         assertThat(text.toString())
-                .contains("verified 1 responses, 1 violations", "twice", "NO_LEADER", "all back", "n2");
+                .contains("verified 1 response, 1 violation", "twice", "NO_LEADER", "all back", "n2");
     }
 
     @Test
     void html_standsAlone() {
         String page = ReportHtml.write(report);
-        assertThat(page).startsWith("<!doctype html>").contains("<svg", "polyline", "1 violations", "&lt;b&gt;");
+        assertThat(page).startsWith("<!doctype html>").contains("<svg", "polyline", "1 violation<", "&lt;b&gt;");
         assertThat(page).doesNotContain("http://", "https://", "src=", "<script", "<link", "@import", "<b>", "NaN");
     }
 
