@@ -70,13 +70,13 @@ final class WatchMapper {
 
     private static Change change(WatchChange change) {
         Change.Builder out = Change.newBuilder();
-        Watched current = change.after();
+        Watched after = change.after();
         Watched before = change.before();
         if (before != null) {
             out.setPrevious(keyValue(before));
         }
-        return current != null
-                ? out.setType(Change.Type.PUT).setEntry(keyValue(current)).build()
+        return after != null
+                ? out.setType(Change.Type.PUT).setEntry(keyValue(after)).build()
                 : out.setType(Change.Type.DELETE)
                         .setEntry(KeyValue.newBuilder().setKey(change.key()).setInstance(change.instance()))
                         .build();
@@ -103,11 +103,11 @@ final class WatchMapper {
                     .setSpec(PoolMapper.spec(configured.pool().spec()))
                     .setInstance(configured.pool().instance())
                     .setSegment(configured.pool().segment()));
-        } else if (value instanceof Watched.PoolThreshold level) {
+        } else if (value instanceof Watched.PoolThreshold threshold) {
             out.setThreshold(Threshold.newBuilder()
-                    .setCrossed(level.crossed())
-                    .setAllocated(level.allocated())
-                    .setSize(level.size()));
+                    .setCrossed(threshold.crossed())
+                    .setAllocated(threshold.allocated())
+                    .setSize(threshold.size()));
         } else if (value instanceof Watched.PoolGroup grouped) {
             out.setGroup(CatalogueMapper.group(grouped.group()));
         } else if (value instanceof Watched.Json plain) {

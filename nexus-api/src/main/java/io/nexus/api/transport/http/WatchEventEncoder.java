@@ -61,16 +61,17 @@ final class WatchEventEncoder {
             if (i == changes.size() - 1) {
                 appendId(out, token);
             }
-            Watched now = change.after();
+            Watched after = change.after();
             Watched before = change.before();
             ObjectNode json = keyed(change.key(), change.instance());
-            if (now != null) {
-                json.set("value", value(now));
+            if (after != null) {
+                json.set("value", value(after));
             }
             if (before != null) {
                 json.set("previous", value(before));
             }
-            appendEvent(out, now instanceof Watched.PoolThreshold ? "threshold" : now != null ? "put" : "delete", json);
+            appendEvent(
+                    out, after instanceof Watched.PoolThreshold ? "threshold" : after != null ? "put" : "delete", json);
         }
     }
 
@@ -96,12 +97,12 @@ final class WatchEventEncoder {
             return json;
         } else if (value instanceof Watched.PoolConfig configured) {
             return ApiV1Json.pool(configured.pool());
-        } else if (value instanceof Watched.PoolThreshold level) {
+        } else if (value instanceof Watched.PoolThreshold threshold) {
             return JsonNodeFactory.instance
                     .objectNode()
-                    .put("crossed", level.crossed())
-                    .put("allocated", level.allocated())
-                    .put("size", level.size());
+                    .put("crossed", threshold.crossed())
+                    .put("allocated", threshold.allocated())
+                    .put("size", threshold.size());
         } else if (value instanceof Watched.PoolGroup grouped) {
             return CatalogueJson.group(grouped.group());
         }

@@ -59,19 +59,19 @@ final class BngRestarts {
         RestartTime time = RestartTime.of(packet, now);
         long metaDeadline = Futures.share(deadlineNanos, 4);
         long surveyDeadline = Futures.share(deadlineNanos, 2);
-        List<CompletableFuture<Survey>> first = throttled(
+        List<CompletableFuture<Survey>> surveyRound = throttled(
                 leases.directory().all(),
                 PoolEntry::segment,
                 pool -> survey(pool, packet, identity, time, metaDeadline, surveyDeadline));
-        return Futures.successes(first).thenCompose(surveys -> {
+        return Futures.successes(surveyRound).thenCompose(surveys -> {
             Set<Bng> known =
                     surveys.stream().flatMap(survey -> survey.bngs.stream()).collect(Collectors.toSet());
-            RestartScope scope = new RestartScope(identity.bng(), known, surveys.size() == first.size());
-            List<CompletableFuture<Boolean>> second = throttled(
+            RestartScope scope = new RestartScope(identity.bng(), known, surveys.size() == surveyRound.size());
+            List<CompletableFuture<Boolean>> endRound = throttled(
                     surveys,
                     survey -> survey.pool.segment(),
                     survey -> endSessions(survey, scope, packet, deadlineNanos));
-            CompletableFuture<Void> done = Futures.all(second).thenAcceptBoth(Futures.all(first), (a, b) -> {});
+            CompletableFuture<Void> done = Futures.all(endRound).thenAcceptBoth(Futures.all(surveyRound), (a, b) -> {});
             boolean givesUp = !time.isStated()
                     && surveys.stream().anyMatch(survey -> now - survey.restartedAtMillis > RETRANSMISSION_MILLIS_MAX);
             return givesUp ? done.exceptionally(thrown -> null) : done;

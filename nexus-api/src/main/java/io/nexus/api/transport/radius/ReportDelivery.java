@@ -33,9 +33,10 @@ import org.jspecify.annotations.Nullable;
  * Takes one accounting report to every pool in which its line has a lease, and to no other, so that an unavailable Raft
  * group holds up only its own subscribers.
  *
- * <p>The pools that the packet names, by address or Class, come first. Their responses identify the holder and the line, even
- * under a rewritten name. The local replica then shows the line's other pools. If it shows fewer than the login asked for, a
- * linearizable lookup finds the rest. One round is in flight at a time, so the fields need no lock.
+ * <p>The pools that the packet names, by address or Class, come first. The leases that they match, called anchors,
+ * identify the holder and the line, even under a rewritten name. The local replica then shows the line's other pools.
+ * If it shows fewer than the login asked for, a linearizable lookup finds the rest. One round is in flight at a time,
+ * so the fields need no lock.
  */
 final class ReportDelivery {
     private static final Requests.Freshness LINEARIZABLE = new Requests.Freshness("", 0, true);

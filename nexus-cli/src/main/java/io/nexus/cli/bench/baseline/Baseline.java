@@ -21,7 +21,7 @@ import java.util.Map;
  * @param note a description of where and how the ratios were measured
  */
 public record Baseline(String note, Map<Ratio, Entry> ratios) {
-    public static final String SCHEMA = "nexus-bench-baseline/1";
+    private static final String SCHEMA = "nexus-bench-baseline/1";
 
     /**
      * The stored value of one ratio.

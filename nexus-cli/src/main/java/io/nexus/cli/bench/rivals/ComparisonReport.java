@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /** Renders a comparison as a table with ratios to Nexus, or as JSON. */
 public final class ComparisonReport {
-    public static final String SCHEMA = "nexus-bench-peers/1";
+    private static final String SCHEMA = "nexus-bench-peers/1";
 
     private final PeersOptions options;
     private final List<Comparison.Row> rows;

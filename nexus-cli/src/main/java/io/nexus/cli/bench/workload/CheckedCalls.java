@@ -73,15 +73,15 @@ final class CheckedCalls {
     }
 
     /**
-     * @param gateway the subscriber's new BNG, or empty to keep the current one
+     * @param bngId the subscriber's new BNG, or empty to keep the current one
      */
-    void renew(int pool, int subscriber, long ttlSeconds, String gateway, Ticket ticket, int kind) {
+    void renew(int pool, int subscriber, long ttlSeconds, String bngId, Ticket ticket, int kind) {
         PoolLedger ledger = ledgers.get(pool);
         RenewRequest request = RenewRequest.newBuilder()
                 .setSubscriberId(ledger.markUsed(subscriber))
                 .setPoolId(ledger.pool())
                 .setTtlSeconds(ttlSeconds)
-                .setGatewayId(gateway)
+                .setGatewayId(bngId)
                 .build();
         route(pool, ticket)
                 .renew(

@@ -19,13 +19,13 @@ final class MixedWorkload implements Workload {
         NewSubscriberJob allocate = new NewSubscriberJob(calls, subscribers);
         Job job = new FunctionJob(KINDS, ticket -> {
             ThreadLocalRandom random = ThreadLocalRandom.current();
-            int percentile = random.nextInt(100);
+            int roll = random.nextInt(100);
             int pool = random.nextInt(calls.pools());
-            if (percentile < 60) {
+            if (roll < 60) {
                 calls.lookup(pool, random.nextInt(subscribers), ticket, 0);
-            } else if (percentile < 92) {
+            } else if (roll < 92) {
                 calls.lookupAddress(pool, random.nextInt(subscribers), ticket, 1);
-            } else if (percentile < 95) {
+            } else if (roll < 95) {
                 calls.lookupUnknownSubscriber(pool, ticket, 2);
             } else {
                 allocate.start(ticket, 3);

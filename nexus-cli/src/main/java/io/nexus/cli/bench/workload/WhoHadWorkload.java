@@ -35,12 +35,12 @@ final class WhoHadWorkload implements Workload {
         int pools = calls.pools();
         context.populate(calls, subscribers, TTL_SECONDS);
         for (int i = 1; i < ENTRIES_PER_ADDRESS; i++) {
-            String gateway = "bng-" + i;
+            String bngId = "bng-" + i;
             context.prepare(
-                    "move all to " + gateway,
+                    "move all to " + bngId,
                     (long) subscribers * pools,
-                    (number, ticket) -> calls.renew(
-                            (int) (number % pools), (int) (number / pools), TTL_SECONDS, gateway, ticket, 0));
+                    (number, ticket) ->
+                            calls.renew((int) (number % pools), (int) (number / pools), TTL_SECONDS, bngId, ticket, 0));
         }
         List<Span> spans = new ArrayList<>();
         for (int pool = 0; pool < pools; pool++) {
@@ -50,14 +50,20 @@ final class WhoHadWorkload implements Workload {
                 .add(new BenchReport.Figure(
                         "intervals of history", (double) subscribers * pools * ENTRIES_PER_ADDRESS, ""));
         Job pointInTime = FunctionJob.of("whohad, at a time", ticket -> {
-            int pool = any(pools);
+            int pool = randomBelow(pools);
             long at = spans.get(pool).randomTime();
-            calls.whoHad(pool, any(subscribers), at, at + 1, 1, ticket, 0);
+            calls.whoHad(pool, randomBelow(subscribers), at, at + 1, 1, ticket, 0);
         });
         Job allTime = FunctionJob.of(
                 "whohad, ever",
-                ticket ->
-                        calls.whoHad(any(pools), any(subscribers), 0, Long.MAX_VALUE, ENTRIES_PER_ADDRESS, ticket, 0));
+                ticket -> calls.whoHad(
+                        randomBelow(pools),
+                        randomBelow(subscribers),
+                        0,
+                        Long.MAX_VALUE,
+                        ENTRIES_PER_ADDRESS,
+                        ticket,
+                        0));
         context.warmUp(pointInTime);
         context.measure("at a time", pointInTime);
         context.measure("ever", allTime);
@@ -79,7 +85,7 @@ final class WhoHadWorkload implements Workload {
                 entries.get(0).getToMs(), entries.get(entries.size() - 1).getFromMs());
     }
 
-    private static int any(int bound) {
+    private static int randomBelow(int bound) {
         return ThreadLocalRandom.current().nextInt(bound);
     }
 }

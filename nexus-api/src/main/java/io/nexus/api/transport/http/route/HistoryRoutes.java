@@ -114,8 +114,8 @@ public final class HistoryRoutes {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         addRows(json.putArray("tenures"), HistoryTable.holders(history));
         addRows(json.putArray("reservations"), HistoryTable.reservations(history));
-        ArrayNode read = json.putArray("as_of");
-        history.getAsOfList().forEach(row -> read.add(ProtoJson.of(row)));
+        ArrayNode asOf = json.putArray("as_of");
+        history.getAsOfList().forEach(row -> asOf.add(ProtoJson.of(row)));
         if (history.getKnownFromMs() > 0) {
             json.put(
                     "known_from", Instant.ofEpochMilli(history.getKnownFromMs()).toString());

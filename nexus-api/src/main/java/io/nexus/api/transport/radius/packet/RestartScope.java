@@ -18,8 +18,8 @@ public record RestartScope(Bng reported, Set<Bng> known, boolean isComplete) {
         if (!isComplete || !candidate.mayBeSenderOf(reported)) {
             return false;
         }
-        boolean saysMore = !candidate.completedBy(reported).isIdenticalTo(reported);
-        if (saysMore && known.stream().anyMatch(reported::isIdenticalTo)) {
+        boolean hasMoreAttributes = !candidate.completedBy(reported).isIdenticalTo(reported);
+        if (hasMoreAttributes && known.stream().anyMatch(reported::isIdenticalTo)) {
             return false; // some BNG describes itself exactly like the packet, so this is another one
         }
         return known.stream().allMatch(other -> other.mayBeSenderOf(reported) == other.mayBeSenderOf(candidate));

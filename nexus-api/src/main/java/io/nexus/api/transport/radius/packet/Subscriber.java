@@ -11,12 +11,16 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A user name as it is stored, with its rows in this node's replica.
  *
- * @param units leases and rights to return; the replica may lag, so they only say where to look
+ * @param units its leases and the units to which it has a right to return; the replica may lag, so they only indicate
+ *     which pools to ask
  */
 public record Subscriber(String id, List<StoredUnit> units) {
     public static final Subscriber UNNAMED = new Subscriber("", List.of());
 
-    /** Takes the most exact spelling that has a lease, else one with a right to return, else the form for new names. */
+    /**
+     * Finds the most exact spelling of the name that has a lease, or else one that has a right to return to a unit.
+     * Falls back to the spelling under which new names are stored.
+     */
     public static CompletableFuture<Subscriber> find(LineLeaseService leases, String name) {
         List<CompletableFuture<Subscriber>> spellings = Ids.spellings(name).stream()
                 .map(id -> leases.unitsOf(id).thenApply(units -> new Subscriber(id, units)))

@@ -1,4 +1,4 @@
-/** Reads the attributes of RADIUS requests and builds replies. */
+/** Reads the attributes of RADIUS requests, and encodes the Class attribute. */
 @NullMarked
 package io.nexus.api.transport.radius.packet;
 
