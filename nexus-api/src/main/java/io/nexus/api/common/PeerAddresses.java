@@ -20,9 +20,9 @@ import java.util.regex.Pattern;
  * @param all the sorted addresses, including this node's
  */
 public record PeerAddresses(String self, List<String> all) {
-    public static final int DEFAULT_PORT = 9002;
+    private static final int DEFAULT_PORT = 9002;
     /** The largest supported cluster. Every node connects to every other node. */
-    public static final int MAX_NODES = ClusterPlan.NODES_MAX;
+    private static final int MAX_NODES = ClusterPlan.NODES_MAX;
 
     private static final Pattern BRACKETED = Pattern.compile("\\[([0-9a-f:.]+)](?::(\\d{1,5}))?");
     private static final Pattern NAMED = Pattern.compile("([a-z0-9](?:[a-z0-9._-]*[a-z0-9])?)(?::(\\d{1,5}))?");
@@ -38,7 +38,7 @@ public record PeerAddresses(String self, List<String> all) {
      * @param entries {@code host}, {@code host:port}, {@code [v6]} or {@code [v6]:port}; empty for a one-node cluster
      * @param advertised this node's address, in one of the same forms; added if the entries omit it
      * @throws IllegalArgumentException if an entry is malformed or repeated, or if there are more than
-     *     {@link #MAX_NODES} nodes
+     *     {@link ClusterPlan#NODES_MAX} nodes
      */
     public static PeerAddresses of(Collection<String> entries, String advertised) {
         String self = normalize(advertised);

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * the request may be retried.
  */
 public final class GrpcErrors {
-    public static final String DOMAIN = "nexus";
+    private static final String DOMAIN = "nexus";
     /** The key in {@code ErrorInfo.metadata} that names the invalid field. */
-    public static final String FIELD = "field";
+    private static final String FIELD = "field";
 
     private GrpcErrors() {}
 

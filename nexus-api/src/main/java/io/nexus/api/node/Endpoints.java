@@ -226,7 +226,7 @@ final class Endpoints implements AutoCloseable {
         try {
             http.start();
         } catch (RuntimeException e) {
-            throw new IOException("Cannot listen for HTTP on " + e.getMessage(), e);
+            throw new IOException("Cannot listen for HTTP: " + e.getMessage(), e);
         }
     }
 

@@ -252,7 +252,7 @@ public final class RaftSubsystem implements AutoCloseable {
         if (group == null) {
             return false;
         }
-        group.machine().condemn(reason);
+        group.machine().stopReplica(reason);
         return true;
     }
 

@@ -26,7 +26,7 @@ record WriterHandoff(
     public CompletableFuture<Void> createGroup(int segment, List<NodeEntry> members) {
         return feed.get()
                 .unfollow(segment)
-                .thenCompose(free -> reconciler.get().beforeGroupIsCreated(segment))
+                .thenCompose(unfollowed -> reconciler.get().beforeGroupIsCreated(segment))
                 .thenCompose(prepared -> groups.createGroup(segment, members))
                 .thenRun(() -> repairs.writerChanged(segment));
     }
@@ -39,7 +39,7 @@ record WriterHandoff(
                         .thenRun(() -> reconciler.get().recordGroupCreated(segment))
                 : feed.get()
                         .unfollow(segment)
-                        .thenCompose(free -> groups.createEmpty(segment))
+                        .thenCompose(unfollowed -> groups.createEmpty(segment))
                         .thenRun(() -> repairs.writerChanged(segment));
     }
 
@@ -69,7 +69,7 @@ record WriterHandoff(
                 .get()
                 .removeKeepingLog(segment, () -> groups.removeGroup(segment))
                 // Saving the log takes time, during which the node may have been assigned a new replica.
-                .thenCompose(gone -> groups.group(segment).hosted()
+                .thenCompose(removed -> groups.group(segment).hosted()
                         ? CompletableFuture.completedFuture(null)
                         : feed.get().follow(segment))
                 .thenRun(() -> repairs.writerChanged(segment));

@@ -1,4 +1,4 @@
-/** Client-side gRPC plumbing for the peer port: channels, unary calls and flow-controlled streams. */
+/** gRPC helpers for both ends of peer calls: channels, unary calls and flow-controlled streams. */
 @NullMarked
 package io.nexus.api.peer;
 

@@ -51,7 +51,7 @@ public interface StateMachineFactory {
         }
 
         /** See {@link EngineTurns#condemn}. */
-        default void condemn(String reason) {
+        default void stopReplica(String reason) {
             // A state machine without an engine has no invariants.
         }
 

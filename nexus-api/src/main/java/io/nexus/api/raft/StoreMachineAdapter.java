@@ -40,7 +40,7 @@ record StoreMachineAdapter(StoreStateMachine machine) implements StateMachineFac
     }
 
     @Override
-    public void condemn(String reason) {
+    public void stopReplica(String reason) {
         machine.turns().condemn(reason);
     }
 

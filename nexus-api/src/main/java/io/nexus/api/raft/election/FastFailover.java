@@ -210,7 +210,7 @@ public final class FastFailover extends SuccessionServiceGrpc.SuccessionServiceI
                 .addKeyValue("segment", group.segment())
                 .addKeyValue("gone", deadNode)
                 .addKeyValue("stands", started)
-                .log("The leader's process has died; starting an election");
+                .log("The leader's process has died; requested an election");
     }
 
     private List<HostedGroup> ledBy(String nodeId) {

@@ -71,7 +71,7 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
     private volatile boolean closing;
     private volatile Set<Integer> missing = Set.of();
 
-    private record CreatedMachine(RaftGroupId id, Machine createStateMachine) {}
+    private record CreatedMachine(RaftGroupId id, Machine machine) {}
 
     /**
      * Creates the object; {@link #start} starts the server.
@@ -294,7 +294,7 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
         if (current != null) {
             current.close();
         }
-        created.values().parallelStream().forEach(each -> each.createStateMachine.prepareClose());
+        created.values().parallelStream().forEach(each -> each.machine.prepareClose());
         RaftServer running = server;
         if (running != null) {
             RatisServerCloser.close(running);
@@ -326,14 +326,14 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
         }
         CreatedMachine closing = created.remove(segment);
         if (closing != null) {
-            closing.createStateMachine.prepareClose();
+            closing.machine.prepareClose();
         }
     }
 
     private void register(RaftGroupId id) {
         int segment = GroupIds.segment(id);
         CreatedMachine entry = created.get(segment);
-        Machine machine = entry == null ? null : entry.createStateMachine;
+        Machine machine = entry == null ? null : entry.machine;
         HostedGroup known = hosted.get(segment);
         if (machine == null || (known != null && known.machine() == machine)) {
             return;

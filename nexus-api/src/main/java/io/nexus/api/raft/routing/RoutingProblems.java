@@ -66,8 +66,7 @@ public final class RoutingProblems {
                 Reason.OVERLOADED,
                 Duration.ofMillis(Math.max(50, retryAfterMillis)),
                 "The leader of %s (%s) has more requests queued than it can serve in time. Nothing was"
-                        + " changed. Retry "
-                        + "later.",
+                        + " changed. Retry later.",
                 decapitalize(segmentName(segment)),
                 leader == null ? "unknown" : nodeName.apply(leader));
     }

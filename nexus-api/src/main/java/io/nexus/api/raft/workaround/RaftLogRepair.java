@@ -103,8 +103,8 @@ public final class RaftLogRepair {
                     entry -> last.set(entry.getIndex()));
         } catch (IOException e) {
             LOG.atWarn().addKeyValue("file", file).setCause(e).log("Cannot read a log file to its end");
-            return Long
-                    .MAX_VALUE; // keep the file: it may hold the only copy of later entries, and Ratis must reject it
+            // Keep the file: it may hold the only copy of later entries, and Ratis must reject it.
+            return Long.MAX_VALUE;
         }
         return last.get();
     }
