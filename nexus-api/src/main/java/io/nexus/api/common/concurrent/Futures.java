@@ -46,7 +46,7 @@ public final class Futures {
     }
 
     /** Returns an earlier deadline that allows {@code 1 / divisor} of the remaining time. */
-    public static long share(long deadlineNanos, int divisor) {
+    public static long partialDeadline(long deadlineNanos, int divisor) {
         long now = System.nanoTime();
         return now + (deadlineNanos - now) / divisor;
     }

@@ -57,8 +57,8 @@ final class BngRestarts {
         }
         long now = clock.millis();
         RestartTime time = RestartTime.of(packet, now);
-        long metaDeadline = Futures.share(deadlineNanos, 4);
-        long surveyDeadline = Futures.share(deadlineNanos, 2);
+        long metaDeadline = Futures.partialDeadline(deadlineNanos, 4);
+        long surveyDeadline = Futures.partialDeadline(deadlineNanos, 2);
         List<CompletableFuture<Survey>> surveyRound = throttled(
                 leases.directory().all(),
                 PoolEntry::segment,

@@ -99,7 +99,7 @@ final class LineLogin implements LoginTransaction {
         }
         return Futures.all(policy.sources.stream()
                         .flatMap(source -> source.poolIds().stream())
-                        .map(poolId -> leases.hasReservation(exact, poolId, Futures.share(deadlineNanos, 4)))
+                        .map(poolId -> leases.hasReservation(exact, poolId, Futures.partialDeadline(deadlineNanos, 4)))
                         .toList())
                 .thenApply(reserved -> reserved.contains(true) ? new Subscriber(exact, List.of()) : found);
     }

@@ -115,7 +115,8 @@ public final class RadiusAccess {
     private CompletableFuture<List<GrantedLease>> allocateAll(
             LoginTransaction login, List<LeaseSource> sources, boolean admitsPartial, long deadlineNanos) {
         // A partial login needs time left to respond after a Raft group has timed out.
-        long untilNanos = admitsPartial && sources.size() > 1 ? Futures.share(deadlineNanos, 2) : deadlineNanos;
+        long untilNanos =
+                admitsPartial && sources.size() > 1 ? Futures.partialDeadline(deadlineNanos, 2) : deadlineNanos;
         return Futures.all(sources.stream()
                         .map(source -> login.allocate(source, untilNanos)
                                 .handle((granted, thrown) ->

@@ -176,7 +176,7 @@ final class ReportDelivery {
             return CompletableFuture.completedFuture(null);
         }
         SessionReport report = anchor == null ? packet.report : resolved(anchor);
-        return lookups.bySubscriber(report.subscriber(), null, LINEARIZABLE, Futures.share(deadlineNanos, 4))
+        return lookups.bySubscriber(report.subscriber(), null, LINEARIZABLE, Futures.partialDeadline(deadlineNanos, 4))
                 .thenAccept(result -> result.allocations()
                         .forEach(view -> send(view.allocation().poolId(), report)))
                 .exceptionally(thrown -> null);
