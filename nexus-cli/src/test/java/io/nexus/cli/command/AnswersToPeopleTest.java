@@ -137,7 +137,7 @@ final class AnswersToPeopleTest {
     void poolInUse_isNotDeleted_andTheAnswerSaysHowToEmptyIt() {
         assertThat(run(ExitCode.REFUSED, "pool", "delete", "homes"))
                 .contains(
-                        "1 allocations",
+                        "still has 1 allocation.",
                         "POOL_IN_USE",
                         "nexus pool update homes --drain",
                         "nexus allocations --pool homes",

@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Allocates an address that accounting shows in use although it has no lease. Lives for one batch. */
 record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHandler) {
-    /** An address that is in use must not wait for anyone else, so its use ends a hold or a quarantine. */
+    /** The rejections that reported use overrides: the address is in use already, so its hold or quarantine ends. */
     private static final Set<Reason> OVERRIDDEN =
             Set.of(Reason.ADDRESS_HELD, Reason.ADDRESS_QUARANTINED, Reason.ADDRESS_DECLINED);
 
     private static final int MAC_OFFSET = 2;
 
-    /** Returns null if the unit has a lease now. */
+    /** Allocates the unit to the reporting subscriber. Returns the rejection, or null if the unit has a lease now. */
     @Nullable
     Rejected reclaim(long commandId, UnitState unit, SessionReport report, long leaseSeconds) {
         PoolState pool = unit.pool();
@@ -47,7 +47,7 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
         }
         return transaction.unit(pool, unit.unit()).isAllocated()
                 ? null
-                : Rejected.because(Reason.NO_SUCH_ALLOCATION, "the lease that this report took has ended since");
+                : Rejected.because(Reason.NO_SUCH_ALLOCATION, "The lease that this report created earlier has ended.");
     }
 
     /** The last holder if the report may be its own; otherwise the first identity of the user name without a lease. */

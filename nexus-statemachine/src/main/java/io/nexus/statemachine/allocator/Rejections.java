@@ -20,6 +20,11 @@ final class Rejections {
 
     private Rejections() {}
 
+    /** Returns a count for a message: "1 allocation" or "2 allocations". */
+    static String allocations(long count) {
+        return count + (count == 1 ? " allocation" : " allocations");
+    }
+
     static Rejected unknownPool(int instance) {
         return Rejected.because(Reason.NO_SUCH_POOL, "Pool instance %d does not exist in this segment.", instance);
     }
@@ -128,17 +133,17 @@ final class Rejections {
     static Rejected beingReleased(PoolState pool) {
         return Rejected.because(
                 Reason.OVERLOADED,
-                "A BNG release is still ending %d allocations in pool %s. Try again shortly.",
-                pool.gatewayIds().pendingUnits(),
+                "A BNG release is still ending %s in pool %s. Try again shortly.",
+                allocations(pool.gatewayIds().pendingUnits()),
                 pool.entry().spec().id());
     }
 
     static Rejected subscriberLimit(PoolState pool, Identity holder) {
         return Rejected.because(
                 Reason.SUBSCRIBER_LIMIT,
-                "Subscriber %s has reached the limit of %d allocations per subscriber in pool %s.",
+                "Subscriber %s has reached the limit of %s per subscriber in pool %s.",
                 holder.subscriber(),
-                pool.terms().subscriberLimit(),
+                allocations(pool.terms().subscriberLimit()),
                 pool.entry().spec().id());
     }
 

@@ -78,13 +78,14 @@ final class SealHandler {
         return live == 0
                 ? Rejected.because(
                         Reason.OVERLOADED,
-                        "The last %d allocations of pool %s are still being released. Try again shortly.",
-                        pool.allocated(),
+                        "A BNG release is still ending the last %s of pool %s. Try again shortly.",
+                        Rejections.allocations(pool.allocated()),
                         pool.entry().spec().id())
                 : Rejected.because(
                         Reason.POOL_IN_USE,
-                        "Pool %s still has %d allocations. Release them first.",
+                        "Pool %s still has %s. Release %s first.",
                         pool.entry().spec().id(),
-                        live);
+                        Rejections.allocations(live),
+                        live == 1 ? "it" : "them");
     }
 }

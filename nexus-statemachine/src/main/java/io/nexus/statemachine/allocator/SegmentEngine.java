@@ -398,9 +398,9 @@ public final class SegmentEngine implements Engine {
                     ? sealHandler.seal(commandId, pool.instance(), pool)
                     : Rejected.because(
                             Reason.OVERLOADED,
-                            "%d allocations remain in pool instance %d. Send the command again.",
-                            pool.allocated(),
-                            pool.instance());
+                            "Pool instance %d still has %s. Send the command again.",
+                            pool.instance(),
+                            Rejections.allocations(pool.allocated()));
         }
 
         private Outcome updatePool(PoolState pool, PoolEntry next) {

@@ -79,9 +79,9 @@ final class ShrinkHandler {
         if (outside > 0) {
             return Rejected.because(
                     Reason.POOL_IN_USE,
-                    "%d allocations of pool %s are still in the range that the shrink removes.",
-                    outside,
-                    id);
+                    "Pool %s still has %s in the range that the shrink removes.",
+                    id,
+                    Rejections.allocations(outside));
         }
         PoolEntry shrunk = pool.entry().shrunk();
         boolean changes = !shrunk.equals(pool.entry());

@@ -95,7 +95,7 @@ final class UnitRestorer {
         int limit = exact ? 0 : pool.terms().subscriberLimit();
         boolean isOneTooMany =
                 limit > 0 && transaction.count(pool, imported.owner().subscriber()) >= limit;
-        return isOneTooMany ? new Conflict(Why.HAS_OTHER, "as many as the pool allows") : null;
+        return isOneTooMany ? new Conflict(Why.HAS_OTHER, "as many allocations as the pool allows") : null;
     }
 
     private boolean isUsedSince(UnitState unitState, long millis) {
