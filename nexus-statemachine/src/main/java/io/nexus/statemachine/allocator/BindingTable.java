@@ -57,10 +57,10 @@ final class BindingTable {
     }
 
     private void put(byte[] key, byte @Nullable [] value) {
-        ByteBuffer name = ByteBuffer.wrap(key);
-        RowUpdate earlier = updates.get(name);
+        ByteBuffer mapKey = ByteBuffer.wrap(key);
+        RowUpdate earlier = updates.get(mapKey);
         byte[] before = earlier == null ? rows.get(key) : earlier.before();
-        updates.put(name, new RowUpdate(key, before, value));
+        updates.put(mapKey, new RowUpdate(key, before, value));
     }
 
     List<RowUpdate> updates() {

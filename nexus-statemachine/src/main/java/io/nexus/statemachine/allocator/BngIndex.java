@@ -35,9 +35,7 @@ final class BngIndex {
         is.forEach(bng -> units.computeIfAbsent(bng, key -> new RoaringBitmap()).add((int) unit));
     }
 
-    /**
-     * The BNGs that share an attribute with this one. The closest come first, so the limit drops only further evidence.
-     */
+    /** Returns the BNGs that share an attribute with this one, closest match first, so the limit drops the weakest. */
     List<Bng> findSimilar(Bng reported, int max) {
         return units.keySet().stream()
                 .filter(reported::sharesAttributeWith)

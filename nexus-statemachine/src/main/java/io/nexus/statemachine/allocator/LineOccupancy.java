@@ -71,7 +71,7 @@ public enum LineOccupancy {
         return login.line().isUnknown() && login.login() == 0 && users.stream().allMatch(AccountingSession::isPending);
     }
 
-    /** Such a row has only the MAC address, gateway id and circuit id to go by. */
+    /** Compares a lease that has no line binding with a login, by MAC address, gateway id and circuit id. */
     private static boolean isUnboundLine(AllocationRow lease, LoginAttempt login, Attachment attachment) {
         String circuit = lease.attachment().circuit();
         boolean isSameCircuit = circuit.equals(attachment.circuit());

@@ -69,10 +69,10 @@ final class PoolUpdates {
     /** Writes a reservation, or deletes it if the row is null. */
     void put(PoolState pool, long unit, @Nullable ReservationRow row) {
         byte[] key = RowKeys.reservation(pool.instance(), unit);
-        ByteBuffer name = ByteBuffer.wrap(key);
-        ReservationUpdate earlier = reservations.get(name);
+        ByteBuffer mapKey = ByteBuffer.wrap(key);
+        ReservationUpdate earlier = reservations.get(mapKey);
         byte[] before = earlier != null ? earlier.before : rows.get(key);
-        reservations.put(name, new ReservationUpdate(before, row == null ? null : row.encode()));
+        reservations.put(mapKey, new ReservationUpdate(before, row == null ? null : row.encode()));
     }
 
     /** Returns the unit's reservation, including this batch's changes, or null. */

@@ -183,7 +183,7 @@ final class ReportHandler {
             matches.add(
                     new LeaseMatch(subscriber, binding, result.session().login(), result.previous() == null, isInUse));
         } else {
-            noteSecondBng(lease, sessions, result);
+            detectSecondBng(lease, sessions, result);
             extend(lease, sessions, binding, result.session().expiresAtMillis());
             matches.add(new LeaseMatch(subscriber, binding, result.session().login(), result.previous() == null, true));
         }
@@ -205,18 +205,18 @@ final class ReportHandler {
     }
 
     /** Two BNGs take turns reporting the address: the device is online at both, or two devices look alike. */
-    private void noteSecondBng(UnitState lease, SessionList sessions, SessionTracker.Result result) {
+    private void detectSecondBng(UnitState lease, SessionList sessions, SessionTracker.Result result) {
         AccountingSession previous = result.previous();
         if (previous == null) {
             return;
         }
-        List<AccountingSession> rivals = sessions.matching(other -> other.state() == State.OPEN
+        List<AccountingSession> atOtherBngs = sessions.matching(other -> other.state() == State.OPEN
                 && !other.hasLapsed(transaction.clockMillis())
                 && !other.isAt(report.bng())
                 && !other.id().equals(previous.id())
                 && other.seenAtMillis() >= previous.seenAtMillis());
-        if (!rivals.isEmpty()) {
-            conflicts.add(conflict(lease, rivals.get(0)));
+        if (!atOtherBngs.isEmpty()) {
+            conflicts.add(conflict(lease, atOtherBngs.get(0)));
         }
     }
 

@@ -130,7 +130,7 @@ record ReportMatcher(SessionReport report) {
                         && (line.isUnknown() || (report.line().isUnknown() && !report.is(Flag.RESOLVED))));
     }
 
-    /** A lease without a line has only its holder, gateway id and MAC address to go by. */
+    /** Matches a lease that has no line binding, by its holder, gateway id and MAC address. */
     private boolean matchesUnbound(AllocationRow lease, Reference reference, boolean isNamed) {
         boolean isAtGateway = report.bng().hasLabel(lease.attachment().gateway());
         long mac = LineOccupancy.mac(lease);

@@ -58,9 +58,9 @@ final class ReuseQueue {
         withheldBySecond = new TreeMap<>();
         withheld = units;
         for (NavigableMap<Long, RoaringBitmap> order : before) {
-            order.forEach((second, released) -> {
-                put(bySecond, second, RoaringBitmap.andNot(released, units));
-                put(withheldBySecond, second, RoaringBitmap.and(released, units));
+            order.forEach((second, queued) -> {
+                put(bySecond, second, RoaringBitmap.andNot(queued, units));
+                put(withheldBySecond, second, RoaringBitmap.and(queued, units));
             });
         }
     }

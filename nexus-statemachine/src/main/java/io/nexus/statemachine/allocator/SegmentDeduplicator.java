@@ -29,17 +29,17 @@ import org.jspecify.annotations.Nullable;
 final class SegmentDeduplicator {
     private final Map<Integer, PoolState> pools;
     private final BatchTransaction transaction;
-    private final CommandDeduplicator recentCommands;
+    private final CommandDeduplicator deduplicator;
     private final long windowMillis;
 
     SegmentDeduplicator(
             Map<Integer, PoolState> pools,
             BatchTransaction transaction,
-            CommandDeduplicator recentCommands,
+            CommandDeduplicator deduplicator,
             long windowMillis) {
         this.pools = pools;
         this.transaction = transaction;
-        this.recentCommands = recentCommands;
+        this.deduplicator = deduplicator;
         this.windowMillis = windowMillis;
     }
 
@@ -59,7 +59,7 @@ final class SegmentDeduplicator {
     }
 
     private boolean isKnown(long commandId, Command command) {
-        if (recentCommands.find(commandId) != null) {
+        if (deduplicator.find(commandId) != null) {
             return true;
         } else if (command instanceof Command.Allocate allocate) {
             return createdBy(commandId, allocate.owner(), allocate.instance()) != null;
@@ -71,7 +71,7 @@ final class SegmentDeduplicator {
 
     private Outcome once(long commandId, Once once, Function<Command, Outcome> engine) {
         Command command = once.command();
-        RecentRow.Entry recorded = recentCommands.find(commandId);
+        RecentRow.Entry recorded = deduplicator.find(commandId);
         if (recorded instanceof RecentRow.Answered answered) {
             return answered.receipt().replay(once);
         }
@@ -96,12 +96,12 @@ final class SegmentDeduplicator {
         if (command instanceof Command.Tick || isUnopened || !Receipt.isFinal(outcome)) {
             return;
         }
-        if (renewer(command) != null && recentCommands.find(commandId) != null) {
+        if (renewer(command) != null && deduplicator.find(commandId) != null) {
             return; // the command has stored which allocation it extended
         }
         if (outcome instanceof Accepted accepted
                 && (command instanceof Command.Renew || command instanceof Command.Confirm)) {
-            recentCommands.remember(new RecentRow.Repeated(
+            deduplicator.remember(new RecentRow.Repeated(
                     commandId, accepted.allocations().get(0).commandId()));
             return;
         }
@@ -109,7 +109,7 @@ final class SegmentDeduplicator {
         Outcome stored = outcome instanceof Accepted accepted
                 ? new Accepted(accepted.changed(), accepted.allocations(), null, accepted.count())
                 : outcome;
-        recentCommands.remember(new RecentRow.Answered(commandId, new Receipt(once.fingerprint(), stored)));
+        deduplicator.remember(new RecentRow.Answered(commandId, new Receipt(once.fingerprint(), stored)));
     }
 
     /** The holder whose lease the command extends; null for any other command. */
@@ -197,7 +197,7 @@ final class SegmentDeduplicator {
 
     /** The allocation that the command made, if its end is still remembered. */
     private @Nullable Allocation ended(long commandId) {
-        RecentRow.Entry entry = recentCommands.find(commandId);
+        RecentRow.Entry entry = deduplicator.find(commandId);
         RecentRow.Ended ended = entry == null ? null : AllocateHandler.endedOf(entry, commandId);
         PoolState pool = ended == null ? null : pools.get(ended.instance());
         return ended == null || pool == null ? null : ended.row().toAllocation(pool.entry(), ended.unit());

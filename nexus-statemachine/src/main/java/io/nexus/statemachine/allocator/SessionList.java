@@ -83,8 +83,8 @@ final class SessionList {
         if (takeOldest(session -> session.state() == State.STOPPED) != null) {
             return;
         }
-        boolean isFloodedByOthers = matching(session -> !session.isUser()).size() > 1;
-        if (isFloodedByOthers) {
+        boolean hasSeveralNonUsers = matching(session -> !session.isUser()).size() > 1;
+        if (hasSeveralNonUsers) {
             AccountingSession oldest = takeOldest(session -> !session.isUser());
             extend(session -> !session.isUser(), oldest == null ? 0 : oldest.expiresAtMillis());
             return;

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies one accounting report to the sessions of one lease that it matches.
  *
- * <p>A login keeps the lease until a session claims it. A claim that should have been made costs an address until the
- * login lapses; a wrong claim lets a Stop free an address in use. So every rule for a claim errs towards not making it.
+ * <p>A login keeps the lease until a session claims it. A missed claim only keeps an address allocated until the login
+ * lapses, but a wrong claim lets a Stop free an address that is in use. The rules therefore make no claim in a doubtful
+ * case.
  */
 final class SessionTracker {
     /** Covers whole-second session times and the clock difference between the RADIUS server and the Raft leader. */
@@ -51,7 +52,7 @@ final class SessionTracker {
         return sessions.has(session -> session.isUser() && (matcher.isSameSession(session) || isOwnLogin(session)));
     }
 
-    /** True if the report is the repetition of a member that has left its bundle. */
+    /** Returns true if the report is for a link that has already left its bundle. */
     boolean isStoppedMember() {
         return !isListed() && sessions.has(matcher::isSameSession);
     }
@@ -76,7 +77,7 @@ final class SessionTracker {
         }
         if (mayClaim && replaced.isEmpty()) {
             claim(replaced);
-        } else if (mayClaim && isEntitled()) {
+        } else if (mayClaim && canClaimLogin()) {
             replaced.addAll(sessions.take(this::isOwnLogin)); // retransmissions that came after the first report
         }
         AccountingSession session = merge(replaced);
@@ -114,20 +115,20 @@ final class SessionTracker {
     /** A report without the mandatory session id can only mean the lease's only session. */
     private void takeOnlySession(List<AccountingSession> replaced) {
         List<AccountingSession> users = sessions.matching(AccountingSession::isUser);
-        if (users.size() == 1 && !users.get(0).id().isEmpty() && users.get(0).isAt(report.bng()) && isEntitled()) {
+        if (users.size() == 1 && !users.get(0).id().isEmpty() && users.get(0).isAt(report.bng()) && canClaimLogin()) {
             replaced.addAll(sessions.take(users.get(0)::equals));
         }
     }
 
     private void claim(List<AccountingSession> claimed) {
-        if (!isEntitled()) {
+        if (!canClaimLogin()) {
             return;
         }
         claimed.addAll(sessions.take(this::isOwnLogin));
         // The first link of a bundle could not claim its login until this one showed that it is a bundle.
         int claims = report.links() == 0 && isSecondOfBundle() ? 2 : 1;
         for (int i = claimed.isEmpty() ? 0 : 1; i < claims; i++) {
-            AccountingSession login = sessions.takeOldest(this::mayStandFor);
+            AccountingSession login = sessions.takeOldest(this::isClaimable);
             if (login != null) {
                 claimed.add(login);
                 claimed.addAll(sessions.take(
@@ -136,8 +137,11 @@ final class SessionTracker {
         }
     }
 
-    /** False if the session may be a service, host or address family under a session that has not reported yet. */
-    private boolean isEntitled() {
+    /**
+     * Returns true if the session may claim a login. It may not if it could be a service, host or address family under
+     * a parent session that has not reported yet.
+     */
+    private boolean canClaimLogin() {
         if (report.is(Flag.SERVICE)
                 || (report.is(Flag.ONLY_IPV6) && binding.hasIpv4())
                 || binding.line().isContradictedBy(report.line())) {
@@ -150,8 +154,9 @@ final class SessionTracker {
     }
 
     /**
-     * RFC 2866, section 5.11: sessions that share an id which is no session's are the links of a bundle. A bundle ends
-     * with its last link, so sessions that follow each other are services of a parent that has not reported.
+     * Returns true if the session is the second link of a bundle. Sessions that share an id which is not itself a
+     * session id are the links of a bundle (RFC 2866, section 5.11). A bundle ends with its last link, so sessions that
+     * do not overlap in time are services of a parent that has not reported.
      */
     private boolean isSecondOfBundle() {
         List<AccountingSession> siblings = sessions.matching(matcher::isSibling);
@@ -167,7 +172,7 @@ final class SessionTracker {
         return session.isPending() && session.id().isEmpty() && session.isAt(report.bng());
     }
 
-    private boolean mayStandFor(AccountingSession session) {
+    private boolean isClaimable(AccountingSession session) {
         if (session.state() == State.INHERITED) {
             return !report.is(Flag.HAS_SIBLINGS) && session.isAt(report.bng());
         }

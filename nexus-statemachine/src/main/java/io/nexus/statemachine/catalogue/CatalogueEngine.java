@@ -61,18 +61,18 @@ public final class CatalogueEngine implements Engine {
     private final CatalogueRecovery recovery = new CatalogueRecovery();
     private final PoolPages reportedPools = new PoolPages();
     private final PoolReferences references = new PoolReferences(pools);
-    private final PoolUpdater changes = new PoolUpdater(pools, references);
+    private final PoolUpdater updater = new PoolUpdater(pools, references);
     private final CatalogueRestoreHandler restorer = new CatalogueRestoreHandler(
             pools, references, recovery, this::checkNewPool, instances, this::placeSingleReplica);
     private @Nullable Rows rows;
-    private ClusterState membership = ClusterState.NOT_BOOTSTRAPPED;
+    private ClusterState clusterState = ClusterState.NOT_BOOTSTRAPPED;
     private long clockMillis;
 
     @Override
     public void load(Rows loaded, @Nullable Position position) {
         rows = loaded;
         clockMillis = position == null ? 0 : position.clockMillis();
-        membership = ClusterState.read(loaded);
+        clusterState = ClusterState.read(loaded);
         instances.load(loaded);
         recentCreations.load(loaded);
         deduplicator.load(loaded);
@@ -85,7 +85,7 @@ public final class CatalogueEngine implements Engine {
 
     private void loadEntry(byte[] key, byte[] value) {
         PoolEntry entry = PoolEntryCodec.decode(ByteBuffer.wrap(value));
-        ClusterPlan plan = membership.plan();
+        ClusterPlan plan = clusterState.plan();
         Invariant.check(
                 entry.instance() == CatalogueKeys.instance(key)
                         && instances.isIssued(entry.instance())
@@ -121,7 +121,7 @@ public final class CatalogueEngine implements Engine {
         if (command instanceof FoundCluster found) {
             return bootstrap(found.plan(), pending);
         }
-        ClusterPlan current = membership.plan();
+        ClusterPlan current = clusterState.plan();
         if (current == null) {
             return Rejected.because(Reason.NODE_STARTING, "The cluster has not finished bootstrapping. Try again.");
         }
@@ -146,10 +146,10 @@ public final class CatalogueEngine implements Engine {
             return create(envelope.commandId(), create, current, pending);
         }
         if (command instanceof UpdatePool update) {
-            return changes.update(update, pending);
+            return updater.update(update, pending);
         }
         if (command instanceof ShrinkPool shrink) {
-            return changes.shrink(shrink, pending);
+            return updater.shrink(shrink, pending);
         }
         if (command instanceof FindPool find) {
             PoolEntry entry = pools.byId(find.poolId());
@@ -162,7 +162,7 @@ public final class CatalogueEngine implements Engine {
             return replace(replace, current, pending);
         }
         if (command instanceof RosterCommand change) {
-            MembershipDecision decision = new MembershipPolicy(membership, current, clockMillis).decide(change);
+            MembershipDecision decision = new MembershipPolicy(clusterState, current, clockMillis).decide(change);
             store(decision.state(), pending);
             return decision.outcome();
         }
@@ -186,7 +186,7 @@ public final class CatalogueEngine implements Engine {
     /* Topology */
 
     private Outcome bootstrap(ClusterPlan requested, PendingRows pending) {
-        ClusterPlan current = membership.plan();
+        ClusterPlan current = clusterState.plan();
         if (current != null) {
             return current.clusterId().equals(requested.clusterId())
                     ? Accepted.UNCHANGED
@@ -203,7 +203,7 @@ public final class CatalogueEngine implements Engine {
                     requested.segmentCount(),
                     SEGMENTS_MAX);
         }
-        store(membership.with(requested), pending);
+        store(clusterState.with(requested), pending);
         return Accepted.CHANGED;
     }
 
@@ -216,23 +216,24 @@ public final class CatalogueEngine implements Engine {
         if (problem != null) {
             return new Rejected(Reason.INVALID_FIELD, "node_id", problem);
         }
-        ClusterChanges renamed =
-                membership.changes().renamed(command.oldNodeId(), command.node().nodeId());
-        store(membership.with(replacement.plan()).with(renamed), pending);
+        ClusterChanges renamed = clusterState
+                .changes()
+                .renamed(command.oldNodeId(), command.node().nodeId());
+        store(clusterState.with(replacement.plan()).with(renamed), pending);
         return Accepted.CHANGED;
     }
 
     /** Stores the topology after a Raft group was rebuilt, and cancels that group's replica move. */
     private void storeRebuilt(int segment, ClusterPlan next, PendingRows pending) {
-        SeatMove move = membership.changes().moveOf(segment);
+        SeatMove move = clusterState.changes().moveOf(segment);
         ClusterChanges changes =
-                move == null ? membership.changes() : membership.changes().ended(move.id());
-        store(membership.with(next).with(segment == 0 ? changes.liftedTo(next.version()) : changes), pending);
+                move == null ? clusterState.changes() : clusterState.changes().ended(move.id());
+        store(clusterState.with(next).with(segment == 0 ? changes.liftedTo(next.version()) : changes), pending);
     }
 
     private void store(ClusterState next, PendingRows pending) {
-        next.write(membership, pending);
-        membership = next;
+        next.write(clusterState, pending);
+        clusterState = next;
     }
 
     /* Pools */
@@ -283,12 +284,13 @@ public final class CatalogueEngine implements Engine {
 
     /** Chooses the segment for a single-replica pool, and creates the segment if the chosen node has none. */
     private SingleReplicaPlacement placeSingleReplica(List<String> nodes, ClusterPlan current, PendingRows pending) {
-        SingleReplicaPlacement place = SingleReplicaPlacement.choose(nodes, membership, current, pools);
-        if (place.isNew()) {
-            store(membership.with(place.plan()), pending);
-            pending.put(CatalogueKeys.founder(place.segment()), place.node().getBytes(StandardCharsets.UTF_8));
+        SingleReplicaPlacement placement = SingleReplicaPlacement.choose(nodes, clusterState, current, pools);
+        if (placement.isNew()) {
+            store(clusterState.with(placement.plan()), pending);
+            pending.put(
+                    CatalogueKeys.founder(placement.segment()), placement.node().getBytes(StandardCharsets.UTF_8));
         }
-        return place;
+        return placement;
     }
 
     private Outcome receivePoolsPage(PoolsPage page, PendingRows pending) {
@@ -311,12 +313,12 @@ public final class CatalogueEngine implements Engine {
         if (!recovery.isReconciliationPending()) {
             return Accepted.UNCHANGED;
         }
-        store(SingleReplicaPlacement.addMissingSegments(membership, command.pools()), pending);
-        changes.removeSuperseded(command.pools(), pending);
-        changes.applyMissedRevisions(
+        store(SingleReplicaPlacement.addMissingSegments(clusterState, command.pools()), pending);
+        updater.removeSuperseded(command.pools(), pending);
+        updater.applyMissedRevisions(
                 command.pools(), pending); // first, as added pools may use addresses that a shrink freed
         for (PoolEntry entry : command.pools()) {
-            boolean canAdd = membership.has(entry.segment())
+            boolean canAdd = clusterState.has(entry.segment())
                     && pools.byInstance(entry.instance()) == null
                     && pools.byId(entry.spec().id()) == null
                     && checkNewPool(entry.spec()) == null;
@@ -338,7 +340,7 @@ public final class CatalogueEngine implements Engine {
         if (pools.size() >= POOLS_MAX || instances.isExhausted()) {
             return Rejected.because(Reason.POOL_EXHAUSTED, "The catalogue is full: it has %d pools.", pools.size());
         }
-        Outcome overlap = changes.checkOverlap(spec);
+        Outcome overlap = updater.checkOverlap(spec);
         return overlap == null ? checkAddressPlan(spec) : overlap;
     }
 

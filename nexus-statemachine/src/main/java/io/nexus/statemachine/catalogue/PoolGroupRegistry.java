@@ -247,8 +247,8 @@ final class PoolGroupRegistry {
     }
 
     /** Pools that all use the default for their length may differ, as in a group of /56 and /64 pools. */
-    private static @Nullable String attributeConflict(List<PoolSpec> poolIds) {
-        PoolSpec named = poolIds.stream()
+    private static @Nullable String attributeConflict(List<PoolSpec> specs) {
+        PoolSpec named = specs.stream()
                 .filter(pool -> pool.radiusAttribute() != null)
                 .findFirst()
                 .orElse(null);
@@ -256,7 +256,7 @@ final class PoolGroupRegistry {
             return null;
         }
         RadiusAttribute attribute = RadiusAttribute.of(named);
-        for (PoolSpec pool : poolIds) {
+        for (PoolSpec pool : specs) {
             if (RadiusAttribute.of(pool) != attribute) {
                 return "Pool '" + named.id() + "' uses " + attribute.text() + " and pool '" + pool.id() + "' uses "
                         + RadiusAttribute.of(pool).text()

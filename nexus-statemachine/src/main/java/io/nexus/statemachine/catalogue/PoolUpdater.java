@@ -108,12 +108,12 @@ final class PoolUpdater {
         List<PoolEntry> unapplied = new ArrayList<>(reportedPools);
         boolean madeProgress = true;
         while (madeProgress) {
-            madeProgress = unapplied.removeIf(entry -> applyMissedRevisions(entry, pending));
+            madeProgress = unapplied.removeIf(entry -> applyMissedRevision(entry, pending));
         }
     }
 
     /** Applies one reported revision, and returns whether the catalogue changed. */
-    private boolean applyMissedRevisions(PoolEntry reported, PendingRows pending) {
+    private boolean applyMissedRevision(PoolEntry reported, PendingRows pending) {
         PoolEntry stored = pools.byInstance(reported.instance());
         if (stored == null
                 || reported.equals(stored)

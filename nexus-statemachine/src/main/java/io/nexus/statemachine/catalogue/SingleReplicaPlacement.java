@@ -41,10 +41,10 @@ record SingleReplicaPlacement(
      * @param candidates the ids of the candidate nodes; empty for all nodes
      */
     static SingleReplicaPlacement choose(
-            List<String> candidates, ClusterState membership, ClusterPlan plan, PoolIndex pools) {
+            List<String> candidates, ClusterState state, ClusterPlan plan, PoolIndex pools) {
         List<String> eligible = plan.nodes().stream()
                 .map(NodeEntry::nodeId)
-                .filter(node -> membership.changes().standing(node) == NodeStanding.ACTIVE)
+                .filter(node -> state.changes().standing(node) == NodeStanding.ACTIVE)
                 .filter(node -> candidates.isEmpty() || candidates.contains(node))
                 .toList();
         if (eligible.isEmpty()) {
@@ -73,8 +73,8 @@ record SingleReplicaPlacement(
      * surviving node. If the segment's Raft group still has a leader, the leader hands the group over to that node;
      * otherwise the segment is rebuilt like any other.
      */
-    static ClusterState addMissingSegments(ClusterState membership, List<PoolEntry> pools) {
-        ClusterPlan plan = membership.plan();
+    static ClusterState addMissingSegments(ClusterState state, List<PoolEntry> pools) {
+        ClusterPlan plan = state.plan();
         int end = plan == null ? 0 : ClusterPlan.streamsMax(plan.segmentCount());
         int last = pools.stream()
                 .mapToInt(PoolEntry::segment)
@@ -84,7 +84,7 @@ record SingleReplicaPlacement(
         while (plan != null && !plan.has(last)) {
             plan = addSegment(plan, plan.seats().get(META_SEGMENT).get(0));
         }
-        return plan == null || plan.equals(membership.plan()) ? membership : membership.with(plan);
+        return plan == null || plan.equals(state.plan()) ? state : state.with(plan);
     }
 
     private static boolean canAddSegment(ClusterPlan plan) {

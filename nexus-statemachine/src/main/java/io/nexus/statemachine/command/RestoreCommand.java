@@ -109,8 +109,8 @@ public sealed interface RestoreCommand extends Command.Further {
     }
 
     /**
-     * Marks the subscriber, session and device records of a backup as restored. The outcome is unchanged if they were
-     * marked before.
+     * Marks the subscriber, session and device records of a backup as restored. The command returns
+     * {@link Outcome.Accepted#UNCHANGED} if they were marked before.
      *
      * @param complete false only queries the mark
      */
