@@ -447,9 +447,10 @@ final class PoolGroupAllocator {
                         .exception()
                 : Problem.of(
                                 Reason.POOL_EXHAUSTED,
-                                "All %d pools of pool group %s are full. Add or enlarge a pool, or release addresses.",
-                                pools.size(),
-                                group.entry().id())
+                                "All pools of pool group %s are full (%d tried). Add or enlarge a pool, or release"
+                                        + " addresses.",
+                                group.entry().id(),
+                                pools.size())
                         .exception();
     }
 
