@@ -111,8 +111,8 @@ public final class ProtoMapper {
         return (millis + 999) / 1_000;
     }
 
-    public static List<io.nexus.api.v1.AsOf> asOf(List<ReadPosition> rows) {
-        return rows.stream().map(ProtoMapper::asOf).toList();
+    public static List<io.nexus.api.v1.AsOf> asOf(List<ReadPosition> positions) {
+        return positions.stream().map(ProtoMapper::asOf).toList();
     }
 
     public static io.nexus.api.v1.AsOf asOf(ReadPosition asOf) {

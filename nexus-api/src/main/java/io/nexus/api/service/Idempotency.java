@@ -57,13 +57,13 @@ public final class Idempotency {
         return retryAgeMillis > 0;
     }
 
-    /** True if the caller gave a request id and the engines can store receipts for it. */
+    /** True if the caller gave a request id and the state machines can store receipts for it. */
     public boolean hasReceipts(CommandRouter router) {
         return requestId != null && router.featureLevel() >= FeatureLevel.LEVEL_1;
     }
 
     /**
-     * Wraps a command that the engine does not remember by itself.
+     * Wraps a command that the state machine does not remember by itself.
      *
      * @param request the values that must be equal in a retry; their {@code toString} must be the same on every node
      */
@@ -79,7 +79,7 @@ public final class Idempotency {
     }
 
     /**
-     * Adds the age of a retry to a command. At feature level 0 the engine cannot check it, so this method throws
+     * Adds the age of a retry to a command. At feature level 0 the state machine cannot check it, so this method throws
      * RETRY_EXPIRED for an age beyond the longest window.
      */
     public Command withAge(CommandRouter router, Command command) {

@@ -48,11 +48,13 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     private final Map<String, PoolEntry> byId = new ConcurrentSkipListMap<>();
     private final Map<Integer, OpenedPool> opened = new ConcurrentHashMap<>();
     private final Map<Integer, CountersRow> counters = new ConcurrentHashMap<>();
-    private final Map<Integer, Long> pendingReleases =
-            new ConcurrentHashMap<>(); // ended by a bulk release of a BNG, but still in the counters
-    private final Set<Integer> restoring = ConcurrentHashMap.newKeySet(); // pools that are being restored from a backup
-    private final Set<Integer> awaitingRestore =
-            ConcurrentHashMap.newKeySet(); // restored pools that their segments have not opened yet
+    /** By pool instance, the allocations that a bulk release of a BNG has ended but the counters still include. */
+    private final Map<Integer, Long> pendingReleases = new ConcurrentHashMap<>();
+    /** The pools that are being restored from a backup. */
+    private final Set<Integer> restoring = ConcurrentHashMap.newKeySet();
+    /** The restored pools that their segments have not opened yet. */
+    private final Set<Integer> awaitingRestore = ConcurrentHashMap.newKeySet();
+
     private final Map<Integer, PoolEntry> indexed = new ConcurrentHashMap<>();
     private final PoolAddressIndex addressIndex = new PoolAddressIndex();
     private final CatalogueDirectory catalogueDirectory = new CatalogueDirectory();
@@ -227,18 +229,18 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     }
 
     private void forget(int segment) {
-        List<PoolEntry> openedPool = opened.values().stream()
+        List<PoolEntry> pools = opened.values().stream()
                 .map(OpenedPool::pool)
                 .filter(pool -> pool.segment() == segment)
                 .toList();
-        for (PoolEntry pool : openedPool) {
+        for (PoolEntry pool : pools) {
             opened.remove(pool.instance());
             counters.remove(pool.instance());
             pendingReleases.remove(pool.instance());
             allocationRates.forget(pool.instance());
             restoring.remove(pool.instance());
         }
-        openedPool.forEach(pool -> reindex(pool.instance()));
+        pools.forEach(pool -> reindex(pool.instance()));
     }
 
     /**

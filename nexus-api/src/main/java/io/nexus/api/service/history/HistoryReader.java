@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HistoryReader {
     /** The maximum number of history entries in a result. The same limit applies to reservation periods. */
-    public static final int ENTRIES_MAX = 10_000;
+    private static final int ENTRIES_MAX = 10_000;
 
     private static final Comparator<HistoryEntry> ENTRY_ORDER =
             Comparator.comparingLong(HistoryEntry::fromMillis).thenComparing(HistoryEntry::prefix);

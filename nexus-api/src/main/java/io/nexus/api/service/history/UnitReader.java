@@ -79,8 +79,8 @@ public final class UnitReader {
         for (int segment : directory.all().stream().map(PoolEntry::segment).collect(Collectors.toSet())) {
             store.segment(segment).scan(RowKeys.allOf(RowKeys.RESERVATION), (key, value) -> {
                 PoolEntry pool = directory.byInstance(RowKeys.instance(key));
-                PoolDirectory.PoolUsage use = pool == null ? null : directory.usage(pool.instance());
-                boolean isOpen = use != null && !use.sealed();
+                PoolDirectory.PoolUsage usage = pool == null ? null : directory.usage(pool.instance());
+                boolean isOpen = usage != null && !usage.sealed();
                 Claimant claimant = ReservationRow.decode(value).claimant();
                 List<UnitView> found =
                         claimant.kind() == Claimant.Kind.SUBSCRIBER ? bySpelling.get(claimant.name()) : null;

@@ -119,7 +119,7 @@ public final class PoolService {
             return entry.spec().extent().shrinksTo() == null ? "ACTIVE" : "SHRINKING";
         }
 
-        /** See {@link PoolUse#utilization}. */
+        /** See {@link PoolUsage#utilization}. */
         public double utilization() {
             return usage.utilization();
         }

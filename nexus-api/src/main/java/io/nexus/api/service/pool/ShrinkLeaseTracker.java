@@ -35,8 +35,8 @@ public final class ShrinkLeaseTracker {
      * {@link #NEVER}.
      */
     public long lastEndMillis(int instance) {
-        ScanResult previous = pools.get(instance);
-        return previous == null ? UNKNOWN : previous.lastEndMillis;
+        ScanResult result = pools.get(instance);
+        return result == null ? UNKNOWN : result.lastEndMillis;
     }
 
     /** Forgets all pools except these. */

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * executor does the reading. Futures fail with {@link ProblemException}.
  */
 public final class AllocationQueryService {
-    public static final int PAGE_SIZE_DEFAULT = 100;
-    public static final int PAGE_SIZE_MAX = 1_000;
+    private static final int PAGE_SIZE_DEFAULT = 100;
+    private static final int PAGE_SIZE_MAX = 1_000;
     /**
      * The maximum number of streams that are open or waiting at a read barrier. Each may hold a snapshot or a thread.
      */
@@ -162,8 +162,8 @@ public final class AllocationQueryService {
             if (pool == null) {
                 return Set.of();
             }
-            PoolUsage use = pools.usage(pool.instance());
-            boolean isSealed = use != null && use.sealed(); // the pool may have been recreated in another segment
+            PoolUsage usage = pools.usage(pool.instance());
+            boolean isSealed = usage != null && usage.sealed(); // the pool may have been recreated in another segment
             return isSealed ? Set.of(pool.segment(), META_SEGMENT) : Set.of(pool.segment());
         }
         Set<Integer> segments =

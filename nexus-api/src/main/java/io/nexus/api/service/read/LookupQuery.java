@@ -35,7 +35,7 @@ public record LookupQuery(
         return new LookupQuery(null, false, null, space, address, null);
     }
 
-    public LookupQuery withToken(@Nullable Token newToken) {
+    LookupQuery withToken(@Nullable Token newToken) {
         return new LookupQuery(subscriber, anySpelling, poolId, space, address, newToken);
     }
 

@@ -25,8 +25,8 @@ public record ReadPosition(
     }
 
     /** Returns the position of this node's records. Call it before reading them. */
-    public static ReadPosition of(Records recordsPosition) {
-        RecordAge age = recordsPosition.age();
+    public static ReadPosition of(Records records) {
+        RecordAge age = records.age();
         return new ReadPosition(0, 0, 0, age.stalenessMillis(), ReplicaRole.REPLICA, age.position());
     }
 

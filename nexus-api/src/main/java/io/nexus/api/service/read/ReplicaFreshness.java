@@ -71,8 +71,8 @@ public record ReplicaFreshness(
         return !consistency.isStrict() && isKnown
                 ? CompletableFuture.completedFuture(this)
                 : waiter.awaitConsistency(consistency, segments, deadlineNanos)
-                        .thenApply(caughtUpNanos ->
-                                new ReplicaFreshness(store, cluster, raftGroups, waiter, caughtUpNanos));
+                        .thenApply(barrierResult ->
+                                new ReplicaFreshness(store, cluster, raftGroups, waiter, barrierResult));
     }
 
     /** Returns whether the local catalogue is stale enough that it may lack an entry. */

@@ -56,10 +56,10 @@ public final class StoreReader {
      * Returns all segments according to the stored catalogue, which can be slightly ahead of the in-memory topology.
      */
     public Set<Integer> segments() {
-        byte[] plan = store.segment(META_SEGMENT).get(CatalogueKeys.plan());
-        return plan == null
+        byte[] topology = store.segment(META_SEGMENT).get(CatalogueKeys.plan());
+        return topology == null
                 ? Set.of()
-                : PlanCodec.decode(ByteBuffer.wrap(plan)).segments().boxed().collect(Collectors.toSet());
+                : PlanCodec.decode(ByteBuffer.wrap(topology)).segments().boxed().collect(Collectors.toSet());
     }
 
     /** Runs the query on the segments. The result has an entry only for the segments with a match. */
@@ -120,8 +120,8 @@ public final class StoreReader {
         if (pool == null || pool.segment() != segment) {
             return false;
         }
-        PoolDirectory.PoolUsage use = directory.usage(pool.instance());
-        return use != null && !use.sealed();
+        PoolDirectory.PoolUsage usage = directory.usage(pool.instance());
+        return usage != null && !usage.sealed();
     }
 
     private Map<Integer, List<Allocation>> byOtherSpelling(

@@ -197,7 +197,7 @@ public final class RecordService {
         if (atLeast.isEmpty()) {
             return read(kind, id);
         }
-        return readAsync(() -> awaited.await(write(kind, id, atLeast), WRITE_WAIT_NANOS))
+        return readAsync(() -> awaited.await(parseWrite(kind, id, atLeast), WRITE_WAIT_NANOS))
                 .thenCompose(Function.identity())
                 .thenCompose(hasArrived -> {
                     if (!hasArrived) {
@@ -214,7 +214,7 @@ public final class RecordService {
                 });
     }
 
-    private static AwaitedWrites.Write write(RecordKind kind, String id, String version) {
+    private static AwaitedWrites.Write parseWrite(RecordKind kind, String id, String version) {
         Matcher parts = VERSION.matcher(version);
         if (!parts.matches()) {
             throw Problem.field("at_least", "The value must be a record version from an earlier response.")
