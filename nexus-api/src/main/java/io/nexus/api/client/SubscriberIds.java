@@ -21,8 +21,8 @@ public final class SubscriberIds {
     private SubscriberIds() {}
 
     /**
-     * One spelling for all ids that the cluster treats as the same MAC address: lower case with colons. Any other id is
-     * returned as it is. That includes twelve decimal digits, which are an account number.
+     * Returns one spelling for all ids that the cluster treats as the same MAC address: lower case with colons. Any
+     * other id is returned unchanged. That includes twelve decimal digits, which are an account number.
      */
     public static String canonical(String id) {
         if (id.length() > MAC_LENGTH || !MAC.matcher(id).matches()) {
@@ -32,7 +32,10 @@ public final class SubscriberIds {
         return colons.formatHex(HexFormat.of().parseHex(bareHex(id)));
     }
 
-    /** A DUID or MAC address in any notation as lower-case hex digits, the form in which the cluster returns a DUID. */
+    /**
+     * Converts a DUID or MAC address in any notation to lower-case hex digits, the form in which the cluster returns a
+     * DUID.
+     */
     public static String bareHex(String octets) {
         String lower = octets.toLowerCase(Locale.ROOT);
         StringBuilder digits = new StringBuilder(lower.length());

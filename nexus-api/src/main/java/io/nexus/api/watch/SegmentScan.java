@@ -127,11 +127,11 @@ final class SegmentScan implements Scan {
     }
 
     private static void addPoolKeys(Selector selector, PoolEntry pool, TreeSet<byte[]> prefixes) {
-        boolean other =
+        boolean excluded =
                 (selector.pool() != null && !selector.pool().equals(pool.spec().id()))
                         || (selector.space() != null
                                 && !selector.space().equals(pool.spec().space()));
-        if (other) {
+        if (excluded) {
             return;
         }
         Prefix address = selector.address();

@@ -55,7 +55,8 @@ public final class WatchHub implements CommitListener, FeedListener {
     /**
      * Creates the hub.
      *
-     * @param streams the number of the ring's segments plus the meta group. Single-replica segments may be added later.
+     * @param streams the number of the hash ring's segments plus the meta group. Single-replica segments may be added
+     *     later.
      * @param pools must be notified of each change set before this hub
      * @param windowBytes the memory for recent changes, shared equally by those streams. Each single-replica segment
      *     gets one more share.

@@ -121,12 +121,12 @@ final class WatchSession {
         if (token.filterHash() != filter.hash()) {
             throw otherFilter();
         }
-        for (SubtreeWatchCursor source : subtreeCursors) {
-            String position = token.subtreePositions().get(source.name());
+        for (SubtreeWatchCursor cursor : subtreeCursors) {
+            String position = token.subtreePositions().get(cursor.name());
             if (position == null) {
                 throw otherFilter();
             }
-            source.resume(position);
+            cursor.resume(position);
         }
         List<WatchToken.SegmentPosition> positions = token.segmentPositions();
         for (int i = 0; i < segmentCursors.size(); i++) {

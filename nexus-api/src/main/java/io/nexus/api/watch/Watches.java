@@ -81,7 +81,12 @@ public final class Watches implements AutoCloseable {
         metrics.lag(loop::lag);
     }
 
-    /** Starts admitting watchers. Call it once the node has joined a cluster. */
+    /**
+     * Starts admitting watchers. Call it once the node has joined a cluster.
+     *
+     * @param replicaIntact tests whether the local replica of a segment may be served. While any may not, new watchers
+     *     are rejected.
+     */
     public void start(IntPredicate replicaIntact) {
         loop.start();
         changeSources(sources.subtrees).forEach((subtree, source) -> source.addWakeCallback(loop::wakeSubtreeCursors));

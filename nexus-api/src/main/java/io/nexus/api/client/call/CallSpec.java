@@ -26,11 +26,7 @@ public record CallSpec<Q, R>(
      *
      * @param sentNanos the {@link System#nanoTime} at which it was sent
      */
-    public record PriorAttempt(NodeLink link, Failure failure, long sentNanos) {
-        public PriorAttempt(NodeLink link, Failure failure) {
-            this(link, failure, System.nanoTime());
-        }
-    }
+    public record PriorAttempt(NodeLink link, Failure failure, long sentNanos) {}
 
     /** Returns true if the prior attempt may have been applied. */
     boolean possiblyApplied() {

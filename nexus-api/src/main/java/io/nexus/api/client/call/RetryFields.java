@@ -12,23 +12,23 @@ public final class RetryFields {
 
     private RetryFields() {}
 
-    /** Empty if the caller set none; null if the message has no such field. */
+    /** Returns the request id, which is empty if the caller set none, or null if the message has no such field. */
     public static @Nullable String requestId(Object request) {
         FieldDescriptor field = field(request, REQUEST_ID);
         return field == null ? null : (String) ((Message) request).getField(field);
     }
 
-    /** Returns a message without that field unchanged. */
+    /** Returns a copy with the given request id. A message without that field is returned unchanged. */
     public static <Q> Q withRequestId(Q request, String requestId) {
         FieldDescriptor field = field(request, REQUEST_ID);
         return field == null ? request : with(request, field, requestId);
     }
 
     /**
-     * Marks the request as a retry, and adds to the age that its caller stated. A message without that field, or with
-     * an invalid age, is returned unchanged.
+     * Marks the request as a retry, and adds the elapsed time to the age that its caller stated. A message without that
+     * field, or with an invalid age, is returned unchanged.
      *
-     * @param elapsedNanos since the first attempt was sent
+     * @param elapsedNanos the time since the first attempt was sent
      */
     public static <Q> Q withRetryAge(Q request, long elapsedNanos) {
         FieldDescriptor field = field(request, RETRY_AGE);
@@ -36,11 +36,12 @@ public final class RetryFields {
             return request;
         }
         long stated = (Long) ((Message) request).getField(field);
-        long age = stated + TimeUnit.NANOSECONDS.toMillis(elapsedNanos) + 1; // rounds up, and 0 means a first attempt
+        long age =
+                stated + TimeUnit.NANOSECONDS.toMillis(elapsedNanos) + 1; // Rounds up, because 0 means a first attempt.
         return stated < 0 || age < 0 ? request : with(request, field, age);
     }
 
-    /** True if the caller stated an age, so that an attempt before this call may have been applied. */
+    /** Returns true if the caller stated an age, which means that an attempt before this call may have been applied. */
     static boolean isRetry(Object request) {
         FieldDescriptor field = field(request, RETRY_AGE);
         return field != null && (Long) ((Message) request).getField(field) > 0;

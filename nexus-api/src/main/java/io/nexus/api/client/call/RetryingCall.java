@@ -72,7 +72,7 @@ final class RetryingCall<Q, R> implements Attempt.Listener<Q, R>, Runnable {
     @Override
     public void run() {
         Attempt<Q, R> attempt;
-        long durationNanos;
+        long timeoutNanos;
         boolean first;
         synchronized (this) {
             if (finished) {
@@ -86,19 +86,21 @@ final class RetryingCall<Q, R> implements Attempt.Listener<Q, R>, Runnable {
             }
             first = attemptCount == 0;
             attempt = newAttempt(link);
-            durationNanos = attemptTimeoutNanos(now);
+            timeoutNanos = attemptTimeoutNanos(now);
         }
-        send(attempt, durationNanos);
+        send(attempt, timeoutNanos);
         if (first && spec.retryMode() == RetryMode.READ) {
             scheduleHedge();
         }
     }
 
-    private void send(Attempt<Q, R> attempt, long durationNanos) {
-        attempt.start(spec.method(), request(), durationNanos);
+    private void send(Attempt<Q, R> attempt, long timeoutNanos) {
+        attempt.start(spec.method(), request(), timeoutNanos);
     }
 
-    /** States the age of the first attempt once that may have been applied. */
+    /**
+     * Returns the request to send. Once an earlier attempt may have been applied, the request carries its retry age.
+     */
     private synchronized Q request() {
         boolean isRetry = possiblyApplied || (attemptCount > 1 && RetryFields.isRetry(spec.request()));
         return isRetry ? RetryFields.withRetryAge(spec.request(), System.nanoTime() - startNanos) : spec.request();
@@ -149,15 +151,15 @@ final class RetryingCall<Q, R> implements Attempt.Listener<Q, R>, Runnable {
 
     private void scheduleHedge() {
         caller.counters().lookups.increment();
-        long durationNanos = caller.hedgeDelayNanos();
-        if (durationNanos > 0) {
-            caller.schedule(this::sendHedge, durationNanos);
+        long delayNanos = caller.hedgeDelayNanos();
+        if (delayNanos > 0) {
+            caller.schedule(this::sendHedge, delayNanos);
         }
     }
 
     private void sendHedge() {
         Attempt<Q, R> second;
-        long durationNanos;
+        long timeoutNanos;
         synchronized (this) {
             long now = System.nanoTime();
             NodeLink link = finished || attemptCount != 1 || inFlight.isEmpty()
@@ -168,10 +170,10 @@ final class RetryingCall<Q, R> implements Attempt.Listener<Q, R>, Runnable {
             }
             second = newAttempt(link);
             hedge = second;
-            durationNanos = attemptTimeoutNanos(now);
+            timeoutNanos = attemptTimeoutNanos(now);
         }
         caller.counters().hedges.increment();
-        send(second, durationNanos);
+        send(second, timeoutNanos);
     }
 
     /* --------------- Attempt results --------------- */

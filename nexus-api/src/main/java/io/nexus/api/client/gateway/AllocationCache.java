@@ -44,7 +44,7 @@ final class AllocationCache implements WatchListener {
     private final Map<String, CacheEntry> byKey = new HashMap<>();
     private final Map<Holder, String> byHolder = new HashMap<>();
 
-    /** By {@link Holder#canonical}, for the MAC addresses that are stored in another notation. */
+    /** Maps each {@link Holder#canonical} holder to its key, if its MAC address is stored in another notation. */
     private final Map<Holder, String> byCanonicalHolder = new HashMap<>();
     /** Recently removed allocations by key, so that a delayed response does not restore one. */
     private final Map<String, Tombstone> tombstones = new LinkedHashMap<>() {

@@ -29,7 +29,7 @@ public record Holder(String subscriber, String pool, String duid, int iaid) {
         return new Holder(subscriber, poolOrGroup, duid, iaid);
     }
 
-    /** The same holder for every notation of a subscriber id that is a MAC address. */
+    /** Returns a holder that is equal for every notation of a subscriber id that is a MAC address. */
     Holder canonical() {
         String id = SubscriberIds.canonical(subscriber);
         return id.equals(subscriber) ? this : new Holder(id, pool, duid, iaid);

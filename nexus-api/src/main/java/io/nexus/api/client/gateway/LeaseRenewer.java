@@ -68,7 +68,7 @@ final class LeaseRenewer {
     CompletableFuture<Void> track(Holder holder, long ttlSeconds) {
         Cached cached = hasPendingRequest.test(holder) ? null : cache.find(holder);
         CompletableFuture<Void> lost = new CompletableFuture<>();
-        TrackedLease current = tracked.compute(holder, (alias, previous) -> {
+        TrackedLease current = tracked.compute(holder, (key, previous) -> {
             TrackedLease pending = new TrackedLease(ttlSeconds, "", 0, previous == null ? lost : previous.lost);
             return cached == null ? pending : pending.withAllocation(cached.allocation());
         });

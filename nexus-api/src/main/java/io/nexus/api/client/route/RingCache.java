@@ -132,10 +132,6 @@ public final class RingCache {
         return refreshCount.sum();
     }
 
-    public RingView ring() {
-        return ring;
-    }
-
     /**
      * Asks each unidentified node for its id. If there is none, asks any node for the addresses of missing ring
      * members.

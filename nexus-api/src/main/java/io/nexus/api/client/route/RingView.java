@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param segments the segment by pool id
  * @param nodes the ids of all nodes with a voting replica
  */
-public record RingView(long version, Map<Integer, String> leaders, Map<String, Integer> segments, Set<String> nodes) {
+record RingView(long version, Map<Integer, String> leaders, Map<String, Integer> segments, Set<String> nodes) {
     static final RingView UNKNOWN = new RingView(0, Map.of(), Map.of(), Set.of());
 
     static RingView of(HashringResponse ring) {

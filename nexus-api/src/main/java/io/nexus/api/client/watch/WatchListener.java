@@ -43,7 +43,7 @@ public interface WatchListener {
     /**
      * Reports that the stream to the current node has ended. The watch tries another node automatically.
      *
-     * @param why a description for people
+     * @param reason a description for people
      */
-    void interrupted(String why);
+    void interrupted(String reason);
 }

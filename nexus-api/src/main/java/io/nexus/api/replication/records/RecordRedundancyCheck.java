@@ -35,8 +35,8 @@ final class RecordRedundancyCheck {
     /**
      * Sets the function that repairs the local replica from a peer. It must be thread-safe and yield true on success.
      */
-    void setCorrector(Function<String, CompletableFuture<Boolean>> byPeer) {
-        corrector = byPeer;
+    void setCorrector(Function<String, CompletableFuture<Boolean>> corrector) {
+        this.corrector = corrector;
     }
 
     void onPeerState(Statement statement) {

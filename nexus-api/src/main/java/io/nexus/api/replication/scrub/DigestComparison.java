@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
  * Compares the digests of local replicas with those that peers report in their heartbeats. Two digests are comparable
  * only at the same seq of the same incarnation. Thread-safe and non-blocking.
  */
-public final class DigestComparison {
+final class DigestComparison {
     private final FeedHub hub;
     private final PeerProgress progress;
     private final ClusterView cluster;
     private final RaftGroupView groups;
 
-    public DigestComparison(FeedHub hub, PeerProgress progress, ClusterView cluster, RaftGroupView groups) {
+    DigestComparison(FeedHub hub, PeerProgress progress, ClusterView cluster, RaftGroupView groups) {
         this.hub = hub;
         this.progress = progress;
         this.cluster = cluster;
@@ -28,7 +28,7 @@ public final class DigestComparison {
     }
 
     /** Returns a peer whose digest of the segment differs from the local one at the same position, if one is known. */
-    public Optional<PeerProgress.Progress> findDivergentPeer(int segment) {
+    Optional<PeerProgress.Progress> findDivergentPeer(int segment) {
         return progress.of(segment).stream()
                 .filter(peer -> differs(segment, peer))
                 .findFirst();
@@ -39,7 +39,7 @@ public final class DigestComparison {
      * position. The voting replicas with a comparable digest vote, and the minority is wrong, together with the read
      * replicas that agree with it. In a tie, the side without the leader is wrong.
      */
-    public boolean isOutvoted(int segment) {
+    boolean isOutvoted(int segment) {
         List<String> voters = voters(segment);
         List<PeerProgress.Progress> others = progress.of(segment).stream()
                 .filter(peer -> voters.contains(peer.nodeId()))

@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * writes durable.
  */
 public final class FeedClient implements ReplicaStates, AutoCloseable {
-
     private static final long TICK_MILLIS = 250;
     private static final int MAX_CONCURRENT_SNAPSHOTS = 2;
     private static final long CLOSE_TIMEOUT_SECONDS = 10;
@@ -81,8 +80,8 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
     }
 
     /**
-     * Starts the threads. The caller chooses which of the ring's segments to {@link #follow}. Single-replica segments
-     * are discovered and followed automatically.
+     * Starts the threads. The caller chooses which of the hash ring's segments to {@link #follow}. Single-replica
+     * segments are discovered and followed automatically.
      */
     public synchronized void start() {
         for (int stream = 0; stream <= deps.cluster.plan().segmentCount(); stream++) {
@@ -180,7 +179,10 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
                                 - localPosition.seq());
     }
 
-    /** Stops following and waits for the threads to stop. Does not flush the store. Idempotent. */
+    /**
+     * Stops following and waits for the threads to stop, so that the feed writes nothing afterwards. Does not flush the
+     * store. Idempotent.
+     */
     @Override
     public synchronized void close() {
         ScheduledExecutorService writing = writer;

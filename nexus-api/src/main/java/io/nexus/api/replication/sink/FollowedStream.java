@@ -41,7 +41,7 @@ final class FollowedStream implements SnapshotTransferSlot.Events, SegmentRepair
     private final Position genesis;
     private final FollowContext context;
     private final StreamReceiver receiver;
-    private final SnapshotTransferSlot catchUp;
+    private final SnapshotTransferSlot snapshotTransfer;
     private final RepairSlot repair;
     private final StreamReporter reporter;
     private final UpstreamPicker picker;
@@ -58,7 +58,7 @@ final class FollowedStream implements SnapshotTransferSlot.Events, SegmentRepair
             store.commit(genesis, List.of());
         }
         this.receiver = new StreamReceiver(storedPosition(), BranchesRow::in);
-        this.catchUp = new SnapshotTransferSlot(stream, store, context, this);
+        this.snapshotTransfer = new SnapshotTransferSlot(stream, store, context, this);
         this.repair = new RepairSlot(stream, store, context, this);
         this.reporter = new StreamReporter(stream, context);
         this.picker = new UpstreamPicker(stream, context);
@@ -84,7 +84,7 @@ final class FollowedStream implements SnapshotTransferSlot.Events, SegmentRepair
         } else {
             applyBatch(peer, batch);
         }
-        chooseIfNone();
+        chooseUpstreamIfNone();
     }
 
     private void applyBatch(String peer, TailBatch batch) {
@@ -119,12 +119,12 @@ final class FollowedStream implements SnapshotTransferSlot.Events, SegmentRepair
         } catch (CorruptBytes e) {
             onTransferEnded(transferId, e);
         }
-        chooseIfNone();
+        chooseUpstreamIfNone();
     }
 
     @Override
     public void onTransferEnded(long transferId, @Nullable Throwable cause) {
-        reporter.catchUpFailed(currentUpstream, cause);
+        reporter.snapshotTransferFailed(currentUpstream, cause);
         handleAndChooseUpstream(receiver.catchUpFailed(transferId));
     }
 
@@ -158,23 +158,23 @@ final class FollowedStream implements SnapshotTransferSlot.Events, SegmentRepair
         if (suspected && !receiver.suspect()) {
             context.listener().onInstalled(stream); // The replica is trusted again and may be served.
         }
-        chooseIfNone();
+        chooseUpstreamIfNone();
     }
 
     void tick(long now) {
         String upstream = receiver.upstream();
         if (receiver.catchingUp()) {
-            catchUp.startIfWaiting().ifPresent(transferId -> onTransferEnded(transferId, null));
-            catchUp.timedOut(now).ifPresent(transferId -> onTransferEnded(transferId, null));
+            snapshotTransfer.startIfWaiting().ifPresent(transferId -> onTransferEnded(transferId, null));
+            snapshotTransfer.timedOut(now).ifPresent(transferId -> onTransferEnded(transferId, null));
         } else if (upstream != null) {
             checkUpstream(upstream, now);
         }
-        chooseIfNone();
+        chooseUpstreamIfNone();
     }
 
     /** Stops following. After this method returns, another writer may take over the segment. */
     void close() {
-        catchUp.abandon();
+        snapshotTransfer.abandon();
         repair.abandon();
         String upstream = receiver.upstream();
         if (upstream != null) {
@@ -198,7 +198,7 @@ final class FollowedStream implements SnapshotTransferSlot.Events, SegmentRepair
         }
     }
 
-    private void chooseIfNone() {
+    private void chooseUpstreamIfNone() {
         if (receiver.upstream() == null) {
             follow(picker.pick(receiver, System.nanoTime()));
         }
@@ -209,7 +209,7 @@ final class FollowedStream implements SnapshotTransferSlot.Events, SegmentRepair
             List<Effect> effects = receiver.upstreamChosen(upstream);
             currentUpstream = upstream.peer();
             if (receiver.superseded() && effects.stream().anyMatch(Effect.StartCatchUp.class::isInstance)) {
-                reporter.repairGivenUp(receiver.position());
+                reporter.repairAttemptsExhausted(receiver.position());
             }
             handle(effects);
         });
@@ -233,7 +233,7 @@ final class FollowedStream implements SnapshotTransferSlot.Events, SegmentRepair
 
     private void handleAndChooseUpstream(List<Effect> effects) {
         handle(effects);
-        chooseIfNone();
+        chooseUpstreamIfNone();
     }
 
     private void handle(List<Effect> effects) {
@@ -255,11 +255,11 @@ final class FollowedStream implements SnapshotTransferSlot.Events, SegmentRepair
             } else if (effect instanceof Effect.Correct correct) {
                 correct(correct);
             } else if (effect instanceof Effect.PutRows put) {
-                catchUp.put(put.rows());
+                snapshotTransfer.put(put.rows());
             } else if (effect instanceof Effect.FinishCatchUp finish) {
                 finishCatchUp(finish);
             } else if (effect instanceof Effect.AbandonCatchUp) {
-                catchUp.abandon();
+                snapshotTransfer.abandon();
                 repair.abandon();
             } else {
                 report(effect);
@@ -310,7 +310,7 @@ final class FollowedStream implements SnapshotTransferSlot.Events, SegmentRepair
 
     private void startCatchUp(Effect.StartCatchUp start) {
         context.tails().unsubscribe(start.peer(), stream);
-        if (!catchUp.start(start)) {
+        if (!snapshotTransfer.start(start)) {
             handle(receiver.catchUpFailed(start.session()));
         }
     }
@@ -329,7 +329,7 @@ final class FollowedStream implements SnapshotTransferSlot.Events, SegmentRepair
     }
 
     private void finishCatchUp(Effect.FinishCatchUp finish) {
-        RuntimeException rejection = catchUp.finish(finish.position());
+        RuntimeException rejection = snapshotTransfer.finish(finish.position());
         if (rejection != null) {
             onTransferEnded(finish.session(), rejection);
             return;

@@ -54,7 +54,7 @@ final class StreamReporter {
     }
 
     /** Reports that a superseded replica is replaced by a snapshot, because its repairs failed too often. */
-    void repairGivenUp(Position position) {
+    void repairAttemptsExhausted(Position position) {
         LOG.atError()
                 .addKeyValue("stream", stream)
                 .addKeyValue("position", position)
@@ -70,7 +70,7 @@ final class StreamReporter {
                 .log("Received a corrupt change set");
     }
 
-    void catchUpFailed(@Nullable String peer, @Nullable Throwable cause) {
+    void snapshotTransferFailed(@Nullable String peer, @Nullable Throwable cause) {
         LOG.atInfo()
                 .addKeyValue("stream", stream)
                 .addKeyValue("peer", peer)

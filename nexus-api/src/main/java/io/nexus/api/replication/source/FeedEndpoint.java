@@ -40,8 +40,8 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
     private static final long KEEP_ALIVE_TICK_MILLIS = 500;
     private static final long CLOSE_TIMEOUT_SECONDS = 5;
     /**
-     * How long the change sets after a snapshot are retained once it has been sent. The receiver needs this time to
-     * write and verify the rows before it subscribes.
+     * The time for which the change sets after a snapshot are retained once it has been sent. The receiver needs this
+     * time to write and verify the rows before it subscribes.
      */
     private static final long RETENTION_SECONDS = 60;
 

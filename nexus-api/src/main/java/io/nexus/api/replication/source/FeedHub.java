@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class FeedHub implements FeedListener {
     private static final Logger LOG = LoggerFactory.getLogger(FeedHub.class);
     /**
-     * The encoded size of the recent change sets, shared equally by the ring's segments and the meta group. Each
+     * The encoded size of the recent change sets, shared equally by the hash ring's segments and the meta group. Each
      * single-replica segment gets one more share. Decoded rows would take about twice as much heap.
      */
     private static final long WINDOW_BYTES = 16L << 20;
@@ -47,7 +47,8 @@ public final class FeedHub implements FeedListener {
     /**
      * Creates the hub.
      *
-     * @param streams the number of the ring's segments plus the meta group. Single-replica segments may be added later.
+     * @param streams the number of the hash ring's segments plus the meta group. Single-replica segments may be added
+     *     later.
      */
     public FeedHub(int streams, NodeStore store, FeedMetrics metrics) {
         this.store = store;

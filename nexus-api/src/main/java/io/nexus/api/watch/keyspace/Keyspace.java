@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * non-blocking, because the reads run on an executor. Futures fail with {@link ProblemException}.
  */
 public final class Keyspace {
-    public static final int DEFAULT_PAGE_SIZE = 100;
-    public static final int MAX_PAGE_SIZE = 1_000;
+    private static final int DEFAULT_PAGE_SIZE = 100;
+    private static final int MAX_PAGE_SIZE = 1_000;
     private static final int MAX_TOKEN_LENGTH = 1_024;
 
     private final Map<String, Subtree> subtrees = new TreeMap<>();
@@ -119,11 +119,11 @@ public final class Keyspace {
     private record Freshness(
             Map<Integer, ReadPosition> segments, @Nullable ReadPosition subtree) {
         List<ReadPosition> of(Set<Integer> segmentsRead) {
-            List<ReadPosition> rows = new ArrayList<>(ReplicaFreshness.select(segments, segmentsRead));
+            List<ReadPosition> positions = new ArrayList<>(ReplicaFreshness.select(segments, segmentsRead));
             if (subtree != null) {
-                rows.add(subtree);
+                positions.add(subtree);
             }
-            return rows;
+            return positions;
         }
     }
 

@@ -80,14 +80,14 @@ public final class PoolsSubtree implements Subtree {
 
     /** Returns the pool's threshold state, or null if it has no thresholds or its usage is unknown. */
     private @Nullable ObjectNode threshold(PoolEntry pool) {
-        PoolUsage use = pools.usage(pool.instance());
-        return use == null || pool.spec().terms().thresholds().percents().isEmpty()
+        PoolUsage usage = pools.usage(pool.instance());
+        return usage == null || pool.spec().terms().thresholds().percents().isEmpty()
                 ? null
                 : JsonNodeFactory.instance
                         .objectNode()
-                        .put("crossed", use.crossedThreshold())
-                        .put("allocated", use.allocated())
-                        .put("size", use.size());
+                        .put("crossed", usage.crossedThreshold())
+                        .put("allocated", usage.allocated())
+                        .put("size", usage.size());
     }
 
     /** Lists the pools as directories, in the order of their ids. */
@@ -109,13 +109,13 @@ public final class PoolsSubtree implements Subtree {
     }
 
     private @Nullable ObjectNode bitmap(PoolEntry pool) {
-        PoolUsage use = pools.usage(pool.instance());
-        if (use != null && use.allocated() + use.onHold() > MAX_BITMAP_ROWS) {
+        PoolUsage usage = pools.usage(pool.instance());
+        if (usage != null && usage.allocated() + usage.onHold() > MAX_BITMAP_ROWS) {
             throw Problem.field(
                             "key",
                             "The pool has %d allocated, held or quarantined units, but a bitmap is limited to %d. List"
                                     + " /nexus/allocations/by-pool instead.",
-                            use.allocated() + use.onHold(),
+                            usage.allocated() + usage.onHold(),
                             MAX_BITMAP_ROWS)
                     .exception();
         }
