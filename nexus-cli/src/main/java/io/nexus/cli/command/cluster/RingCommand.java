@@ -45,7 +45,7 @@ public final class RingCommand implements Callable<Integer> {
                         .map(segment -> segment.getSegment() + letters.getOrDefault(segment.getOwner(), "?"))
                         .toList())
                 .forEach(server::print);
-        Table nodes = new Table("", "NODE", "LEADS", "SEATS", "POOLS");
+        Table nodes = new Table("", "NODE", "LEADS", "REPLICAS", "POOLS");
         for (NodeStatus node : status.getNodesList()) {
             nodes.row(
                     letters.getOrDefault(node.getNodeId(), "?"),
@@ -56,7 +56,7 @@ public final class RingCommand implements Callable<Integer> {
         }
         server.show(nodes);
         server.print("");
-        Table table = new Table("SEGMENT", "ARC FROM", "OWNER", "MEMBERS (PREFERRED FIRST)", "POOLS");
+        Table table = new Table("SEGMENT", "ARC FROM", "LEADER", "VOTERS (PREFERRED FIRST)", "POOLS");
         for (RingSegment segment : ring.getSegmentsList()) {
             table.row(
                     segment.getSegment(),

@@ -160,7 +160,7 @@ public final class SegmentCommand {
                 return;
             }
             Table table = new Table(
-                    "NODE", "ANSWERS", "MEMBER", "INCARNATION", "SEQ", "ROWS TO", "LOG TO", "ALLOCATIONS", "COPY");
+                    "NODE", "REACHABLE", "VOTER", "INCARNATION", "SEQ", "APPLIED", "LOG END", "ALLOCATIONS", "REPLICA");
             for (SurveyedCopy replica : survey.getCopiesList()) {
                 table.row(
                         replica.getName(),

@@ -107,7 +107,7 @@ public final class StatusCommand implements Callable<Integer> {
         status.getWarningsList().forEach(warning -> server.print("warning: " + warning));
         MembershipWait.moves(status).forEach(move -> server.print("moving: " + move));
         server.print("");
-        Table nodes = new Table("NODE", "STATE", "STANDING", "SEEN", "LEADS", "HOSTS", "GRPC", "HTTP", "ID");
+        Table nodes = new Table("NODE", "STATE", "MEMBERSHIP", "SEEN", "LEADS", "REPLICAS", "GRPC", "HTTP", "ID");
         for (NodeStatus node : status.getNodesList()) {
             nodes.row(
                     node.getName(),
@@ -124,10 +124,10 @@ public final class StatusCommand implements Callable<Integer> {
         server.print("");
         Table segments = new Table(
                 "SEGMENT",
-                "OWNER",
-                "MEMBERS",
-                "HERE",
-                "FOLLOWS",
+                "LEADER",
+                "VOTERS",
+                "ROLE",
+                "UPSTREAM",
                 "SEQ",
                 "LAG",
                 "STALE",

@@ -144,8 +144,8 @@ public final class VerifyCommand implements Callable<Integer> {
                         .add(audit));
         Map<Integer, CopyComparison> comparisons = new TreeMap<>();
         report.getComparisonsList().forEach(compared -> comparisons.put(compared.getSegment(), compared));
-        Table table =
-                new Table("SEGMENT", "COPIES", "ALLOCATORS", "POOLS", "ALLOCATIONS", "ROWS", "COMPARED AT", "VERDICT");
+        Table table = new Table(
+                "SEGMENT", "REPLICAS", "ALLOCATORS", "POOLS", "ALLOCATIONS", "ROWS", "COMPARED AT", "VERDICT");
         bySegment.forEach((segment, audits) -> {
             SegmentAudit newest = audits.stream()
                     .max((a, b) -> Long.compare(a.getSeq(), b.getSeq()))
@@ -195,7 +195,7 @@ public final class VerifyCommand implements Callable<Integer> {
         if (compared == null) {
             return "not compared";
         }
-        return compared.getEqual() ? "ok" : "COPIES DIFFER";
+        return compared.getEqual() ? "ok" : "REPLICAS DIFFER";
     }
 
     private void printViolations(SegmentAudit audit) {

@@ -223,13 +223,13 @@ public final class PoolCommand {
         } else {
             table.row("range", spec.getRange()).row("subnet", spec.getCidr());
         }
-        table.row("hands out", "/" + spec.getPrefixLength())
+        table.row("prefix length", "/" + spec.getPrefixLength())
                 .row("space", spec.getSpace())
                 .row("gateway", PoolAddressOptions.gateway(spec))
                 .row("excluded", spec.getExclusionsCount() == 0 ? "-" : String.join(", ", spec.getExclusionsList()))
                 .row("dns", spec.getDnsCount() == 0 ? "-" : String.join(", ", spec.getDnsList()))
                 .row("lease", spec.getDefaultTtlSeconds() == 0 ? "permanent" : spec.getDefaultTtlSeconds() + " s")
-                .row("at rest", pool.getResting() + ": on hold, quarantined or declined")
+                .row("unavailable", pool.getResting() + ": on hold, quarantined or declined")
                 .row("state", pool.getState().toLowerCase(Locale.ROOT))
                 .row("segment", "segment " + pool.getSegment() + ", instance " + pool.getInstance())
                 .row(
@@ -257,7 +257,7 @@ public final class PoolCommand {
 
     private static Table table(List<Pool> pools) {
         Table table =
-                new Table("POOL", "SPACE", "CIDR", "GIVES", "ALLOCATED", "SIZE", "USE", "SEGMENT", "NODE", "STATE");
+                new Table("POOL", "SPACE", "CIDR", "LENGTH", "ALLOCATED", "SIZE", "USE", "SEGMENT", "NODE", "STATE");
         for (Pool pool : pools) {
             table.row(
                     pool.getSpec().getId(),
