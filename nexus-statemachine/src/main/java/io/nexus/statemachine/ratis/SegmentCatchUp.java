@@ -227,8 +227,10 @@ final class SegmentCatchUp implements AutoCloseable {
         boolean forceFullTransfer;
         synchronized (lock) {
             requiredIndex = targetIndex;
-            replacingCorruptRows |= corrupt;
-            corrupt = false;
+            if (corrupt) { // An unconditional reset could erase a concurrent markCorrupt().
+                replacingCorruptRows = true;
+                corrupt = false;
+            }
             forceFullTransfer = replacingCorruptRows;
         }
         try {
