@@ -78,7 +78,7 @@
     <surefire.heap>2g</surefire.heap>
     <surefire.forks>1</surefire.forks>
     <slow.tests>${maven.multiModuleProjectDirectory}/.mvn/slow-tests.txt</slow.tests>
-    <surefire.excludesFile>${slow.tests}</surefire.excludesFile>
+    <skipped.tests>${slow.tests}</skipped.tests>
     <!-- Seeds for each simulation. If empty, each test uses its own default. -->
     <nexus.seeds/>
     <!-- Random command sequences that CommandSequenceProperties checks against its model. -->
@@ -159,6 +159,7 @@
             <forkCount>${surefire.forks}</forkCount>
             <argLine>-Xmx${surefire.heap} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true</argLine>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <excludesFile>${skipped.tests}</excludesFile>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <nexus.seeds>${nexus.seeds}</nexus.seeds>
@@ -370,7 +371,7 @@
     <profile>
       <id>slow</id>
       <properties>
-        <surefire.excludesFile/>
+        <skipped.tests/>
         <nexus.sequences>100000</nexus.sequences>
       </properties>
       <build>
@@ -389,7 +390,7 @@
     <profile>
       <id>ratislab</id>
       <properties>
-        <surefire.excludesFile/>
+        <skipped.tests/>
         <ratislab.excluded>none</ratislab.excluded>
       </properties>
     </profile>
@@ -397,7 +398,7 @@
     <profile>
       <id>simulation</id>
       <properties>
-        <surefire.excludesFile/>
+        <skipped.tests/>
         <nexus.seeds>10000</nexus.seeds>
         <nexus.sequences>100000</nexus.sequences>
       </properties>
