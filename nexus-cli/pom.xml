@@ -40,6 +40,7 @@
   </dependencies>
 
   <properties>
+    <surefire.forks>2</surefire.forks>
     <dist.format>dir</dist.format>
     <dist.name>nexus</dist.name>
     <test.sources>src/test/java</test.sources>
