@@ -184,7 +184,7 @@ final class RadiusSessionHttpTest extends RadiusHttpTestBase {
                         .getCount())
                 .isOne();
         assertThat(http.get("/api/v1/explain?ip=" + holder.ip()).body())
-                .contains("jane has it", "session S1 at bng-1", "CONFLICT: session S2 of joe at bng-1");
+                .contains("allocated to jane", "session S1 at bng-1", "CONFLICT: session S2 of joe at bng-1");
 
         holder.report("Stop");
         List<String> given = new ArrayList<>();

@@ -115,9 +115,9 @@ class RadiusOutagesTest {
             for (String type : List.of("Start", "Interim-Update", "Stop")) {
                 assertThatThrownBy(() -> report(type, JANE, "s1", "192.0.2.1"))
                         .as(type)
-                        .hasMessageContaining("ask another node");
+                        .hasMessageContaining("use another node");
             }
-            assertThatThrownBy(() -> node.loginByRealm(user)).hasMessageContaining("ask another node");
+            assertThatThrownBy(() -> node.loginByRealm(user)).hasMessageContaining("use another node");
         }
 
         cluster.ageMillis.set(3_000);
