@@ -101,7 +101,11 @@ final class CatalogueRecovery {
 
     private static @Nullable Rejected validate(Incarnation next, @Nullable Incarnation current, ClusterPlan plan) {
         int last = current == null ? 1 : current.number();
-        if (next.segment() < 1 || !plan.has(next.segment()) || next.number() <= last) {
+        if (next.segment() < 1 || !plan.has(next.segment())) {
+            return Rejected.because(
+                    Reason.INVALID_FIELD, "Segment %d is not a segment with pools in this cluster.", next.segment());
+        }
+        if (next.number() <= last) {
             return Rejected.because(
                     Reason.INVALID_FIELD,
                     "Segment %d is already in incarnation %d and cannot be recovered as incarnation %d.",

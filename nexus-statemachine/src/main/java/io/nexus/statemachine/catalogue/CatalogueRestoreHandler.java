@@ -45,6 +45,8 @@ final class CatalogueRestoreHandler {
     @FunctionalInterface
     interface SingleReplicaPlacer {
         /**
+         * Returns the placement of one pool.
+         *
          * @param nodes the ids of the candidate nodes; empty for all nodes
          */
         SingleReplicaPlacement choose(List<String> nodes, ClusterPlan plan, PendingRows pending);

@@ -25,7 +25,7 @@ final class ReplicaComparisons {
     private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final Map<String, Function<DigestsRequest, DigestsResponse>> nodes;
-    private final Collection<Integer> segments;
+
     private final List<CopyComparison> compared = new ArrayList<>();
     private final Map<Integer, CopyComparison> unresolved = new TreeMap<>();
 
@@ -36,7 +36,7 @@ final class ReplicaComparisons {
      */
     ReplicaComparisons(Map<String, Function<DigestsRequest, DigestsResponse>> nodes, Collection<Integer> segments) {
         this.nodes = nodes;
-        this.segments = segments;
+
         segments.forEach(segment -> unresolved.put(segment, CopyComparison.getDefaultInstance()));
     }
 

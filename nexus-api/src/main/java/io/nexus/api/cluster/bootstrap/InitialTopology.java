@@ -14,6 +14,8 @@ public final class InitialTopology {
     private InitialTopology() {}
 
     /**
+     * Returns version 1 of the topology.
+     *
      * @param nodes all initial nodes, in any order
      */
     public static ClusterPlan create(BootstrapConfig config, Collection<NodeEntry> nodes, String clusterId) {

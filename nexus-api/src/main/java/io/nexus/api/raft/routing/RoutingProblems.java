@@ -34,9 +34,8 @@ public final class RoutingProblems {
             return Problem.retry(
                     Reason.NO_LEADER,
                     RETRY_AFTER,
-                    "%s holds single-replica pools and exists only on node %s, which this node has been unable"
-                            + " to reach%s. Nothing was changed. Send the request to that node, or retry when it"
-                            + " is back.",
+                    "%s holds single-replica pools, and its only replica (on %s) has been unavailable%s. Nothing was"
+                            + " changed. Send the request to that node, or retry when the replica is back.",
                     segmentName(segment),
                     nodeName.apply(only),
                     since);

@@ -213,7 +213,7 @@ final class LonePoolIntegrationTest {
                     .isInstanceOf(CompletionException.class)
                     .satisfies(thrown -> assertThat(((NexusClientException) thrown.getCause()).code())
                             .isIn(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED))
-                    .hasMessageContaining("exists only on node node-" + ALONE + ",");
+                    .hasMessageContaining("its only replica (on node-" + ALONE + ")");
         }
     }
 
