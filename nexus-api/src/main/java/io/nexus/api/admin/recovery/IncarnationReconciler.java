@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * incarnation, which cannot exist without such a decision. A node that missed the recovery therefore leaves the old
  * group when it receives a heartbeat.
  *
- * <p>A node creates its member of each incarnation only once, and records that in {@link RecoveryFiles}. A member that
+ * <p>A node creates its member of each incarnation only once, and records that in {@code RecoveryFiles}. A member that
  * was created again would have forgotten its term, vote and log, which Raft requires to be durable.
  *
  * <p>The reconciler has one thread of its own, which may block on disk. Any thread may call the public methods.

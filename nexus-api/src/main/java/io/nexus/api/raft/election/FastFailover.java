@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * {@link CandidateSelector} chooses starts an election.
  *
  * <p>Ratis refuses this request once it has seen a later term, so each term has at most one such election, and
- * {@link ForcedElectionLimiter} limits it to one round. Votes are counted as usual, so a false alarm can cause a leader
+ * {@code ForcedElectionLimiter} limits it to one round. Votes are counted as usual, so a false alarm can cause a leader
  * change but never a wrong result. All other failures (a partition, a frozen process, a silent survivor, a candidate
  * that also dies) are left to the Ratis timeouts.
  *
