@@ -164,6 +164,8 @@
             <artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
               <includes><include>**/*SystemTest.java</include></includes>
+              <!-- The default is the main jar, which lacks the classes of the bench jar. -->
+              <classesDirectory>${project.build.outputDirectory}</classesDirectory>
               <argLine>-Xmx512m</argLine>
               <redirectTestOutputToFile>false</redirectTestOutputToFile>
               <trimStackTrace>false</trimStackTrace>
