@@ -344,6 +344,7 @@
                       <include>io.nexus.api.client.call.CallCounters$Totals</include>
                       <include>io.nexus.api.client.call.Failure$Kind</include>
                       <include>io.nexus.api.config</include>
+                      <include>io.nexus.api.cluster.PeerAddresses</include>
                       <include>io.nexus.api.node.NexusNode</include>
                       <include>io.nexus.api.consensus.FatalHandler</include>
                     </includes>

@@ -1,4 +1,4 @@
-/** Small utilities without domain logic: durable files and peer address lists. */
+/** File utilities without domain logic. */
 @NullMarked
 package io.nexus.api.common;
 

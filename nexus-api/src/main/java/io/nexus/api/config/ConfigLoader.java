@@ -1,6 +1,6 @@
 package io.nexus.api.config;
 
-import io.nexus.api.common.PeerAddresses;
+import io.nexus.api.cluster.PeerAddresses;
 import io.nexus.statemachine.model.Parsed;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -138,7 +138,7 @@ public final class ConfigLoader {
     private void checkPeerAddresses(String machineName) {
         NodeConfig config = config();
         try {
-            PeerAddresses.normalize(config.advertised(config.cluster().peerAddr(), machineName));
+            PeerAddresses.normal(config.advertised(config.cluster().peerAddr(), machineName));
         } catch (IllegalArgumentException e) {
             errors.add(ConfigKey.ADVERTISE_HOST.path() + ": other nodes could not reach this node: " + e.getMessage());
             return;

@@ -1,6 +1,6 @@
 package io.nexus.api.config;
 
-import io.nexus.api.common.PeerAddresses;
+import io.nexus.api.cluster.PeerAddresses;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.nexus.api.node;
 
+import io.nexus.api.cluster.PeerAddresses;
 import io.nexus.api.cluster.bootstrap.BootstrapConfig;
 import io.nexus.api.cluster.clock.ClockGuard;
 import io.nexus.api.cluster.heartbeat.HeartbeatSettings;
@@ -7,7 +8,6 @@ import io.nexus.api.cluster.identity.DataDirectory;
 import io.nexus.api.cluster.identity.ImmutableSettings;
 import io.nexus.api.cluster.identity.NodeAddresses;
 import io.nexus.api.cluster.placement.PlacementSettings;
-import io.nexus.api.common.PeerAddresses;
 import io.nexus.api.config.HostPort;
 import io.nexus.api.config.NodeConfig;
 import io.nexus.api.replication.records.RecordSettings;

@@ -8,7 +8,6 @@ import io.nexus.api.cluster.bootstrap.TestTerms;
 import io.nexus.api.cluster.identity.BootstrapStage;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.cluster.identity.StoredIdentity;
-import io.nexus.api.common.PeerAddresses;
 import io.nexus.api.common.concurrent.EventThread;
 import io.nexus.api.peer.v1.FoundReply;
 import io.nexus.api.peer.v1.FoundRequest;

@@ -11,7 +11,6 @@ import io.nexus.api.cluster.heartbeat.HeartbeatSettings;
 import io.nexus.api.cluster.identity.DataDirectory;
 import io.nexus.api.cluster.identity.DiskMarks;
 import io.nexus.api.cluster.identity.NodeIdentity;
-import io.nexus.api.common.PeerAddresses;
 import io.nexus.api.node.MembershipSubsystem;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.RaftGroupControl;

@@ -2,7 +2,6 @@ package io.nexus.api.cluster;
 
 import io.nexus.api.cluster.bootstrap.InitialTopology;
 import io.nexus.api.cluster.bootstrap.TestTerms;
-import io.nexus.api.common.PeerAddresses;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.NodeEntry;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.nexus.api.cluster.address;
 
+import io.nexus.api.cluster.PeerAddresses;
 import io.nexus.api.cluster.TopologyMapper;
 import io.nexus.api.cluster.identity.DataDirectoryException;
-import io.nexus.api.common.PeerAddresses;
 import io.nexus.api.common.concurrent.EventThread;
 import io.nexus.api.peer.v1.AnnounceReply;
 import io.nexus.api.peer.v1.HelloReply;

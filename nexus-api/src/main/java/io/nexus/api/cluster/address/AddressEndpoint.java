@@ -1,10 +1,10 @@
 package io.nexus.api.cluster.address;
 
 import io.grpc.stub.StreamObserver;
+import io.nexus.api.cluster.PeerAddresses;
 import io.nexus.api.cluster.TopologyMapper;
 import io.nexus.api.cluster.identity.DiskMarks;
 import io.nexus.api.cluster.identity.NodeIdentity;
-import io.nexus.api.common.PeerAddresses;
 import io.nexus.api.peer.RpcFailureText;
 import io.nexus.api.peer.v1.AddressServiceGrpc;
 import io.nexus.api.peer.v1.AnnounceReply;
@@ -87,7 +87,7 @@ public final class AddressEndpoint extends AddressServiceGrpc.AddressServiceImpl
             return Optional.of("the announcement has invalid disk marks");
         }
         try {
-            return PeerAddresses.normalize(node.peerAddr()).equals(node.peerAddr())
+            return PeerAddresses.normal(node.peerAddr()).equals(node.peerAddr())
                     ? Optional.empty()
                     : Optional.of("the peer address " + node.peerAddr() + " is not in normal form");
         } catch (IllegalArgumentException e) {

@@ -76,7 +76,7 @@ final class BootstrapPolicy {
         if (!reasons.isEmpty()) {
             return new Decision(Action.WAIT, reasons, List.of());
         }
-        String proposer = config.peers().bootstrapNode();
+        String proposer = config.peers().founder();
         return proposer.equals(config.peers().self())
                 ? new Decision(Action.CREATE_TOPOLOGY, List.of(), List.of())
                 : new Decision(
@@ -137,10 +137,10 @@ final class BootstrapPolicy {
             return cluster + " already, but no majority of the peers does: start the other peers, or change"
                     + " cluster.peers if this node should not join that cluster";
         }
-        return config.peers().bootstrapNode().equals(config.peers().self())
+        return config.peers().founder().equals(config.peers().self())
                 ? cluster + ", which this node was bootstrapping when it lost its disk." + RESTART_ADVICE
                 : cluster + ", which is being bootstrapped; waiting for the topology from "
-                        + config.peers().bootstrapNode();
+                        + config.peers().founder();
     }
 
     private Decision decideAfterAccepting(

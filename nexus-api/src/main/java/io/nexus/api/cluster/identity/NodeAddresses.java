@@ -1,11 +1,10 @@
 package io.nexus.api.cluster.identity;
 
-import io.nexus.api.common.PeerAddresses;
 import io.nexus.statemachine.model.NodeEntry;
 
 /**
  * A node's configured name and the addresses ({@code host:port}) that it advertises. The peer address is in the normal
- * form of {@link PeerAddresses}.
+ * form of {@code PeerAddresses}.
  */
 public record NodeAddresses(String name, String peerAddr, String raftAddr, String grpcAddr, String httpAddr) {
     public NodeEntry entry(String nodeId) {

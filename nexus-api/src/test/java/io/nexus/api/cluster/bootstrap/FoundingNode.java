@@ -1,11 +1,11 @@
 package io.nexus.api.cluster.bootstrap;
 
 import io.nexus.api.cluster.ClusterThreads;
+import io.nexus.api.cluster.PeerAddresses;
 import io.nexus.api.cluster.identity.DataDirectory;
 import io.nexus.api.cluster.identity.DiskMarks;
 import io.nexus.api.cluster.identity.ImmutableSettings;
 import io.nexus.api.cluster.identity.NodeIdentity;
-import io.nexus.api.common.PeerAddresses;
 import io.nexus.api.peer.PeerDialer;
 import io.nexus.api.peer.v1.FoundReply;
 import io.nexus.api.peer.v1.FoundRequest;

@@ -2,11 +2,11 @@ package io.nexus.api.cluster.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.cluster.PeerAddresses;
 import io.nexus.api.cluster.bootstrap.BootstrapPolicy.Action;
 import io.nexus.api.cluster.bootstrap.BootstrapPolicy.CallResult;
 import io.nexus.api.cluster.bootstrap.BootstrapPolicy.Decision;
 import io.nexus.api.cluster.identity.StoredIdentity;
-import io.nexus.api.common.PeerAddresses;
 import io.nexus.api.peer.v1.HelloReply;
 import io.nexus.api.peer.v1.NodeInfo;
 import java.util.List;

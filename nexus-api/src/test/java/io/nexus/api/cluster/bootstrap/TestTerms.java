@@ -1,8 +1,8 @@
 package io.nexus.api.cluster.bootstrap;
 
+import io.nexus.api.cluster.PeerAddresses;
 import io.nexus.api.cluster.identity.ImmutableSettings;
 import io.nexus.api.cluster.identity.NodeAddresses;
-import io.nexus.api.common.PeerAddresses;
 
 /** Terms that tests found clusters with. */
 public final class TestTerms {

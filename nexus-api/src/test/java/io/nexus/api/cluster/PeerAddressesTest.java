@@ -1,4 +1,4 @@
-package io.nexus.api.common;
+package io.nexus.api.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -20,7 +20,7 @@ final class PeerAddressesTest {
         "2001:db8::1, [2001:db8:0:0:0:0:0:1]:9002",
     })
     void normal_validEntry_hasOneSpelling(String entry, String normal) {
-        assertThat(PeerAddresses.normalize(entry)).isEqualTo(normal);
+        assertThat(PeerAddresses.normal(entry)).isEqualTo(normal);
     }
 
     @ParameterizedTest
@@ -39,7 +39,7 @@ final class PeerAddressesTest {
                 "http://x:1"
             })
     void normal_malformedEntry_isRefused(String entry) {
-        assertThatThrownBy(() -> PeerAddresses.normalize(entry)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> PeerAddresses.normal(entry)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
@@ -48,7 +48,7 @@ final class PeerAddressesTest {
         assertThat(all.all()).containsExactly("n0:9002", "n1:9002", "n2:9002");
         assertThat(PeerAddresses.of(List.of("n2", "n0"), "n1")).isEqualTo(all);
         assertThat(all.others()).containsExactly("n0:9002", "n2:9002");
-        assertThat(all.bootstrapNode()).isEqualTo("n0:9002");
+        assertThat(all.founder()).isEqualTo("n0:9002");
         assertThat(PeerAddresses.of(List.of(), "n1").all()).containsExactly("n1:9002");
     }
 

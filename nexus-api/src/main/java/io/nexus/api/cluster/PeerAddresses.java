@@ -1,4 +1,4 @@
-package io.nexus.api.common;
+package io.nexus.api.cluster;
 
 import io.nexus.statemachine.model.ClusterPlan;
 import java.net.Inet6Address;
@@ -14,15 +14,16 @@ import java.util.regex.Pattern;
 
 /**
  * The peer-port addresses of the nodes that bootstrap a cluster together. Every node derives the same list, whether its
- * configuration names all nodes or only the others.
+ * configuration names all nodes or only the others. This record is stable API, because {@code NodeConfig}
+ * returns it.
  *
  * @param self this node's advertised peer address
  * @param all the sorted addresses, including this node's
  */
 public record PeerAddresses(String self, List<String> all) {
-    private static final int DEFAULT_PORT = 9002;
+    public static final int DEFAULT_PORT = 9002;
     /** The largest supported cluster. Every node connects to every other node. */
-    private static final int MAX_NODES = ClusterPlan.NODES_MAX;
+    public static final int MOST = ClusterPlan.NODES_MAX;
 
     private static final Pattern BRACKETED = Pattern.compile("\\[([0-9a-f:.]+)](?::(\\d{1,5}))?");
     private static final Pattern NAMED = Pattern.compile("([a-z0-9](?:[a-z0-9._-]*[a-z0-9])?)(?::(\\d{1,5}))?");
@@ -41,18 +42,18 @@ public record PeerAddresses(String self, List<String> all) {
      *     {@link ClusterPlan#NODES_MAX} nodes
      */
     public static PeerAddresses of(Collection<String> entries, String advertised) {
-        String self = normalize(advertised);
+        String self = normal(advertised);
         TreeSet<String> all = new TreeSet<>();
         for (String entry : entries) {
-            String address = normalize(entry);
+            String address = normal(entry);
             if (!all.add(address)) {
                 throw new IllegalArgumentException("peer " + address + " is listed twice");
             }
         }
         all.add(self);
-        if (all.size() > MAX_NODES) {
-            throw new IllegalArgumentException("the list has " + all.size()
-                    + " nodes including this one, but a cluster can have at most " + MAX_NODES);
+        if (all.size() > MOST) {
+            throw new IllegalArgumentException(
+                    "the list has " + all.size() + " nodes including this one, but a cluster can have at most " + MOST);
         }
         return new PeerAddresses(self, List.copyOf(all));
     }
@@ -63,12 +64,12 @@ public record PeerAddresses(String self, List<String> all) {
     }
 
     /** Returns the address of the only node that may propose the initial topology. */
-    public String bootstrapNode() {
+    public String founder() {
         return all.get(0);
     }
 
     /** Returns the canonical {@code host:port} form: lower case, with an IPv6 host in brackets and in one spelling. */
-    public static String normalize(String entry) {
+    public static String normal(String entry) {
         String text = entry.trim().toLowerCase(Locale.ROOT);
         if (BARE_IPV6.matcher(text).matches()) {
             text = "[" + text + "]";
