@@ -214,10 +214,9 @@
   </build>
 
   <profiles>
-    <!-- The format check, Error Prone and NullAway. Active unless another profile of this file is selected. -->
+    <!-- The format check, Error Prone and NullAway. .ci/lint runs it. -->
     <profile>
       <id>checks</id>
-      <activation><activeByDefault>true</activeByDefault></activation>
       <build>
         <plugins>
           <plugin>
@@ -276,10 +275,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <!-- Builds without the format check and Error Prone. -->
-    <profile>
-      <id>fast</id>
     </profile>
     <!-- Compares the stable Java API in the jars of the last `mvn package` with the release. .ci/compat runs it. -->
     <profile>
