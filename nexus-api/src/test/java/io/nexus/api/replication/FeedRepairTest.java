@@ -30,6 +30,7 @@ class FeedRepairTest {
         follower.follow();
         write(owner, 400);
         awaitLevel(follower, owner);
+        long fetchedBefore = follower.counter("nexus_clset_catchup_bytes_total");
         damage(follower, 7, "wrong");
         damage(follower, 200, null);
         owner.apply(7, "right");
@@ -39,7 +40,7 @@ class FeedRepairTest {
         assertThat(follower.counter("nexus_clset_repair_bytes_total")).isBetween(100L, 10_000L);
         assertThat(follower.counter("nexus_clset_catchup_bytes_total"))
                 .as("nothing was fetched whole")
-                .isZero();
+                .isEqualTo(fetchedBefore);
         owner.apply(8, "on");
         awaitLevel(follower, owner);
     }
