@@ -41,6 +41,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.5.38</logback.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <jspecify.version>1.0.0</jspecify.version>
     <!-- clients of the systems that `nexus bench peers` measures; shipped in lib/bench -->
     <pgjdbc.version>42.7.13</pgjdbc.version>
@@ -90,6 +91,7 @@
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>org.bouncycastle</groupId><artifactId>bc-jdk18on-bom</artifactId><version>${bouncycastle.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.nexus</groupId><artifactId>nexus-crdt</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.nexus</groupId><artifactId>nexus-crdt</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>io.nexus</groupId><artifactId>nexus-statemachine</artifactId><version>${project.version}</version></dependency>

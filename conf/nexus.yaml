@@ -106,3 +106,53 @@ store:
   # auto: 1/24 of machine or container memory, from 128MiB to 1GiB. 512MiB serves lookups of a
   # million subscribers without disk reads. (size from 16MiB to 64GiB, or auto; NEXUS_STORE_MEMORY)
   store_memory: auto
+
+security:
+  # This node's certificate and any intermediates, in PEM. Setting it turns on TLS and
+  # authentication. The node reloads all PEM files when they change. (path of a file, relative to
+  # this file; NEXUS_TLS_CERT)
+  tls_cert: ""
+  # Private key of tls_cert: RSA or EC, in unencrypted PEM. (path of a file, relative to this file;
+  # NEXUS_TLS_KEY)
+  tls_key: ""
+  # Certificate authorities that sign the nodes' certificates, in PEM. (path of a file, relative to
+  # this file; NEXUS_TLS_CA)
+  tls_ca: ""
+  # Certificate revocation lists, in PEM. Empty: none. (path of a file, relative to this file;
+  # NEXUS_TLS_CRL)
+  tls_crl: ""
+  # Certificate for the gRPC and HTTP ports. Empty: tls_cert. (path of a file, relative to this
+  # file; NEXUS_API_TLS_CERT)
+  api_tls_cert: ""
+  # Private key of api_tls_cert. (path of a file, relative to this file; NEXUS_API_TLS_KEY)
+  api_tls_key: ""
+  # Certificate authorities that sign client certificates. Empty: tls_ca. (path of a file, relative
+  # to this file; NEXUS_CLIENT_CA)
+  client_ca: ""
+  # TLS between nodes. accept and dial also accept plaintext, for moving a running cluster to TLS;
+  # accept still dials plaintext. auto: require if tls_cert is set. (choice of auto, accept, dial,
+  # require; NEXUS_PEER_TLS)
+  peer_tls: auto
+  # TLS on the gRPC and HTTP ports. optional also accepts plaintext. auto: require if tls_cert is
+  # set. (choice of auto, optional, require; NEXUS_CLIENT_TLS)
+  client_tls: auto
+  # Client authentication. optional permits every call that has no credentials. auto: require if
+  # tls_cert or admin_key_hashes is set, otherwise off. (choice of auto, off, optional, require;
+  # NEXUS_AUTH)
+  auth: auto
+  # SHA-256 hashes of admin API keys that this node accepts besides those stored in the cluster.
+  # (list of SHA-256 hashes in hex; NEXUS_ADMIN_KEY_HASHES)
+  admin_key_hashes: []
+  # Names accepted in the HTTP Host header, against DNS rebinding. IP addresses and localhost are
+  # always accepted. Empty: any name. (list of host names; NEXUS_ALLOWED_HOSTS)
+  allowed_hosts: []
+  # Requests per second on this node for each identity that has no limit of its own. 0: unlimited.
+  # (whole number from 0 to 10000000; NEXUS_RATE_LIMIT)
+  rate_limit: 0
+  # File of the audit log. Empty: audit/audit.log in the data directory, or none if auth is off.
+  # (path of a file, relative to this file; NEXUS_AUDIT_LOG)
+  audit_log: ""
+  # Size at which the audit log is rotated. (size from 64KiB to 10GiB; NEXUS_AUDIT_LOG_BYTES)
+  audit_log_bytes: 64MiB
+  # Number of rotated audit log files to keep. (whole number from 1 to 1000; NEXUS_AUDIT_LOG_FILES)
+  audit_log_files: 10

@@ -145,7 +145,73 @@ public enum ConfigKey {
             "auto",
             "Off-heap memory for the store's cache and write buffers; each allocation takes three more"
                     + " bytes. auto: 1/24 of machine or container memory, from 128MiB to 1GiB. 512MiB serves lookups"
-                    + " of a million subscribers without disk reads.");
+                    + " of a million subscribers without disk reads."),
+    TLS_CERT(
+            "security.tls_cert",
+            ValueKind.file(),
+            "",
+            "This node's certificate and any intermediates, in PEM. Setting it turns on TLS and authentication."
+                    + " The node reloads all PEM files when they change."),
+    TLS_KEY("security.tls_key", ValueKind.file(), "", "Private key of tls_cert: RSA or EC, in unencrypted PEM."),
+    TLS_CA(
+            "security.tls_ca",
+            ValueKind.file(),
+            "",
+            "Certificate authorities that sign the nodes' certificates, in PEM."),
+    TLS_CRL("security.tls_crl", ValueKind.file(), "", "Certificate revocation lists, in PEM. Empty: none."),
+    API_TLS_CERT(
+            "security.api_tls_cert", ValueKind.file(), "", "Certificate for the gRPC and HTTP ports. Empty: tls_cert."),
+    API_TLS_KEY("security.api_tls_key", ValueKind.file(), "", "Private key of api_tls_cert."),
+    CLIENT_CA(
+            "security.client_ca",
+            ValueKind.file(),
+            "",
+            "Certificate authorities that sign client certificates. Empty: tls_ca."),
+    PEER_TLS(
+            "security.peer_tls",
+            ValueKind.choice("auto", "accept", "dial", "require"),
+            "auto",
+            "TLS between nodes. accept and dial also accept plaintext, for moving a running cluster to TLS; accept"
+                    + " still dials plaintext. auto: require if tls_cert is set."),
+    CLIENT_TLS(
+            "security.client_tls",
+            ValueKind.choice("auto", "optional", "require"),
+            "auto",
+            "TLS on the gRPC and HTTP ports. optional also accepts plaintext. auto: require if tls_cert is set."),
+    AUTH(
+            "security.auth",
+            ValueKind.choice("auto", "off", "optional", "require"),
+            "auto",
+            "Client authentication. optional permits every call that has no credentials. auto: require if tls_cert"
+                    + " or admin_key_hashes is set, otherwise off."),
+    ADMIN_KEY_HASHES(
+            "security.admin_key_hashes",
+            ValueKind.hashes(),
+            "",
+            "SHA-256 hashes of admin API keys that this node accepts besides those stored in the cluster."),
+    ALLOWED_HOSTS(
+            "security.allowed_hosts",
+            ValueKind.hosts(),
+            "",
+            "Names accepted in the HTTP Host header, against DNS rebinding. IP addresses and localhost are always"
+                    + " accepted. Empty: any name."),
+    RATE_LIMIT(
+            "security.rate_limit",
+            ValueKind.count(0, 10_000_000),
+            "0",
+            "Requests per second on this node for each identity that has no limit of its own. 0: unlimited."),
+    AUDIT_LOG(
+            "security.audit_log",
+            ValueKind.file(),
+            "",
+            "File of the audit log. Empty: audit/audit.log in the data directory, or none if auth is off."),
+    AUDIT_LOG_BYTES(
+            "security.audit_log_bytes",
+            ValueKind.bytes("64KiB", "10GiB"),
+            "64MiB",
+            "Size at which the audit log is rotated."),
+    AUDIT_LOG_FILES(
+            "security.audit_log_files", ValueKind.count(1, 1_000), "10", "Number of rotated audit log files to keep.");
 
     private static final String ENV_PREFIX = "NEXUS_";
 

@@ -65,6 +65,7 @@ public final class ConfigLoader {
         }
         loader.applyEnvironment(environment);
         loader.checkCombinations();
+        new SecuritySection(loader.values).check(loader.errors);
         loader.checkPeerAddresses(machineName);
         return new Loaded(
                 loader.errors.isEmpty() ? loader.config() : null,
@@ -87,10 +88,15 @@ public final class ConfigLoader {
         try {
             new ConfigFile(file.toString(), Files.readString(file), errors)
                     .read()
-                    .forEach((key, value) -> set(key, value, file.toString()));
+                    .forEach((key, value) ->
+                            set(key, key.kind().isFile() ? besideFile(file, (Path) value) : value, file.toString()));
         } catch (IOException e) {
             errors.add(file + ": cannot be read: " + e);
         }
+    }
+
+    private static Path besideFile(Path configFile, Path path) {
+        return path.toString().isEmpty() ? path : configFile.toAbsolutePath().resolveSibling(path);
     }
 
     private void applyEnvironment(Map<String, String> environment) {
@@ -190,7 +196,8 @@ public final class ConfigLoader {
                         get(ConfigKey.CLOCK_OFFSET_MAX),
                         get(ConfigKey.WATCHERS),
                         get(ConfigKey.WATCH_WINDOW)),
-                new NodeConfig.Snapshots(get(ConfigKey.SNAPSHOT_LOG_BYTES), get(ConfigKey.SNAPSHOT_INTERVAL)));
+                new NodeConfig.Snapshots(get(ConfigKey.SNAPSHOT_LOG_BYTES), get(ConfigKey.SNAPSHOT_INTERVAL)),
+                new SecuritySection(values).config());
     }
 
     /**

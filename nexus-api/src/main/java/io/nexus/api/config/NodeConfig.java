@@ -8,7 +8,20 @@ import java.util.Optional;
 
 /** The complete, validated configuration of one node. {@link ConfigKey} defines the keys and their defaults. */
 public record NodeConfig(
-        Cluster cluster, Clset clset, Hashring hashring, Api api, Node node, Limits limits, Snapshots snapshots) {
+        Cluster cluster,
+        Clset clset,
+        Hashring hashring,
+        Api api,
+        Node node,
+        Limits limits,
+        Snapshots snapshots,
+        SecurityConfig security) {
+
+    /** Creates a configuration without TLS or authentication. */
+    public NodeConfig(
+            Cluster cluster, Clset clset, Hashring hashring, Api api, Node node, Limits limits, Snapshots snapshots) {
+        this(cluster, clset, hashring, api, node, limits, snapshots, SecurityConfig.NONE);
+    }
 
     /**
      * The node's identity and the cluster that it belongs to.

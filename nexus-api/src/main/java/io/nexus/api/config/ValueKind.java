@@ -1,5 +1,6 @@
 package io.nexus.api.config;
 
+import io.nexus.api.common.ApiKeys;
 import io.nexus.statemachine.model.Parsed;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import java.util.regex.Pattern;
  */
 public record ValueKind(String description, boolean list, boolean number, Function<String, Parsed<Object>> read) {
     private static final String AUTO = "auto";
+    private static final String FILE = "path of a file, relative to this file";
     private static final int PEER_PORT = 9002;
     private static final Pattern AMOUNT = Pattern.compile("([0-9]{1,12})([A-Za-z]+)");
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._:-]{0,127}");
@@ -72,6 +74,49 @@ public record ValueKind(String description, boolean list, boolean number, Functi
                 return expected("a path", text);
             }
         });
+    }
+
+    /** An optional file. The loader resolves a relative path against the directory of the configuration file. */
+    static ValueKind file() {
+        return new ValueKind(FILE, false, false, text -> {
+            try {
+                return Parsed.ok(Path.of(text));
+            } catch (InvalidPathException e) {
+                return expected("a path", text);
+            }
+        });
+    }
+
+    boolean isFile() {
+        return description.equals(FILE);
+    }
+
+    static ValueKind choice(String... words) {
+        String description = "choice of " + String.join(", ", words);
+        return new ValueKind(
+                description,
+                false,
+                false,
+                text -> List.of(words).contains(text) ? Parsed.ok(text) : expected("a " + description, text));
+    }
+
+    /** A list of SHA-256 hashes. An invalid value is not repeated in the error, because it may be the key itself. */
+    static ValueKind hashes() {
+        return new ValueKind(
+                "list of SHA-256 hashes in hex",
+                true,
+                false,
+                text -> text.matches("[0-9a-fA-F]{64}")
+                        ? Parsed.ok(text)
+                        : Parsed.bad("expected the SHA-256 hash of a key as 64 hex digits, not the key itself"));
+    }
+
+    static ValueKind hosts() {
+        return new ValueKind(
+                "list of host names",
+                true,
+                false,
+                text -> HostPort.isHost(text) ? Parsed.ok(text) : expected("a host name without port", text));
     }
 
     /** A listen address. A missing host means all interfaces, and port 0 selects a free port. */
@@ -203,7 +248,8 @@ public record ValueKind(String description, boolean list, boolean number, Functi
      * line.
      */
     static String quoted(String text) {
-        String truncated = text.length() > 64 ? text.substring(0, 64) + "..." : text;
+        String safe = ApiKeys.redact(text);
+        String truncated = safe.length() > 64 ? safe.substring(0, 64) + "..." : safe;
         return String.format(Locale.ROOT, "\"%s\"", truncated.replaceAll("\\p{Cntrl}", "?"));
     }
 }

@@ -124,6 +124,21 @@ public final class StatusTable {
                         Status.Code.ALREADY_EXISTS,
                         409,
                         "use another realm, or remove it from the ISP that has it");
+            case UNAUTHENTICATED ->
+                nonRetryable(reason, Status.Code.UNAUTHENTICATED, 401, "send a valid API key or client certificate");
+            case PERMISSION_DENIED ->
+                nonRetryable(
+                        reason,
+                        Status.Code.PERMISSION_DENIED,
+                        403,
+                        "use a credential whose role and scope cover the request");
+            case RATE_LIMITED ->
+                new Row(
+                        reason,
+                        Status.Code.RESOURCE_EXHAUSTED,
+                        429,
+                        true,
+                        "retry after the given delay; the identity exceeded its rate limit");
             case NO_LEADER ->
                 unavailable(
                         reason, 503, "retry after the given delay; the segment is electing a leader or has no quorum");

@@ -55,7 +55,12 @@ public enum Reason {
     // The request needs a higher feature level than the cluster has; nothing was changed.
     UPGRADE_REQUIRED(47),
     // A retry came after the deduplication window. It changed nothing; the outcome of the first attempt is unknown.
-    RETRY_EXPIRED(48);
+    RETRY_EXPIRED(48),
+
+    // The node refused the caller; nothing was changed.
+    UNAUTHENTICATED(60),
+    PERMISSION_DENIED(61),
+    RATE_LIMITED(62);
 
     private final int code;
 
