@@ -7,6 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
 
 /** Replaces small files atomically, so that even a power failure leaves either the old or the new content. */
 public final class DurableFile {
@@ -14,9 +17,25 @@ public final class DurableFile {
 
     /** Returns once the new content is durable. Blocks on disk. Only one thread at a time may write a given file. */
     public static void replace(Path file, byte[] content) throws IOException {
-        Path temporary = file.resolveSibling(file.getFileName() + ".new");
-        try (FileChannel out = FileChannel.open(
-                temporary, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
+        write(file, content);
+    }
+
+    /** Like {@link #replace}, but the file has mode 0600 from its creation. */
+    public static void replaceSecret(Path file, byte[] content) throws IOException {
+        // A leftover temporary file would keep its permissions.
+        Files.deleteIfExists(temporary(file));
+        write(file, content, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    }
+
+    private static Path temporary(Path file) {
+        return file.resolveSibling(file.getFileName() + ".new");
+    }
+
+    private static void write(Path file, byte[] content, FileAttribute<?>... attributes) throws IOException {
+        Path temporary = temporary(file);
+        Set<StandardOpenOption> options =
+                Set.of(StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
+        try (FileChannel out = FileChannel.open(temporary, options, attributes)) {
             ByteBuffer bytes = ByteBuffer.wrap(content);
             while (bytes.hasRemaining()) {
                 out.write(bytes);
