@@ -28,7 +28,7 @@
     <dependency><groupId>io.javalin</groupId><artifactId>javalin</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
     <!-- Only the benchmark jar uses these, and dist.xml puts them in lib/bench. Their own dependencies are excluded, so
          they cannot add or change a library of the server. jetcd-grpc supplies etcd's generated messages. -->
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId>
