@@ -54,6 +54,8 @@ public final class MetricNames {
     public static final String WATCH_RESYNCS = "nexus_watch_resyncs_total";
     public static final String WATCH_REFUSED = "nexus_watch_refused_total";
     public static final String WATCH_LAG = "nexus_watch_lag_steps";
+    public static final String TLS_EXPIRY = "nexus_tls_certificate_expiry_timestamp_seconds";
+    public static final String TLS_HANDSHAKE_FAILURES = "nexus_tls_handshake_failures_total";
     public static final String METRICS_CAPPED = "nexus_metrics_capped_total";
     public static final String JVM_MEMORY_USED = "jvm_memory_used_bytes";
     public static final String JVM_MEMORY_COMMITTED = "jvm_memory_committed_bytes";
@@ -114,6 +116,8 @@ public final class MetricNames {
             counter(WATCH_RESYNCS, "Watches that had to resynchronize", "reason"),
             counter(WATCH_REFUSED, "Watches rejected by limits.watchers"),
             gauge(WATCH_LAG, "Change sets not yet delivered to the slowest watcher"),
+            gauge(TLS_EXPIRY, "Earliest expiry in the file, as Unix time: node, api, ca or client_ca", "certificate"),
+            counter(TLS_HANDSHAKE_FAILURES, "Failed or timed-out TLS handshakes of incoming connections", "port"),
             counter(METRICS_CAPPED, "Metrics counted under _other because of the label limit"),
             gauge(JVM_MEMORY_USED, "Used JVM memory", "area"),
             gauge(JVM_MEMORY_COMMITTED, "Committed JVM memory", "area"),

@@ -31,6 +31,8 @@ import io.nexus.api.replication.records.RecordMetrics;
 import io.nexus.api.replication.records.RecordScrubber;
 import io.nexus.api.replication.records.Records;
 import io.nexus.api.service.directory.StorePoolDirectory;
+import io.nexus.api.tls.NodeTls;
+import io.nexus.api.tls.TlsSettings;
 import io.nexus.api.watch.WatchHub;
 import io.nexus.api.watch.Watches;
 import io.nexus.api.watch.keyspace.RecordSubtrees;
@@ -77,6 +79,7 @@ public final class NexusNode implements AutoCloseable {
     private final ShutdownSequence components = new ShutdownSequence();
 
     private @Nullable NodeReadiness readiness;
+    private volatile @Nullable NodeTls tls;
     private volatile @Nullable RecordScrubber recordScrubber;
     private volatile @Nullable Endpoints endpoints;
     private volatile @Nullable RunningNode running;
@@ -107,12 +110,15 @@ public final class NexusNode implements AutoCloseable {
      * this method fails.
      *
      * @throws io.nexus.api.cluster.identity.DataDirectoryException if this process must not use the data directory
+     * @throws io.nexus.api.tls.TlsFileException if a certificate, key or CRL file is unusable
      * @throws java.io.UncheckedIOException if the data directory cannot be read or written
      * @throws io.nexus.statemachine.storage.StorageFailure if the store cannot be opened
      * @throws IOException if an address is in use
      */
     public void start() throws IOException {
         ProcessMetrics.register(meters);
+        TlsSettings tlsSettings = setup.config().security().tls();
+        tls = tlsSettings == null ? null : components.register(NodeTls.open(tlsSettings, meters));
         DataDirectory directory = setup.directory();
         NodeIdentity identity = components.register(directory.open(setup.immutableSettings(), setup.addresses()));
         HostPort raft = setup.raftListen();
@@ -162,7 +168,8 @@ public final class NexusNode implements AutoCloseable {
                 bootstrap,
                 threads,
                 meters,
-                components.register(new RecoveryEndpoint(new RecoveryFiles(directory.recovery()))));
+                components.register(new RecoveryEndpoint(new RecoveryFiles(directory.recovery()))),
+                tls);
         NodeReadiness ready = new NodeReadiness(
                 gate, records.freshness()::complete, bootstrap::reasons, this::problems, this::warnings);
         readiness = ready;
@@ -257,9 +264,12 @@ public final class NexusNode implements AutoCloseable {
     private List<String> warnings() {
         RunningNode node = running;
         RecordScrubber scrubber = recordScrubber;
-        return Stream.concat(
-                        node == null ? Stream.empty() : node.warnings().stream(),
-                        scrubber == null ? Stream.empty() : scrubber.warnings().stream())
+        NodeTls certificates = tls;
+        return Stream.<List<String>>of(
+                        node == null ? List.of() : node.warnings(),
+                        scrubber == null ? List.of() : scrubber.warnings(),
+                        certificates == null ? List.of() : certificates.warnings())
+                .flatMap(List::stream)
                 .toList();
     }
 

@@ -8,16 +8,19 @@ import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.replication.records.Records;
 import io.nexus.api.service.directory.StorePoolDirectory;
+import io.nexus.api.tls.NodeTls;
 import io.nexus.api.watch.WatchHub;
 import io.nexus.api.watch.Watches;
 import io.nexus.api.watch.keyspace.Subtree;
 import io.nexus.statemachine.storage.NodeStore;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The components that a node creates before it joins a cluster, and keeps until it shuts down.
  *
  * @param extraSubtrees key space subtrees in addition to the built-in ones
+ * @param tls null if the node has no certificate
  */
 record NodeBase(
         NodeSetup setup,
@@ -32,4 +35,5 @@ record NodeBase(
         BootstrapService bootstrap,
         ClusterThreads threads,
         Meters meters,
-        RecoveryEndpoint recovery) {}
+        RecoveryEndpoint recovery,
+        @Nullable NodeTls tls) {}

@@ -6,6 +6,9 @@ import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.config.ConfigLoader;
 import io.nexus.api.config.NodeConfig;
 import io.nexus.api.node.NexusNode;
+import io.nexus.api.tls.NodeTls;
+import io.nexus.api.tls.TlsFileException;
+import io.nexus.api.tls.TlsSettings;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Version;
@@ -61,10 +64,21 @@ public final class ServeCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         if (checkOnly) {
             PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
-            configuration(file, out::println);
+            checkTlsFiles(configuration(file, out::println).security().tls());
             return ExitCode.OK.code();
         }
         return serve(configuration(file));
+    }
+
+    private static void checkTlsFiles(@Nullable TlsSettings tls) {
+        if (tls == null) {
+            return;
+        }
+        try {
+            NodeTls.check(tls).forEach(LOG::warn);
+        } catch (TlsFileException e) {
+            throw startupFailure(e);
+        }
     }
 
     /** Runs a node until the JVM shuts down. */
@@ -95,6 +109,9 @@ public final class ServeCommand implements Callable<Integer> {
         String message = String.valueOf(failure.getMessage());
         if (failure instanceof DataDirectoryException directoryError) {
             return new CommandException(exitCode(directoryError), message);
+        }
+        if (failure instanceof TlsFileException) {
+            return new CommandException(ExitCode.USAGE, "The TLS configuration is invalid: " + message);
         }
         if (failure instanceof UncheckedIOException unchecked) {
             return new CommandException(
