@@ -26,6 +26,11 @@ public final class ApiKeys {
         return PREFIX + HexFormat.of().formatHex(bytes);
     }
 
+    /** Returns whether the text is meant to be an API key, valid or not. */
+    public static boolean hasKeyPrefix(String text) {
+        return text.startsWith(PREFIX);
+    }
+
     /** Returns the SHA-256 hash of the key's UTF-8 bytes, in lower-case hex. */
     public static String hash(String key) {
         try {

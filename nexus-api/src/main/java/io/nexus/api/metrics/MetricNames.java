@@ -49,6 +49,8 @@ public final class MetricNames {
     public static final String STREAM_CALLS_OPEN = "nexus_stream_calls_open";
     public static final String HTTP_REQUESTS = "nexus_http_requests_total";
     public static final String HTTP_LATENCY = "nexus_http_latency_seconds";
+    public static final String ANONYMOUS_REQUESTS = "nexus_anonymous_requests_total";
+    public static final String AUDIT_LOG_DROPPED = "nexus_audit_log_dropped_total";
     public static final String WATCHERS = "nexus_watchers";
     public static final String WATCH_EVENTS = "nexus_watch_events_total";
     public static final String WATCH_RESYNCS = "nexus_watch_resyncs_total";
@@ -111,6 +113,10 @@ public final class MetricNames {
             gauge(STREAM_CALLS_OPEN, "Calls in flight on call streams"),
             counter(HTTP_REQUESTS, "Completed HTTP requests", "route", "status"),
             summary(HTTP_LATENCY, "HTTP request latency", "route"),
+            counter(
+                    ANONYMOUS_REQUESTS,
+                    "Requests without credentials that were permitted because security.auth is optional"),
+            counter(AUDIT_LOG_DROPPED, "Events missing from the audit log because of a flood or a write error"),
             gauge(WATCHERS, "Open watches", "transport"),
             counter(WATCH_EVENTS, "Entries, changes and heartbeats sent to watchers"),
             counter(WATCH_RESYNCS, "Watches that had to resynchronize", "reason"),

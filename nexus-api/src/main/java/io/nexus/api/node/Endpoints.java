@@ -1,6 +1,7 @@
 package io.nexus.api.node;
 
 import io.grpc.BindableService;
+import io.nexus.api.access.AccessControl;
 import io.nexus.api.admin.audit.Verifications;
 import io.nexus.api.admin.backup.BackupEndpoint;
 import io.nexus.api.admin.backup.CatalogueRestorer;
@@ -86,7 +87,7 @@ final class Endpoints implements AutoCloseable {
     private final int segments;
     private final LookupThreads keyspaceThreads = new LookupThreads(KEYSPACE_THREADS);
 
-    Endpoints(NodeBase base, StartupGate gate, Readiness readiness, String version) {
+    Endpoints(NodeBase base, StartupGate gate, Readiness readiness, AccessControl access, String version) {
         CommandIds ids = new CommandIds();
         CatalogueDirectory catalogueDirectory = base.pools().catalogueDirectory();
         PoolResolver poolResolver =
@@ -187,7 +188,7 @@ final class Endpoints implements AutoCloseable {
                 restores,
                 base.audits());
         this.watches = base.watches();
-        this.grpc = new GrpcServer(settings, services, base.meters());
+        this.grpc = new GrpcServer(settings, services, access, base.meters());
         this.http = new HttpServer(
                 base.setup().http(),
                 new HttpServer.Services(
@@ -203,6 +204,7 @@ final class Endpoints implements AutoCloseable {
                         catalogue,
                         new Verifications(base.audits()),
                         gate.clock()),
+                access,
                 base.meters());
     }
 

@@ -1,5 +1,7 @@
 package io.nexus.api.node;
 
+import io.nexus.api.access.AccessControl;
+import io.nexus.api.access.AuditLog;
 import io.nexus.api.admin.audit.AuditEndpoint;
 import io.nexus.api.admin.audit.AuditMetrics;
 import io.nexus.api.admin.recovery.IncarnationReconciler;
@@ -30,6 +32,8 @@ import io.nexus.api.replication.FeedMetrics;
 import io.nexus.api.replication.records.RecordMetrics;
 import io.nexus.api.replication.records.RecordScrubber;
 import io.nexus.api.replication.records.Records;
+import io.nexus.api.service.access.CredentialSource;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.api.tls.NodeTls;
 import io.nexus.api.tls.TlsSettings;
@@ -170,13 +174,35 @@ public final class NexusNode implements AutoCloseable {
                 meters,
                 components.register(new RecoveryEndpoint(new RecoveryFiles(directory.recovery()))),
                 tls);
+        AuditLog auditLog = components.register(AuditLog.open(
+                setup.config().security().auditLog(), setup.addresses().name(), InstantSource.system(), meters));
+        AccessControl access = new AccessControl(
+                setup.config().security(),
+                new AccessControl.Dependencies(
+                        CredentialSource.PLACEHOLDER,
+                        limits -> Scope.of(limits, pools, pools.catalogueDirectory()),
+                        chain -> base.tls() != null && base.tls().isStillTrusted(chain, false),
+                        gate.clockWithFallback(InstantSource.system()),
+                        auditLog,
+                        meters));
+        SecurityWarnings.of(setup.config(), access)
+                .forEach(warning -> LOG.atWarn().log("Insecure configuration: {}", warning));
         NodeReadiness ready = new NodeReadiness(
-                gate, records.freshness()::complete, bootstrap::reasons, this::problems, this::warnings);
+                gate,
+                records.freshness()::complete,
+                bootstrap::reasons,
+                this::problems,
+                () -> Stream.of(
+                                warnings().stream(),
+                                SecurityWarnings.of(setup.config(), access).stream(),
+                                auditLog.warning().stream())
+                        .flatMap(texts -> texts)
+                        .toList());
         readiness = ready;
         PeerServer peerServer = components.register(new PeerServer(
                 setup.peerListen(), identity, List.of(bootstrap.service(), bootstrap.addressService()), peerCalls));
         peerServer.start();
-        Endpoints servers = new Endpoints(base, gate, ready, version);
+        Endpoints servers = new Endpoints(base, gate, ready, access, version);
         endpoints = servers;
         servers.start();
         LOG.atInfo()

@@ -25,7 +25,7 @@ final class StatusTableTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Reason.class)
+    @EnumSource(value = Reason.class, mode = EnumSource.Mode.EXCLUDE, names = "RATE_LIMITED")
     void row_isConsistentBetweenTheProtocols(Reason reason) {
         StatusTable.Row row = StatusTable.row(reason);
         assertThat(row.reason()).isEqualTo(reason);
@@ -35,6 +35,14 @@ final class StatusTableTest {
         assertThat(row.retryable())
                 .isEqualTo(row.grpc() == Status.Code.UNAVAILABLE || row.grpc() == Status.Code.DEADLINE_EXCEEDED);
         assertThat(row.advice()).isNotBlank();
+    }
+
+    @Test
+    void rateLimited_isRetryableWithoutBeingAServerError() {
+        StatusTable.Row row = StatusTable.row(Reason.RATE_LIMITED);
+        assertThat(row.retryable()).isTrue();
+        assertThat(row.http()).isEqualTo(429);
+        assertThat(row.grpc()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
     }
 
     @Test

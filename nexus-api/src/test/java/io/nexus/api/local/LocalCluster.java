@@ -1,5 +1,7 @@
 package io.nexus.api.local;
 
+import io.nexus.api.access.AccessControl;
+import io.nexus.api.access.TestAccess;
 import io.nexus.api.admin.audit.AuditEndpoint;
 import io.nexus.api.admin.audit.AuditMetrics;
 import io.nexus.api.admin.audit.Auditor;
@@ -85,6 +87,7 @@ public final class LocalCluster implements AutoCloseable {
     public final Set<Integer> suspect = ConcurrentHashMap.newKeySet();
 
     public final List<String> warnings = new CopyOnWriteArrayList<>();
+    public final TestAccess access = new TestAccess();
     public final Meters meters = new Meters(MetricNames.base());
     public final InMemoryNodeStore store = new InMemoryNodeStore(new NexusIndexRule());
     public final LocalRouter router;
@@ -245,6 +248,10 @@ public final class LocalCluster implements AutoCloseable {
     public void passSeconds(long seconds) {
         clockMillis.addAndGet(seconds * 1_000);
         router.expire();
+    }
+
+    public AccessControl accessControl() {
+        return access.control(catalogueDirectory, meters);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.nexus.api.transport.grpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.nexus.api.access.AccessControl.Admission;
 import io.nexus.api.common.concurrent.CoalescingTask;
 import io.nexus.api.error.GrpcErrors;
 import io.nexus.api.error.Problem;
@@ -32,6 +33,7 @@ final class CallStream implements StreamObserver<CallBatch> {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final ServerCallStreamObserver<ReplyBatch> out;
+    private final Admission admission;
     private final StreamedCalls calls;
     private final StreamEndpoint.Shared shared;
     private final Runnable onClosed;
@@ -52,10 +54,12 @@ final class CallStream implements StreamObserver<CallBatch> {
 
     CallStream(
             ServerCallStreamObserver<ReplyBatch> out,
+            Admission admission,
             StreamedCalls calls,
             StreamEndpoint.Shared shared,
             Runnable onClosed) {
         this.out = out;
+        this.admission = admission;
         this.calls = calls;
         this.shared = shared;
         this.onClosed = onClosed;
@@ -122,7 +126,7 @@ final class CallStream implements StreamObserver<CallBatch> {
                 ? shared.limits().defaultTimeout().toNanos()
                 : Math.min(
                         millis * NANOS_PER_MILLI, shared.limits().maxTimeout().toNanos());
-        var unused = calls.reply(call, arrivedNanos + nanos).thenAccept(this::enqueueReply);
+        var unused = calls.reply(call, admission, arrivedNanos + nanos).thenAccept(this::enqueueReply);
     }
 
     private void enqueueReply(Reply reply) {

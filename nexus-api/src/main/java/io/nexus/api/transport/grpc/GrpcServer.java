@@ -7,6 +7,8 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.nexus.api.access.AccessControl;
+import io.nexus.api.access.AccessRules;
 import io.nexus.api.metrics.Meters;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -39,6 +41,7 @@ public final class GrpcServer implements AutoCloseable {
 
     private final Settings settings;
     private final List<BindableService> services;
+    private final AccessControl access;
     private final Meters meters;
     private final HealthStatusManager health = new HealthStatusManager();
     private final AtomicBoolean draining = new AtomicBoolean();
@@ -53,7 +56,8 @@ public final class GrpcServer implements AutoCloseable {
     public record Settings(
             InetSocketAddress address, int callsPerConnection, Duration defaultDeadline, Duration maxDeadline) {}
 
-    public GrpcServer(Settings settings, List<BindableService> services, Meters meters) {
+    public GrpcServer(Settings settings, List<BindableService> services, AccessControl access, Meters meters) {
+        this.access = access;
         this.settings = settings;
         this.services = List.copyOf(services);
         this.meters = meters;
@@ -61,6 +65,7 @@ public final class GrpcServer implements AutoCloseable {
 
     /** Starts listening. Throws IOException if the address cannot be bound. */
     public void start() throws IOException {
+        AccessInterceptor guard = new AccessInterceptor(access);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(settings.address())
                 .directExecutor()
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
@@ -74,16 +79,21 @@ public final class GrpcServer implements AutoCloseable {
                 .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .maxConnectionIdle(IDLE_TIMEOUT_MINUTES, TimeUnit.MINUTES)
                 .maxRstFramesPerWindow(RESETS_PER_CALL_SLOT * settings.callsPerConnection(), RESETS_WINDOW_SECONDS)
-                .addService(health.getHealthService())
-                .addService(ProtoReflectionServiceV1.newInstance());
+                .addService(ServerInterceptors.intercept(health.getHealthService(), guard))
+                .addService(ServerInterceptors.intercept(ProtoReflectionServiceV1.newInstance(), guard));
         MetricsInterceptor metrics = new MetricsInterceptor(meters);
         DeadlineInterceptor deadlines =
                 new DeadlineInterceptor(settings.defaultDeadline(), settings.maxDeadline(), meters);
         for (BindableService service : services) {
-            builder.addService(ServerInterceptors.intercept(service, deadlines, metrics));
+            builder.addService(ServerInterceptors.intercept(service, deadlines, guard, metrics));
         }
         setHealth(ServingStatus.NOT_SERVING);
-        server = builder.build().start();
+        Server built = builder.build();
+        built.getServices()
+                .forEach(service -> service.getMethods()
+                        .forEach(method ->
+                                AccessRules.of(method.getMethodDescriptor().getFullMethodName())));
+        server = built.start();
     }
 
     /** Sets the health status to SERVING, which tells load balancers that this node serves lookups. */

@@ -69,7 +69,8 @@ public final class StreamEndpoint extends StreamServiceGrpc.StreamServiceImplBas
             return new DiscardingObserver();
         }
         CallStream[] self = new CallStream[1];
-        CallStream stream = new CallStream(out, calls, shared, () -> streams.remove(self[0]));
+        CallStream stream =
+                new CallStream(out, AccessInterceptor.admission(), calls, shared, () -> streams.remove(self[0]));
         self[0] = stream;
         streams.add(stream);
         stream.start();

@@ -1,15 +1,21 @@
 package io.nexus.api.transport.grpc;
 
+import io.grpc.MethodDescriptor;
+import io.nexus.api.access.AccessControl.Admission;
+import io.nexus.api.access.AuditDetails;
 import io.nexus.api.error.GrpcErrors;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
 import io.nexus.api.mapping.ProtoMapper;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.lookup.LookupService;
+import io.nexus.api.v1.AllocationServiceGrpc;
 import io.nexus.api.v1.Call;
 import io.nexus.api.v1.LookupByIPRequest;
 import io.nexus.api.v1.LookupRequest;
 import io.nexus.api.v1.Reply;
+import io.nexus.api.v1.StreamServiceGrpc;
 import java.util.concurrent.CompletableFuture;
 
 /** Dispatches streamed calls to the services, as {@link AllocationEndpoint} does for unary calls. Thread-safe. */
@@ -26,20 +32,50 @@ final class StreamedCalls {
         return call.hasLookupBySubscriber() || call.hasLookupByIp();
     }
 
-    /** Executes a call. The future never fails, because an error becomes a reply. */
-    CompletableFuture<Reply> reply(Call call, long deadlineNanos) {
+    /**
+     * Executes a call. The future never fails, because an error becomes a reply.
+     *
+     * @param stream the admission of the stream that carries the call
+     */
+    CompletableFuture<Reply> reply(Call call, Admission stream, long deadlineNanos) {
+        Admission admission = stream.next(operation(call));
         CompletableFuture<Reply.Builder> pending;
         try {
-            pending = dispatch(call, deadlineNanos);
+            pending = dispatch(call, admission.scope(), deadlineNanos);
         } catch (RuntimeException e) {
             pending = CompletableFuture.failedFuture(e);
         }
-        return pending.handle((reply, thrown) -> (thrown == null ? reply : error(Problems.of(thrown)))
-                .setId(call.getId())
-                .build());
+        return pending.handle((reply, thrown) -> {
+            if (thrown == null) {
+                return reply.setId(call.getId()).build();
+            }
+            Problem problem = Problems.of(thrown);
+            admission.finish(
+                    problem.reason().name(),
+                    () -> new AuditDetails()
+                            .add(call.toBuilder().clearId().build())
+                            .toMap());
+            return error(problem).setId(call.getId()).build();
+        });
     }
 
-    private CompletableFuture<Reply.Builder> dispatch(Call call, long deadline) {
+    /** Returns the name of the unary method whose access rule applies to the call. */
+    private static String operation(Call call) {
+        MethodDescriptor<?, ?> method = switch (call.getRequestCase()) {
+            case ALLOCATE -> AllocationServiceGrpc.getAllocateMethod();
+            case OFFER -> AllocationServiceGrpc.getOfferMethod();
+            case CONFIRM -> AllocationServiceGrpc.getConfirmMethod();
+            case RENEW -> AllocationServiceGrpc.getRenewMethod();
+            case RELEASE -> AllocationServiceGrpc.getReleaseMethod();
+            case DECLINE -> AllocationServiceGrpc.getDeclineMethod();
+            case LOOKUP_BY_SUBSCRIBER -> AllocationServiceGrpc.getLookupBySubscriberMethod();
+            case LOOKUP_BY_IP -> AllocationServiceGrpc.getLookupByIPMethod();
+            case REQUEST_NOT_SET -> StreamServiceGrpc.getCallsMethod();
+        };
+        return method.getFullMethodName();
+    }
+
+    private CompletableFuture<Reply.Builder> dispatch(Call call, Scope scope, long deadline) {
         return switch (call.getRequestCase()) {
             case ALLOCATE ->
                 allocations

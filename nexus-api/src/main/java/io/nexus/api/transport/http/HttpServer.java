@@ -6,6 +6,7 @@ import io.javalin.http.Context;
 import io.javalin.http.HttpResponseException;
 import io.javalin.http.MethodNotAllowedResponse;
 import io.javalin.router.Endpoint;
+import io.nexus.api.access.AccessControl;
 import io.nexus.api.admin.audit.Verifications;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
@@ -25,6 +26,7 @@ import io.nexus.api.transport.http.route.BodyReader;
 import io.nexus.api.transport.http.route.CatalogueRoutes;
 import io.nexus.api.transport.http.route.Exchange;
 import io.nexus.api.transport.http.route.HistoryRoutes;
+import io.nexus.api.transport.http.route.HttpAccess;
 import io.nexus.api.transport.http.route.KeyRoutes;
 import io.nexus.api.transport.http.route.LookupShortcut;
 import io.nexus.api.transport.http.route.OpenApiRoutes;
@@ -90,6 +92,7 @@ public final class HttpServer implements AutoCloseable {
     private final int selectors = Math.min(SELECTORS_MAX, Runtime.getRuntime().availableProcessors());
     private final Settings settings;
     private final Services services;
+    private final AccessControl access;
     private final Meters meters;
     private final GracefulHandler graceful = new GracefulHandler();
     private @Nullable Javalin javalin;
@@ -121,7 +124,8 @@ public final class HttpServer implements AutoCloseable {
             Verifications verifications,
             InstantSource clock) {}
 
-    public HttpServer(Settings settings, Services services, Meters meters) {
+    public HttpServer(Settings settings, Services services, AccessControl access, Meters meters) {
+        this.access = access;
         this.settings = settings;
         this.services = services;
         this.meters = meters;
@@ -182,6 +186,7 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private void configure(JavalinConfig config, QueuedThreadPool threads) {
+        HttpAccess httpAccess = new HttpAccess(access);
         config.startup.showJavalinBanner = false;
         config.startup.showOldJavalinVersionWarning = false;
         config.startup.startupWatcherEnabled = false;
@@ -193,7 +198,7 @@ public final class HttpServer implements AutoCloseable {
             server.setErrorHandler(new PlainErrorHandler());
             server.addBean(new NetworkConnectionLimit(settings.connectionsMax(), server));
             Handler.Wrapper first =
-                    new LookupShortcut(services.lookups(), services.pools(), settings.timeout(), meters);
+                    new LookupShortcut(services.lookups(), services.pools(), httpAccess, settings.timeout(), meters);
             first.setHandler(new BlockingHandoff()); // Javalin attaches its handler below the last one
             server.setHandler(first);
         });
@@ -203,10 +208,10 @@ public final class HttpServer implements AutoCloseable {
             handler.insertHandler(
                     new EagerContentHandler(new RetainedContentLoaderFactory(BodyReader.SMALL_BYTES_MAX, -1, false)));
             handler.insertHandler(new MinimumDataRateHandler(BODY_BYTES_PER_SECOND_MIN, 0));
-            handler.insertHandler(new WatchStream(services.watches(), meters));
+            handler.insertHandler(new WatchStream(services.watches(), httpAccess, meters));
         });
         BodyReader bodies = new BodyReader(settings.threadsMax() / 2);
-        Routes routes = new Routes(config.routes, new Routes.Settings(settings.timeout(), threads, bodies));
+        Routes routes = new Routes(config.routes, new Routes.Settings(settings.timeout(), threads, bodies, httpAccess));
         new ShortRoutes(services.allocations(), services.lookups()).register(routes);
         QueryRoutes queries = new QueryRoutes(services.queries(), services.bngReleases(), services.pools());
         queries.register(routes);
@@ -218,12 +223,13 @@ public final class HttpServer implements AutoCloseable {
         radiusRoutes().register(routes);
         new VerifyRoutes(services.verifications()).register(routes);
         new KeyRoutes(services.keyspace()).register(routes);
-        new OperationsRoutes(services.cluster(), meters).register(routes);
+        new OperationsRoutes(services.cluster(), access.config().authentication(), meters).register(routes);
         new ActivityRoutes(services.pools(), meters).register(routes);
         new PageRoutes().register(routes);
         new OpenApiRoutes(services.cluster().version()).register(routes);
         config.routes.before(context -> context.attribute(START_NANOS_ATTRIBUTE, System.nanoTime()));
         config.routes.after(this::recordMetrics);
+        config.routes.after(HttpAccess::finish);
         config.routes.exception(HttpResponseException.class, HttpServer::routingError);
         config.routes.exception(Exception.class, HttpServer::internalError);
     }

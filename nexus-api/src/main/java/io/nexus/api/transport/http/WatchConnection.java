@@ -1,5 +1,6 @@
 package io.nexus.api.transport.http;
 
+import io.nexus.api.access.AccessControl.Admission;
 import io.nexus.api.error.Problem;
 import io.nexus.api.watch.WatchEvent;
 import io.nexus.api.watch.WatchSink;
@@ -24,14 +25,16 @@ final class WatchConnection implements WatchSink {
 
     private final Response response;
     private final Callback callback;
+    private final Admission admission;
     private final StringBuilder pending = new StringBuilder(PREAMBLE);
     private Watches.@Nullable Watch watch;
     private boolean writing;
     private boolean ending;
     private boolean closed;
 
-    WatchConnection(Response response, Callback callback) {
+    WatchConnection(Response response, Callback callback, Admission admission) {
         this.response = response;
+        this.admission = admission;
         this.callback = callback;
         response.setStatus(200);
         response.getHeaders()
@@ -64,9 +67,22 @@ final class WatchConnection implements WatchSink {
         return writing;
     }
 
+    /** Sends the event, or ends the watch if the client's credential has expired or was revoked. */
     @Override
     public void send(WatchEvent event, String token) {
-        append(WatchEventEncoder.encode(event, token), false);
+        Problem lapse = admission.recheck();
+        if (lapse == null) {
+            append(WatchEventEncoder.encode(event, token), false);
+            return;
+        }
+        Watches.Watch open;
+        synchronized (this) {
+            open = watch;
+        }
+        end(lapse);
+        if (open != null) {
+            open.cancel();
+        }
     }
 
     @Override
@@ -76,6 +92,9 @@ final class WatchConnection implements WatchSink {
 
     private void append(String text, boolean last) {
         synchronized (this) {
+            if (ending) {
+                return;
+            }
             pending.append(text);
             ending |= last;
         }

@@ -2,11 +2,13 @@ package io.nexus.api.transport.http;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.nexus.api.access.AccessControl.Admission;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.error.StatusTable;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.transport.http.route.HttpAccess;
 import io.nexus.api.watch.Watches;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -32,9 +34,11 @@ final class WatchStream extends Handler.Wrapper {
             Map.of("pools", "pool", "subscribers", "subscriber", "prefixes", "prefix", "resume_token", LAST_EVENT_ID);
 
     private final Watches watches;
+    private final HttpAccess access;
     private final Meters meters;
 
-    WatchStream(Watches watches, Meters meters) {
+    WatchStream(Watches watches, HttpAccess access, Meters meters) {
+        this.access = access;
         this.watches = watches;
         this.meters = meters;
     }
@@ -49,15 +53,21 @@ final class WatchStream extends Handler.Wrapper {
             fail(response, callback, 405, "METHOD_NOT_ALLOWED", "This route supports only GET.", null);
             return true;
         }
+        Admission admission = access.admit(request, "GET " + PATH);
         try {
+            Problem refusal = admission.refusal();
+            if (refusal != null) {
+                throw refusal.exception();
+            }
             Watches.Request watchRequest = parseRequest(request);
-            WatchConnection connection = new WatchConnection(response, callback);
+            WatchConnection connection = new WatchConnection(response, callback, admission);
             // The idle timeout closes a stream whose write is stalled, but not one that merely has no events.
             request.addIdleTimeoutListener(timeout -> connection.isWriting());
             connection.open(watches.open(watchRequest, connection, "http"));
             countRequest(200);
         } catch (ProblemException e) {
             Problem problem = e.problem();
+            admission.finish(problem.reason().name(), Map::of);
             if (problem.retryAfter() != null) {
                 response.getHeaders().put(HttpHeader.RETRY_AFTER, 1);
             }
@@ -100,6 +110,9 @@ final class WatchStream extends Handler.Wrapper {
             body.put("field", httpField);
         }
         response.setStatus(status);
+        if (status == 401) {
+            response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, HttpAccess.CHALLENGE);
+        }
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/json");
         response.write(true, ByteBuffer.wrap(body.toString().getBytes(StandardCharsets.UTF_8)), callback);
     }

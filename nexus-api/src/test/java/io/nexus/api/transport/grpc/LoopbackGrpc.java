@@ -19,7 +19,7 @@ public final class LoopbackGrpc {
                 1_000,
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(60));
-        GrpcServer server = new GrpcServer(settings, List.of(services), cluster.meters);
+        GrpcServer server = new GrpcServer(settings, List.of(services), cluster.accessControl(), cluster.meters);
         server.start();
         return server;
     }

@@ -62,6 +62,7 @@ final class StreamContractTest {
                         TIMEOUT,
                         Duration.ofSeconds(60)),
                 List.of(endpoint, new PoolEndpoint(cluster.pools, cluster.lookupService)),
+                cluster.accessControl(),
                 cluster.meters);
         server.start();
         channel = ManagedChannelBuilder.forAddress("127.0.0.1", server.port())

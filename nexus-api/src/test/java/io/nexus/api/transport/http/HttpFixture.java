@@ -50,6 +50,7 @@ final class HttpFixture implements AutoCloseable {
                         cluster.catalogue,
                         cluster.verifications,
                         () -> Instant.ofEpochMilli(cluster.clockMillis.get())),
+                cluster.accessControl(),
                 cluster.meters);
         server.start();
         port = server.port();

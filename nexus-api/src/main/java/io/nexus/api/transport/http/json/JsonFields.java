@@ -95,6 +95,11 @@ public final class JsonFields {
         return node;
     }
 
+    /** Returns the whole object, which the caller must not change. */
+    public JsonNode tree() {
+        return object;
+    }
+
     private JsonNode lookUp(String field) {
         knownFields.add(field);
         return object.path(field);

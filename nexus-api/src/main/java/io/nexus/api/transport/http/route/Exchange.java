@@ -4,12 +4,14 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
+import io.nexus.api.access.AccessControl.Admission;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.error.Problems;
 import io.nexus.api.error.StatusTable;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Requests;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.lookup.LookupService.LookupView;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.transport.http.json.ApiV1Json;
@@ -54,6 +56,7 @@ public final class Exchange {
             Set.of(HandlerType.POST, HandlerType.PUT, HandlerType.PATCH);
 
     private final Context context;
+    private final Admission admission;
     private final long deadlineNanos;
     private final Routes.Settings settings;
     private final Map<String, String> fieldNames;
@@ -61,8 +64,9 @@ public final class Exchange {
     /**
      * @param fieldNames maps field names of {@code nexus.v1} to this route's names, where they differ
      */
-    Exchange(Context context, Routes.Settings settings, Map<String, String> fieldNames) {
+    Exchange(Context context, Admission admission, Routes.Settings settings, Map<String, String> fieldNames) {
         this.context = context;
+        this.admission = admission;
         this.deadlineNanos = System.nanoTime() + settings.timeout().toNanos();
         this.settings = settings;
         this.fieldNames = fieldNames;
@@ -70,6 +74,11 @@ public final class Exchange {
 
     long deadlineNanos() {
         return deadlineNanos;
+    }
+
+    /** Returns the pools that the caller may see and change. */
+    Scope scope() {
+        return admission.scope();
     }
 
     /* --------------- request --------------- */
@@ -241,13 +250,19 @@ public final class Exchange {
     }
 
     JsonFields body() {
-        return JsonFields.parse(bodyBytes());
+        return parsed(bodyBytes());
     }
 
     /** Like {@link #body}, but treats an empty body as an empty object. */
     JsonFields optionalBody() {
         byte[] bytes = bodyBytes();
-        return JsonFields.parse(bytes.length == 0 ? "{}".getBytes(StandardCharsets.UTF_8) : bytes);
+        return parsed(bytes.length == 0 ? "{}".getBytes(StandardCharsets.UTF_8) : bytes);
+    }
+
+    private JsonFields parsed(byte[] bytes) {
+        JsonFields body = JsonFields.parse(bytes);
+        context.attribute(HttpAccess.BODY_ATTRIBUTE, body.tree());
+        return body;
     }
 
     byte[] bodyBytes() {
@@ -391,6 +406,9 @@ public final class Exchange {
             ObjectNode extraFields) {
         context.status(status);
         context.attribute(REASON_ATTRIBUTE, reason);
+        if (status == 401) {
+            context.header("WWW-Authenticate", HttpAccess.CHALLENGE);
+        }
         String accept = context.header("Accept");
         boolean hasRequestBody = METHODS_WITH_BODY.contains(context.method());
         boolean sendsBody =

@@ -36,6 +36,7 @@ public final class LookupShortcut extends Handler.Wrapper {
     /** The request attribute that holds the future of a lookup started here. */
     static final String LOOKUP_ATTRIBUTE = "nexus.lookup";
 
+    private static final String OPERATION = "GET " + ROUTE;
     private static final String PATH_PREFIX = "/api/v1/allocations/";
     private static final Freshness ANY_FRESHNESS = new Freshness("", 0, false);
 
@@ -44,10 +45,13 @@ public final class LookupShortcut extends Handler.Wrapper {
 
     private final LookupService lookups;
     private final PoolService pools;
+    private final HttpAccess access;
     private final Duration timeout;
     private final Meters meters;
 
-    public LookupShortcut(LookupService lookups, PoolService pools, Duration timeout, Meters meters) {
+    public LookupShortcut(
+            LookupService lookups, PoolService pools, HttpAccess access, Duration timeout, Meters meters) {
+        this.access = access;
         this.lookups = lookups;
         this.pools = pools;
         this.timeout = timeout;
@@ -57,7 +61,7 @@ public final class LookupShortcut extends Handler.Wrapper {
     @Override
     public boolean handle(Request request, Response response, Callback callback) throws Exception {
         String subscriber = subscriber(request);
-        if (subscriber == null) {
+        if (subscriber == null || access.admit(request, OPERATION).refusal() != null) {
             return super.handle(request, response, callback);
         }
         long startNanos = System.nanoTime();

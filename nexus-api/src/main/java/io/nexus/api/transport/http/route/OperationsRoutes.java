@@ -3,6 +3,7 @@ package io.nexus.api.transport.http.route;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.nexus.api.config.SecurityConfig.Authentication;
 import io.nexus.api.mapping.ClusterMapper;
 import io.nexus.api.mapping.ProtoJson;
 import io.nexus.api.metrics.Meters;
@@ -13,9 +14,11 @@ import java.util.List;
 /** Serves health, readiness, cluster status and metrics. The data comes from this node's memory and needs no quorum. */
 public final class OperationsRoutes {
     private final ClusterService cluster;
+    private final Authentication authentication;
     private final Meters meters;
 
-    public OperationsRoutes(ClusterService cluster, Meters meters) {
+    public OperationsRoutes(ClusterService cluster, Authentication authentication, Meters meters) {
+        this.authentication = authentication;
         this.cluster = cluster;
         this.meters = meters;
     }
@@ -44,7 +47,10 @@ public final class OperationsRoutes {
         ArrayNode list = json.putArray("reasons");
         reasons.forEach(list::add);
         ArrayNode warnings = json.putArray("warnings");
-        cluster.readiness().warnings().forEach(warnings::add);
+        // This route needs no credentials, and a warning may name pools, addresses or weaknesses.
+        if (authentication != Authentication.REQUIRE) {
+            cluster.readiness().warnings().forEach(warnings::add);
+        }
         exchange.json(reasons.isEmpty() ? 200 : 503, json);
     }
 }

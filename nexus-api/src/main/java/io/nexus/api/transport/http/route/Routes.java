@@ -3,6 +3,9 @@ package io.nexus.api.transport.http.route;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
+import io.nexus.api.access.AccessControl.Admission;
+import io.nexus.api.access.AccessRules;
+import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.error.Problems;
 import java.time.Duration;
@@ -11,12 +14,15 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Registers routes with Javalin. Each handler gets an {@link Exchange}, and a {@code ProblemException} that it throws
+ * Registers routes with Javalin. A handler runs only if {@link HttpAccess} admits the request. It gets an {@link Exchange}, and a {@code ProblemException} that it throws
  * becomes the error response.
  */
 public final class Routes {
     /** The request attribute that holds the matched route, for metrics. */
     public static final String ROUTE_ATTRIBUTE = "nexus.route";
+
+    /** The request attribute that holds the decoded path parameters, for the audit log. */
+    static final String PATH_PARAMETERS_ATTRIBUTE = "nexus.path";
 
     private final RoutesConfig routes;
     private final Settings settings;
@@ -28,7 +34,7 @@ public final class Routes {
      * @param executor renders asynchronous responses, because the threads that complete the futures must not wait for a
      *     slow client
      */
-    public record Settings(Duration timeout, Executor executor, BodyReader bodies) {}
+    public record Settings(Duration timeout, Executor executor, BodyReader bodies, HttpAccess access) {}
 
     public Routes(RoutesConfig routes, Settings settings) {
         this(routes, settings, Map.of());
@@ -68,13 +74,23 @@ public final class Routes {
     }
 
     private void add(HandlerType method, String path, Consumer<Exchange> handler) {
-        routes.addHttpHandler(method, path, context -> run(context, path, handler));
+        String operation = (method.equals(HandlerType.HEAD) ? HandlerType.GET : method).name() + " " + path;
+        AccessRules.of(operation); // fails the start if the route has no rule
+        routes.addHttpHandler(method, path, context -> run(context, path, operation, handler));
     }
 
-    private void run(Context context, String path, Consumer<Exchange> handler) {
+    private void run(Context context, String path, String operation, Consumer<Exchange> handler) {
         context.attribute(ROUTE_ATTRIBUTE, path);
-        Exchange exchange = new Exchange(context, settings, fieldNames);
+        Admission admission = settings.access().admit(context, operation);
+        Exchange exchange = new Exchange(context, admission, settings, fieldNames);
         try {
+            if (admission.mayBeAudited()) {
+                context.attribute(PATH_PARAMETERS_ATTRIBUTE, context.pathParamMap());
+            }
+            Problem refusal = admission.refusal();
+            if (refusal != null) {
+                throw refusal.exception();
+            }
             exchange.requireDecodableQuery();
             handler.accept(exchange);
         } catch (ProblemException e) {

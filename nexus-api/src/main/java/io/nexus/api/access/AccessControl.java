@@ -1,0 +1,241 @@
+package io.nexus.api.access;
+
+import io.nexus.api.config.SecurityConfig;
+import io.nexus.api.error.Problem;
+import io.nexus.api.metrics.Meters;
+import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.service.access.CredentialSource;
+import io.nexus.api.service.access.Scope;
+import io.nexus.statemachine.model.Credential;
+import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.Role;
+import java.net.InetAddress;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a client may call an operation, for both gRPC and HTTP. It authenticates the request, applies the
+ * operation's rule from {@link AccessRules}, and charges the identity's rate limit. Thread-safe; never blocks.
+ */
+public final class AccessControl {
+    private static final String ANONYMOUS = "anonymous";
+    private static final Duration ANONYMOUS_CALL_SHOWN = Duration.ofMinutes(10);
+
+    private final SecurityConfig config;
+    private final Dependencies dependencies;
+    private final Authenticator authenticator;
+    private final RateLimiter rateLimiter = new RateLimiter(System::nanoTime);
+    private volatile @Nullable AnonymousCall lastAnonymousCall;
+
+    /**
+     * The parts of the node that access control uses.
+     *
+     * @param isTrusted tells whether a client's certificate chain, which a handshake verified, is still valid
+     * @param clock the cluster's time, for expiry
+     */
+    public record Dependencies(
+            CredentialSource credentials,
+            Function<Credential.Limits, Scope> scopes,
+            Predicate<X509Certificate[]> isTrusted,
+            InstantSource clock,
+            AuditLog auditLog,
+            Meters meters) {}
+
+    private record AnonymousCall(String operation, InetAddress source, long atNanos) {}
+
+    public AccessControl(SecurityConfig config, Dependencies dependencies) {
+        this.config = config;
+        this.dependencies = dependencies;
+        this.authenticator =
+                new Authenticator(config, dependencies.credentials(), dependencies.isTrusted(), dependencies.clock());
+    }
+
+    public SecurityConfig config() {
+        return config;
+    }
+
+    /** Judges one request. The caller must call {@link Admission#finish}, whether or not it was admitted. */
+    public Admission admit(String operation, ClientRequest request) {
+        AccessRule rule = AccessRules.of(operation);
+        if (rule.permission() == Permission.PUBLIC) {
+            return new Admission(operation, rule, request.source(), Authenticator.Result.ANONYMOUS, null);
+        }
+        Authenticator.Result identity = authenticator.authenticate(request);
+        return judge(operation, rule, request.source(), identity, identity.refusal());
+    }
+
+    /** Refuses a request for a reason that only its transport knows, so that the audit log records it. */
+    public Admission refuse(String operation, ClientRequest request, Problem refusal) {
+        return new Admission(
+                operation, AccessRules.of(operation), request.source(), Authenticator.Result.ANONYMOUS, refusal);
+    }
+
+    private Admission judge(
+            String operation,
+            AccessRule rule,
+            InetAddress source,
+            Authenticator.Result identity,
+            @Nullable Problem unauthenticated) {
+        Credential credential = identity.credential();
+        Problem refusal = unauthenticated;
+        if (refusal == null && credential != null) {
+            refusal = authorize(operation, rule, credential);
+        }
+        if (refusal == null) {
+            refusal = chargeRateLimit(credential, source);
+        }
+        if (refusal == null
+                && credential == null
+                && config.authentication() == SecurityConfig.Authentication.OPTIONAL) {
+            dependencies.meters().counter(MetricNames.ANONYMOUS_REQUESTS).inc();
+            lastAnonymousCall = new AnonymousCall(operation, source, System.nanoTime());
+        }
+        return new Admission(operation, rule, source, identity, refusal);
+    }
+
+    private static @Nullable Problem authorize(String operation, AccessRule rule, Credential credential) {
+        if (!rule.permission().roles().contains(credential.role())) {
+            return Problem.of(
+                    Reason.PERMISSION_DENIED,
+                    "Credential %s has the role %s, but %s needs %s.",
+                    credential.name(),
+                    credential.role().text(),
+                    operation,
+                    rule.permission().roles().stream().map(Role::text).collect(Collectors.joining(" or ")));
+        }
+        if (!rule.appliesScope() && !credential.limits().isUnlimited()) {
+            return Problem.of(
+                    Reason.PERMISSION_DENIED,
+                    "Credential %s is limited to some pools, but %s concerns the whole cluster.",
+                    credential.name(),
+                    operation);
+        }
+        return null;
+    }
+
+    /** An anonymous sender is limited by its address. */
+    private @Nullable Problem chargeRateLimit(@Nullable Credential credential, InetAddress source) {
+        int perSecond = credential != null && credential.rateLimit() > 0 ? credential.rateLimit() : config.rateLimit();
+        if (perSecond == 0) {
+            return null;
+        }
+        String identity = credential == null ? "Address " + source.getHostAddress() : "Credential " + credential.name();
+        long waitNanos = rateLimiter.acquire(identity, perSecond);
+        return waitNanos == 0
+                ? null
+                : Problem.retry(
+                        Reason.RATE_LIMITED,
+                        Duration.ofNanos(waitNanos),
+                        "%s exceeded its limit of %d requests per second on this node.",
+                        identity,
+                        perSecond);
+    }
+
+    /** Describes the latest call that {@code security.auth: require} would have refused, if it is recent. */
+    public Optional<String> recentAnonymousCall() {
+        return Optional.ofNullable(lastAnonymousCall)
+                .filter(call -> System.nanoTime() - call.atNanos() < ANONYMOUS_CALL_SHOWN.toNanos())
+                .map(call -> call.operation() + " from " + call.source().getHostAddress());
+    }
+
+    /** The decision about one request. Immutable. */
+    public final class Admission {
+        private final String operation;
+        private final AccessRule rule;
+        private final InetAddress source;
+        private final Authenticator.Result identity;
+        private final @Nullable Problem refusal;
+
+        private Admission(
+                String operation,
+                AccessRule rule,
+                InetAddress source,
+                Authenticator.Result identity,
+                @Nullable Problem refusal) {
+            this.operation = operation;
+            this.rule = rule;
+            this.source = source;
+            this.identity = identity;
+            this.refusal = refusal;
+        }
+
+        /** Returns the error to send, or null if the request may proceed. */
+        public @Nullable Problem refusal() {
+            return refusal;
+        }
+
+        /** Returns the pools that the request may touch. Throws the refusal if there is one. */
+        public Scope scope() {
+            if (refusal != null) {
+                throw refusal.exception();
+            }
+            Credential credential = identity.credential();
+            return credential == null ? Scope.ALL : dependencies.scopes().apply(credential.limits());
+        }
+
+        /** Returns the sender's credential, or null if it is anonymous. */
+        public @Nullable Credential credential() {
+            return identity.credential();
+        }
+
+        /** Returns the error that must end a long-lived response because its credential has lapsed, or null. */
+        public @Nullable Problem recheck() {
+            return authenticator.recheck(identity);
+        }
+
+        /** Judges a further operation of the same sender: one call on an admitted stream. */
+        public Admission next(String nextOperation) {
+            return judge(nextOperation, AccessRules.of(nextOperation), source, identity, recheck());
+        }
+
+        /** Returns false if {@link #finish} would record nothing, whatever the result. */
+        public boolean mayBeAudited() {
+            Credential credential = identity.credential();
+            return dependencies.auditLog().isEnabled()
+                    && (rule.audited()
+                            || refusal != null
+                            || (credential != null && !credential.limits().isUnlimited()));
+        }
+
+        /**
+         * Records the result in the audit log if the operation is audited or was refused.
+         *
+         * @param result {@code OK}, or the error reason
+         * @param details supplies the request's identifying fields; see {@link AuditDetails}
+         */
+        public void finish(String result, Supplier<Map<String, String>> details) {
+            if (!mayBeAudited()) {
+                return;
+            }
+            boolean isRefused = refusal != null || result.equals(Reason.PERMISSION_DENIED.name());
+            if (isRefused || rule.audited()) {
+                Credential credential = identity.credential();
+                // Anyone can call a public operation, so its failures must not be able to flood the log.
+                boolean isFloodable =
+                        isRefused || (rule.permission() == Permission.PUBLIC && !result.equals(AuditEvent.OK));
+                dependencies
+                        .auditLog()
+                        .record(
+                                isFloodable,
+                                () -> new AuditEvent(
+                                        credential == null ? ANONYMOUS : credential.name(),
+                                        credential == null
+                                                ? ""
+                                                : credential.role().text(),
+                                        source.getHostAddress(),
+                                        operation,
+                                        result,
+                                        refusal == null ? "" : refusal.message(),
+                                        details.get()));
+            }
+        }
+    }
+}

@@ -1,0 +1,22 @@
+package io.nexus.api.access;
+
+/**
+ * The conditions for calling one operation.
+ *
+ * @param appliesScope true if the operation restricts itself to the caller's scope, or reveals nothing about any pool.
+ *     A limited credential cannot call any other operation.
+ * @param audited true if the audit log records every call, and not only refusals
+ */
+public record AccessRule(Permission permission, boolean appliesScope, boolean audited) {
+    static AccessRule needs(Permission permission) {
+        return new AccessRule(permission, false, false);
+    }
+
+    AccessRule scoped() {
+        return new AccessRule(permission, true, audited);
+    }
+
+    AccessRule andAudited() {
+        return new AccessRule(permission, appliesScope, true);
+    }
+}

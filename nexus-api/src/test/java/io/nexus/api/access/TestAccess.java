@@ -1,0 +1,74 @@
+package io.nexus.api.access;
+
+import io.nexus.api.common.ApiKeys;
+import io.nexus.api.config.SecurityConfig;
+import io.nexus.api.metrics.Meters;
+import io.nexus.api.service.access.CredentialSource;
+import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.directory.StorePoolDirectory;
+import io.nexus.statemachine.model.Credential;
+import io.nexus.statemachine.model.Role;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Access control with credentials in the heap. Authentication is optional, so a call without credentials may do
+ * anything, and a call with a key from {@link #key} is held to its role and limits.
+ */
+public final class TestAccess implements CredentialSource {
+    private volatile List<Credential> credentials = List.of();
+    volatile boolean loaded = true;
+
+    public AccessControl control(StorePoolDirectory pools, Meters meters) {
+        try {
+            return new AccessControl(
+                    new SecurityConfig(null, SecurityConfig.Authentication.OPTIONAL, List.of(), List.of(), 0, null),
+                    new AccessControl.Dependencies(
+                            this,
+                            limits -> Scope.of(limits, pools, pools.catalogueDirectory()),
+                            chain -> true,
+                            InstantSource.system(),
+                            AuditLog.open(null, "test", InstantSource.system(), meters),
+                            meters));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Stores a new API key and returns it. */
+    public String key(String name, Role role, Credential.Limits limits) {
+        String key = ApiKeys.generate();
+        put(new Credential(name, Credential.Kind.API_KEY, List.of(ApiKeys.hash(key)), role, limits, 0, 1, 0, 0));
+        return key;
+    }
+
+    public void revoke(String name) {
+        Credential live = credentials.stream()
+                .filter(one -> one.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+        put(new Credential(
+                name, live.kind(), live.verifiers(), live.role(), live.limits(), 0, live.createdMillis(), 0, 2));
+    }
+
+    /** Adds the credential, or replaces the one with its name. */
+    public synchronized void put(Credential credential) {
+        credentials = Stream.concat(
+                        credentials.stream().filter(other -> !other.name().equals(credential.name())),
+                        Stream.of(credential))
+                .toList();
+    }
+
+    @Override
+    public List<Credential> credentials() {
+        return credentials;
+    }
+
+    @Override
+    public boolean isLoaded() {
+        return loaded;
+    }
+}
