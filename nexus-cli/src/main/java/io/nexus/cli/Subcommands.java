@@ -39,6 +39,8 @@ import io.nexus.cli.command.record.ConflictsCommand;
 import io.nexus.cli.command.record.DeviceCommand;
 import io.nexus.cli.command.record.SessionCommand;
 import io.nexus.cli.command.record.SubscriberCommand;
+import io.nexus.cli.command.setup.CertCommand;
+import io.nexus.cli.command.setup.InitCommand;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.AutoComplete;
@@ -94,6 +96,8 @@ public final class Subcommands {
                         new ConflictsCommand()),
                 group(
                         "Run and inspect a cluster",
+                        new InitCommand(),
+                        new CertCommand(),
                         new ServeCommand(),
                         new StatusCommand(),
                         new RingCommand(),

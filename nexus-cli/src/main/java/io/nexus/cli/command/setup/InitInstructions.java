@@ -1,0 +1,132 @@
+package io.nexus.cli.command.setup;
+
+import io.nexus.cli.pki.CertificateStore;
+import io.nexus.cli.pki.ClusterDirectory;
+import io.nexus.cli.pki.ClusterDirectory.AddedNode;
+import io.nexus.cli.pki.NodeSpec;
+import io.nexus.cli.profile.Profile;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Prints the steps that follow {@code nexus init}, as commands that can be pasted into a shell. */
+final class InitInstructions {
+    private static final String INSTALLED_CONFIG = "/etc/nexus/config.yaml";
+
+    private final DirectoryCommand command;
+    private final PrintWriter out;
+
+    InitInstructions(DirectoryCommand command, PrintWriter out) {
+        this.command = command;
+        this.out = out;
+    }
+
+    void print(List<NodeSpec> existing, List<AddedNode> added) {
+        if (added.isEmpty()) {
+            out.println(command.dir + " already has these nodes. Nothing was changed.");
+            return;
+        }
+        String names = added.stream().map(node -> node.spec().name()).collect(Collectors.joining(", "));
+        out.println(
+                existing.isEmpty()
+                        ? "Wrote the files of " + names + " and an admin profile to " + command.dir + "."
+                        : "Added " + names + " to " + command.dir + ", with the cluster's CA and settings.");
+        boolean isLocal = added.get(0).spec().isLoopback();
+        if (!isLocal) {
+            printInstallation(added);
+        }
+        if (existing.isEmpty()) {
+            printStart(added, isLocal);
+        } else {
+            printJoin(existing.get(0), added, isLocal);
+        }
+        step("Keep " + command.path(CertificateStore.CA_KEY_FILE) + " off the nodes, and back it up. It can issue a"
+                + " certificate for any node or client.");
+    }
+
+    private void printInstallation(List<AddedNode> added) {
+        step("Copy each node's directory to its machine:");
+        for (AddedNode node : added) {
+            String host = node.spec().host();
+            // scp takes a relative path with a colon for a remote one.
+            String source = command.dir
+                    .toAbsolutePath()
+                    .resolve(node.spec().name())
+                    .normalize()
+                    .toString();
+            String target = (host.contains(":") ? "[" + host + "]" : host) + ":";
+            line("scp -r " + DirectoryCommand.quote(source) + " " + DirectoryCommand.quote(target));
+        }
+        step("Install it there as root, with the node's name in place of NAME (see docs/operations/install.md):");
+        line("install -D -o nexus -g nexus -m 600 -t /etc/nexus NAME/* && rm -r NAME");
+        line("echo NEXUS_CONFIG=" + INSTALLED_CONFIG + " >> /etc/nexus/nexus.env");
+        for (AddedNode node : added) {
+            if (!node.dataDir().equals(ClusterDirectory.DEFAULT_DATA_DIR)) {
+                out.println("The unit of " + node.spec().name() + " needs " + node.dataDir()
+                        + " in both NEXUS_DATA_DIR and ReadWritePaths.");
+            }
+        }
+        if (added.stream()
+                .anyMatch(a -> added.stream()
+                                .filter(b -> a.spec().sharesHostWith(b.spec()))
+                                .count()
+                        > 1)) {
+            out.println("Nodes that share a machine each need their own unit and configuration directory.");
+        }
+    }
+
+    private void printStart(List<AddedNode> added, boolean isLocal) {
+        if (isLocal) {
+            step("Start each node in its own terminal:");
+            added.forEach(node -> line("nexus serve --config " + config(node)));
+        } else {
+            step("Start the nodes in any order:");
+            line("systemctl enable --now nexus");
+        }
+        step("Check the cluster. The profile holds the only copy of the admin key:");
+        exportProfile();
+        line("nexus status --wait 60");
+    }
+
+    private void printJoin(NodeSpec member, List<AddedNode> added, boolean isLocal) {
+        step("Create one join token for each new node:");
+        exportProfile();
+        line("nexus token create");
+        String join = "nexus join " + DirectoryCommand.quote(member.grpc().toString()) + " --token TOKEN --config ";
+        if (isLocal) {
+            step("Join the running cluster. Later starts use `nexus serve` with the same configuration:");
+            added.forEach(node -> line(join + config(node)));
+        } else {
+            step("Join the running cluster from the new machine, as root:");
+            added.stream()
+                    .map(node -> DirectoryCommand.quote(node.dataDir().toString()))
+                    .distinct()
+                    .forEach(dataDir -> line("install -d -o nexus -g nexus -m 700 " + dataDir));
+            line(join + INSTALLED_CONFIG + " --prepare");
+            line("systemctl enable --now nexus");
+        }
+    }
+
+    private void exportProfile() {
+        line("export NEXUS_PROFILE="
+                + DirectoryCommand.quote(command.dir
+                        .toAbsolutePath()
+                        .resolve(CertificateStore.ADMIN)
+                        .resolve(Profile.FILE_NAME)
+                        .normalize()
+                        .toString()));
+    }
+
+    private String config(AddedNode node) {
+        return command.path(node.spec().name() + "/config.yaml");
+    }
+
+    private void step(String text) {
+        out.println();
+        out.println(text);
+    }
+
+    private void line(String shellCommand) {
+        out.println("  " + shellCommand);
+    }
+}

@@ -1,0 +1,183 @@
+package io.nexus.cli.pki;
+
+import io.nexus.api.common.ApiKeys;
+import io.nexus.api.config.ConfigKey;
+import io.nexus.api.config.NodeConfig;
+import io.nexus.cli.common.CommandException;
+import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.pki.ConfigWriter.SharedSettings;
+import io.nexus.cli.profile.Profile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Adds nodes and clients to a cluster's directory. It checks a request completely before it writes a file. */
+public final class ClusterDirectory {
+    /** The data directory of the systemd unit. */
+    public static final Path DEFAULT_DATA_DIR = Path.of("/var/lib/nexus");
+
+    private static final Path CA_FILE = Path.of(CertificateStore.CA_FILE);
+    private static final List<String> LOCAL_HOSTS = List.of("localhost", "127.0.0.1");
+
+    private final CertificateStore store;
+    private final List<NodeFiles> existing;
+
+    /**
+     * The nodes to add.
+     *
+     * @param sharedHosts names that every node's certificate covers
+     * @param segments null for the cluster's value, or the default
+     * @param dataParent the parent of the nodes' data directories; null for the default
+     */
+    public record Request(
+            List<NodeSpec> nodes,
+            List<String> sharedHosts,
+            int days,
+            @Nullable Integer segments,
+            @Nullable Path dataParent) {}
+
+    /** A node whose files were written. */
+    public record AddedNode(NodeSpec spec, Path dataDir) {}
+
+    public ClusterDirectory(Path dir) throws IOException {
+        this.store = CertificateStore.read(dir);
+        this.existing = NodeFiles.read(store);
+        if (existing.isEmpty() && !store.all().isEmpty()) {
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    dir + " belongs to a cluster, but has no " + ConfigWriter.FILE_NAME + " of a node with an unrevoked"
+                            + " certificate. Copy a node's directory back, or give a new cluster its own directory.");
+        }
+    }
+
+    /** Returns the nodes that the directory had before this object changed it. */
+    public List<NodeSpec> existingNodes() {
+        return existing.stream().map(NodeFiles::spec).toList();
+    }
+
+    /** Writes the nodes that do not exist yet, and for a new cluster also the CA and the admin profile. */
+    public List<AddedNode> addNodes(Request request) throws IOException {
+        String adminKey = ApiKeys.generate();
+        List<NodeSpec> nodes = NodePlanner.plan(request.nodes(), existingNodes());
+        List<String> sharedHosts = Stream.concat(
+                        inheritedHosts().stream(),
+                        request.sharedHosts().stream().map(Names::requireAlternativeName))
+                .toList();
+        SharedSettings settings = settings(request, nodes, adminKey);
+        List<AddedNode> added = new ArrayList<>();
+        List<NodeSpec> earlier = new ArrayList<>(existingNodes());
+        for (NodeSpec node : nodes) {
+            store.requireUnused(node.name());
+            added.add(new AddedNode(node, dataDir(node, request.dataParent(), earlier)));
+            earlier.add(node);
+        }
+        if (existing.isEmpty()) {
+            store.requireUnused(CertificateStore.ADMIN);
+            store.initialize();
+            new Profile(servers(nodes), CA_FILE, null, null, adminKey)
+                    .write(store.copyTrustFiles(CertificateStore.ADMIN, false).resolve(Profile.FILE_NAME));
+        }
+        for (AddedNode node : added) {
+            NodeSpec spec = node.spec();
+            List<String> hosts = Stream.of(List.of(spec.host()), sharedHosts, LOCAL_HOSTS)
+                    .flatMap(List::stream)
+                    .toList();
+            store.issueNode(spec.name(), spec.hasPeerId(), hosts, request.days());
+            ConfigWriter.write(store.dir().resolve(spec.name()), spec, node.dataDir(), settings);
+        }
+        return added;
+    }
+
+    /** Writes a client's certificate, key and CLI profile. */
+    public IssuedCertificate addClient(String name, int days) throws IOException {
+        store.requireUnused(Names.requireName(name));
+        IssuedCertificate issued = store.issueClient(name, days);
+        new Profile(servers(existingNodes()), CA_FILE, Path.of("client.crt"), Path.of("client.key"), null)
+                .write(store.dir().resolve(name).resolve(Profile.FILE_NAME));
+        return issued;
+    }
+
+    /**
+     * The peers of a later node include the existing nodes. It therefore cannot bootstrap a cluster, which needs the
+     * same list on every listed node.
+     */
+    private SharedSettings settings(Request request, List<NodeSpec> nodes, String adminKey) {
+        List<String> peers = Stream.concat(
+                        existing.stream().map(NodeFiles::peerAddress),
+                        nodes.stream().map(node -> node.peer().toString()))
+                .toList();
+        Integer segments = request.segments();
+        if (existing.isEmpty()) {
+            return new SharedSettings(
+                    peers,
+                    segments != null ? segments : Integer.parseInt(ConfigKey.SEGMENTS.defaultText()),
+                    null,
+                    List.of(ApiKeys.hash(adminKey)));
+        }
+        NodeConfig model = existing.get(0).config();
+        if (segments != null && segments != model.cluster().segments()) {
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    "The cluster's number of segments is fixed at "
+                            + model.cluster().segments() + ". Omit --segments.");
+        }
+        return new SharedSettings(
+                peers,
+                model.cluster().segments(),
+                model.hashring(),
+                model.security().adminKeyHashes());
+    }
+
+    /** Returns the names that all existing nodes' certificates cover besides their own host, which is the first. */
+    private List<String> inheritedHosts() {
+        List<List<String>> others = existing.stream()
+                .map(node -> node.certificate().hosts().stream().skip(1).toList())
+                .toList();
+        return others.stream()
+                .limit(1)
+                .flatMap(List::stream)
+                .filter(host -> others.stream().allMatch(hosts -> hosts.contains(host)))
+                .toList();
+    }
+
+    /** Returns an absolute path, so that a node finds its data from any working directory. */
+    private Path dataDir(NodeSpec node, @Nullable Path requestedParent, List<NodeSpec> earlier) {
+        Path parent = requestedParent != null ? requestedParent : inheritedDataParent();
+        Path dataDir;
+        if (parent != null) {
+            if (!parent.isAbsolute() && !node.isLoopback()) {
+                throw new CommandException(
+                        ExitCode.USAGE, "--data-dir must be an absolute path on the nodes' machines.");
+            }
+            dataDir = parent.resolve(node.name());
+        } else if (node.isLoopback()) {
+            dataDir = store.dir().resolve(node.name()).resolve("data");
+        } else {
+            boolean sharesHost = earlier.stream().anyMatch(node::sharesHostWith);
+            dataDir = sharesHost ? Path.of(DEFAULT_DATA_DIR + "-" + node.name()) : DEFAULT_DATA_DIR;
+        }
+        if (dataDir.toAbsolutePath().toString().chars().anyMatch(Character::isISOControl)) {
+            throw new CommandException(ExitCode.USAGE, "The path of a data directory cannot have control characters.");
+        }
+        return dataDir.toAbsolutePath().normalize();
+    }
+
+    private @Nullable Path inheritedDataParent() {
+        return existing.stream()
+                .limit(1)
+                .filter(node ->
+                        node.config().node().dataDir().endsWith(node.spec().name()))
+                .map(node -> node.config().node().dataDir())
+                .filter(dataDir -> !dataDir.equals(DEFAULT_DATA_DIR))
+                .findFirst()
+                .map(Path::getParent)
+                .orElse(null);
+    }
+
+    private static List<String> servers(List<NodeSpec> nodes) {
+        return nodes.stream().map(node -> node.grpc().toString()).toList();
+    }
+}

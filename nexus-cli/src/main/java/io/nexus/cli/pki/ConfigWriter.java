@@ -1,0 +1,97 @@
+package io.nexus.cli.pki;
+
+import io.nexus.api.common.DurableFile;
+import io.nexus.api.config.ConfigKey;
+import io.nexus.api.config.HostPort;
+import io.nexus.api.config.NodeConfig;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Writes a node's configuration. It names the PEM files by relative paths, so that the directory can be copied. */
+final class ConfigWriter {
+    static final String FILE_NAME = "config.yaml";
+
+    private static final Pattern PLAIN = Pattern.compile("(?!(?i:null|true|false)$)[A-Za-z/][A-Za-z0-9._/-]*");
+
+    /**
+     * The settings that are equal on all nodes.
+     *
+     * @param hashring null for the defaults
+     */
+    record SharedSettings(
+            List<String> peers, int segments, NodeConfig.@Nullable Hashring hashring, List<String> adminKeyHashes) {}
+
+    private ConfigWriter() {}
+
+    static void write(Path home, NodeSpec node, Path dataDir, SharedSettings shared) throws IOException {
+        String text = """
+                # Check this file with `nexus serve --config config.yaml --check-config`. conf/nexus.yaml lists all settings.
+                cluster:
+                %s  advertise_host: %s
+                  peer_addr: %s
+                  raft_addr: %s
+                  # A node with an empty data directory finds its cluster through these addresses.
+                  peers: %s
+                  # Fixed at bootstrap.
+                  segments: %s
+                %s
+                api:
+                  grpc_addr: %s
+                  http_addr: %s
+
+                node:
+                  # NEXUS_DATA_DIR, which the systemd unit sets, overrides this.
+                  data_dir: %s
+
+                # This section also works in another configuration of this node. Its paths are relative to the file.
+                security:
+                  tls_cert: node.crt
+                  tls_key: node.key
+                  tls_ca: ca.crt
+                  tls_crl: crl.pem
+                  # The SHA-256 hash of the key in the admin profile.
+                  admin_key_hashes: %s
+                """.formatted(
+                        node.hasPeerId() ? "  peer_id: " + scalar(node.name()) + "\n" : "",
+                        scalar(node.host()),
+                        listenAddress(node, 2),
+                        listenAddress(node, 3),
+                        list(shared.peers()),
+                        shared.segments(),
+                        hashring(shared.hashring()),
+                        listenAddress(node, 0),
+                        listenAddress(node, 1),
+                        scalar(dataDir.toString()),
+                        list(shared.adminKeyHashes()));
+        DurableFile.replace(home.resolve(FILE_NAME), text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static String hashring(NodeConfig.@Nullable Hashring hashring) {
+        return hashring == null
+                ? ""
+                : "\nhashring:\n  " + ConfigKey.VIRTUAL_NODES.leaf() + ": " + hashring.virtualNodes() + "\n  "
+                        + ConfigKey.REPLICATION.leaf() + ": " + hashring.replication() + "\n";
+    }
+
+    /** A remote node listens on all interfaces, because its advertised host may be a NAT address. */
+    private static String listenAddress(NodeSpec node, int offset) {
+        return scalar(new HostPort(node.isLoopback() ? node.host() : "", node.port() + offset).toString());
+    }
+
+    private static String list(List<String> values) {
+        return values.stream().map(ConfigWriter::quoted).collect(Collectors.joining(", ", "[", "]"));
+    }
+
+    private static String scalar(String value) {
+        return PLAIN.matcher(value).matches() ? value : quoted(value);
+    }
+
+    private static String quoted(String value) {
+        return '"' + value.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+    }
+}
