@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Runs a node inside this JVM on free loopback ports, alone or as part of a cluster. Not thread-safe. */
 public final class EmbeddedNode implements AutoCloseable {
@@ -22,6 +24,7 @@ public final class EmbeddedNode implements AutoCloseable {
     private static final long POLL_INTERVAL_NANOS = Duration.ofMillis(50).toNanos();
 
     private final Addresses addresses;
+    private final @Nullable LocalSecurity security;
     private final NexusNode node;
     private final AtomicReference<String> fatalError = new AtomicReference<>("");
 
@@ -35,7 +38,7 @@ public final class EmbeddedNode implements AutoCloseable {
      * @throws IOException if the node is not ready within a minute
      */
     public EmbeddedNode(Path data) throws IOException {
-        this("n1", data, freeAddresses(1).get(0), List.of());
+        this("n1", data, freeAddresses(1).get(0), List.of(), null);
         start();
         try {
             awaitReady();
@@ -45,8 +48,11 @@ public final class EmbeddedNode implements AutoCloseable {
         }
     }
 
-    private EmbeddedNode(String name, Path data, Addresses addresses, List<String> peers) throws IOException {
+    private EmbeddedNode(
+            String name, Path data, Addresses addresses, List<String> peers, @Nullable LocalSecurity security)
+            throws IOException {
         this.addresses = addresses;
+        this.security = security;
         this.node = new NexusNode(
                 config(name, data, peers),
                 Version.number(),
@@ -61,12 +67,30 @@ public final class EmbeddedNode implements AutoCloseable {
      * @throws IOException if a node is not ready within a minute
      */
     public static List<EmbeddedNode> cluster(Path dir, int size) throws IOException {
+        return cluster(dir, freeAddresses(size), null);
+    }
+
+    /** Like {@link #cluster}, but with TLS and authentication. The credentials are in {@code dir/security}. */
+    public static List<EmbeddedNode> securedCluster(Path dir, int size) throws IOException {
         List<Addresses> addresses = freeAddresses(size);
+        LocalSecurity security = LocalSecurity.create(
+                dir.resolve("security"),
+                IntStream.range(0, size).mapToObj(EmbeddedNode::name).toList(),
+                addresses.stream().map(Addresses::grpc).toList());
+        return cluster(dir, addresses, security);
+    }
+
+    private static String name(int index) {
+        return "n" + (index + 1);
+    }
+
+    private static List<EmbeddedNode> cluster(Path dir, List<Addresses> addresses, @Nullable LocalSecurity security)
+            throws IOException {
         List<String> peers = addresses.stream().map(Addresses::peer).toList();
         List<EmbeddedNode> nodes = new ArrayList<>();
-        for (int i = 0; i < size; i++) {
-            String name = "n" + (i + 1);
-            nodes.add(new EmbeddedNode(name, dir.resolve(name), addresses.get(i), peers));
+        for (int i = 0; i < addresses.size(); i++) {
+            String name = name(i);
+            nodes.add(new EmbeddedNode(name, dir.resolve(name), addresses.get(i), peers, security));
         }
         try {
             for (EmbeddedNode node : nodes) {
@@ -101,6 +125,11 @@ public final class EmbeddedNode implements AutoCloseable {
         return addresses.http;
     }
 
+    /** Returns the cluster's credentials, or null if it runs in plaintext. */
+    public @Nullable LocalSecurity security() {
+        return security;
+    }
+
     @Override
     public void close() {
         node.close();
@@ -122,6 +151,9 @@ public final class EmbeddedNode implements AutoCloseable {
                 addresses.raft));
         if (!peers.isEmpty()) {
             environment.put("NEXUS_PEERS", String.join(",", peers));
+        }
+        if (security != null) {
+            environment.putAll(security.environment(name));
         }
         ConfigLoader.Loaded loaded = ConfigLoader.load(null, environment, "127.0.0.1");
         NodeConfig config = loaded.config();

@@ -46,6 +46,18 @@ public final class LocalCluster {
         this.nodes.addAll(nodes);
     }
 
+    /**
+     * Makes all nodes use TLS and authentication from their next start.
+     *
+     * @param dir the directory for the CA, the certificates and the admin profile; existing ones are kept
+     */
+    public LocalSecurity secure(Path dir) {
+        LocalSecurity security =
+                LocalSecurity.create(dir, nodes.stream().map(NodeProcess::name).toList(), servers());
+        nodes.forEach(node -> node.secure(security));
+        return security;
+    }
+
     public List<NodeProcess> nodes() {
         return List.copyOf(nodes);
     }

@@ -33,6 +33,7 @@ public final class NodeProcess {
     private final Map<String, String> environment;
     private final String grpcAddress;
     private final String httpAddress;
+    private @Nullable LocalSecurity security;
     private @Nullable Process started;
 
     /**
@@ -94,6 +95,16 @@ public final class NodeProcess {
         return environment;
     }
 
+    /** Makes the node use TLS and authentication from its next start. */
+    public void secure(LocalSecurity clusterSecurity) {
+        this.security = clusterSecurity;
+    }
+
+    /** Returns the node's credentials, or null if it runs in plaintext. */
+    public @Nullable LocalSecurity security() {
+        return security;
+    }
+
     public String name() {
         return name;
     }
@@ -128,6 +139,9 @@ public final class NodeProcess {
             builder.environment().keySet().removeIf(key -> key.startsWith("NEXUS_") && !key.equals(COMPILER_VARIABLE));
             if (Runtime.getRuntime().availableProcessors() < MIN_CORES_FOR_C2) {
                 builder.environment().putIfAbsent(COMPILER_VARIABLE, "quick");
+            }
+            if (security != null) {
+                builder.environment().putAll(security.environment(name));
             }
             builder.environment().putAll(environment);
             builder.directory(dir.toFile());

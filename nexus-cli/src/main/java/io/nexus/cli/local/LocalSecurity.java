@@ -1,0 +1,91 @@
+package io.nexus.cli.local;
+
+import io.nexus.api.common.ApiKeys;
+import io.nexus.api.config.ConfigKey;
+import io.nexus.cli.pki.CertificateStore;
+import io.nexus.cli.pki.ClusterDirectory;
+import io.nexus.cli.pki.NodeSpec;
+import io.nexus.cli.profile.Profile;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * The CA, node certificates and admin key of a cluster on this machine, in a directory that {@code nexus cert} accepts.
+ * The nodes take their settings from {@link #environment}, and not from the configuration files in that directory.
+ */
+public final class LocalSecurity {
+    private final Path dir;
+    private final Profile profile;
+
+    private LocalSecurity(Path dir, Profile profile) {
+        this.dir = dir;
+        this.profile = profile;
+    }
+
+    /**
+     * Writes the credentials that the directory does not have yet.
+     *
+     * @param names the nodes' peer ids
+     * @param servers the nodes' gRPC addresses, in the same order; each certificate covers its node's host
+     */
+    public static LocalSecurity create(Path dir, List<String> names, List<String> servers) {
+        List<NodeSpec> nodes = new ArrayList<>();
+        for (int i = 0; i < names.size(); i++) {
+            String server = servers.get(i);
+            nodes.add(NodeSpec.parse(names.get(i) + "=" + server.substring(0, server.lastIndexOf(':'))));
+        }
+        Path absolute = dir.toAbsolutePath();
+        try {
+            new ClusterDirectory(absolute)
+                    .addNodes(
+                            new ClusterDirectory.Request(nodes, List.of(), CertificateStore.DEFAULT_DAYS, null, null));
+            Profile written = Profile.read(profileFile(absolute));
+            Profile profile = new Profile(servers, written.tlsCa(), null, null, written.apiKey());
+            profile.write(profileFile(absolute));
+            return new LocalSecurity(absolute, profile);
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot write the cluster's credentials to " + dir, e);
+        }
+    }
+
+    public Path dir() {
+        return dir;
+    }
+
+    public Path caFile() {
+        return dir.resolve(CertificateStore.CA_FILE);
+    }
+
+    public String adminKey() {
+        return Objects.requireNonNull(profile.apiKey());
+    }
+
+    /** Returns the admin profile, which lists all nodes. */
+    public Profile profile() {
+        return profile;
+    }
+
+    public Path profileFile() {
+        return profileFile(dir);
+    }
+
+    private static Path profileFile(Path dir) {
+        return dir.resolve(CertificateStore.ADMIN).resolve(Profile.FILE_NAME);
+    }
+
+    /** Returns the security settings of a node as environment variables. */
+    public Map<String, String> environment(String name) {
+        Path home = dir.resolve(name);
+        return Map.of(
+                ConfigKey.TLS_CERT.env(), home.resolve("node.crt").toString(),
+                ConfigKey.TLS_KEY.env(), home.resolve("node.key").toString(),
+                ConfigKey.TLS_CA.env(), home.resolve(CertificateStore.CA_FILE).toString(),
+                ConfigKey.TLS_CRL.env(), home.resolve(CertificateStore.CRL_FILE).toString(),
+                ConfigKey.ADMIN_KEY_HASHES.env(), ApiKeys.hash(adminKey()));
+    }
+}
