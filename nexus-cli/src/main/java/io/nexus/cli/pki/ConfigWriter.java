@@ -49,6 +49,7 @@ final class ConfigWriter {
                   data_dir: %s
 
                 # This section also works in another configuration of this node. Its paths are relative to the file.
+                # A running plaintext cluster needs transitional settings with it: see docs/operations/security.md.
                 security:
                   tls_cert: node.crt
                   tls_key: node.key
