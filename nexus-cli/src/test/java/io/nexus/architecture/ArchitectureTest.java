@@ -110,6 +110,8 @@ class ArchitectureTest {
                     "com.google.protobuf..",
                     "com.google.rpc..",
                     "java..",
+                    "javax.net.ssl..",
+                    "javax.security.auth.x500..",
                     "org.jspecify..");
 
     @ArchTest

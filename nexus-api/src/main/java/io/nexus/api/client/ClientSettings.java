@@ -2,6 +2,7 @@ package io.nexus.api.client;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Configuration of a {@link NexusClient}. Immutable. Start with {@link #of} or {@link #only}.
@@ -16,6 +17,7 @@ import java.util.List;
  * @param underWayMax the maximum number of calls in flight; further calls fail immediately with CLIENT_BUSY
  * @param hedgeShare the maximum fraction of reads that are also sent to a second node when the first exceeds the 95th
  *     latency percentile; 0 disables hedging
+ * @param security the TLS settings and credentials
  */
 public record ClientSettings(
         List<String> servers,
@@ -25,7 +27,8 @@ public record ClientSettings(
         boolean learnsNodes,
         int nodesMax,
         int underWayMax,
-        double hedgeShare) {
+        double hedgeShare,
+        ClientSecurity security) {
     private static final Duration MAX_DEFAULT_ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
     private static final int DEFAULT_MAX_NODES = 64;
     private static final int DEFAULT_MAX_IN_FLIGHT = 10_000;
@@ -44,6 +47,29 @@ public record ClientSettings(
         require(nodesMax >= servers.size(), "nodesMax must be at least the number of servers.");
         require(underWayMax > 0, "underWayMax must be positive.");
         require(hedgeShare >= 0 && hedgeShare <= 1, "hedgeShare must be between 0 and 1.");
+        Objects.requireNonNull(security, "security");
+    }
+
+    /** Creates settings for plaintext connections without credentials. */
+    public ClientSettings(
+            List<String> servers,
+            Duration timeout,
+            Duration attemptTimeout,
+            boolean ringAware,
+            boolean learnsNodes,
+            int nodesMax,
+            int underWayMax,
+            double hedgeShare) {
+        this(
+                servers,
+                timeout,
+                attemptTimeout,
+                ringAware,
+                learnsNodes,
+                nodesMax,
+                underWayMax,
+                hedgeShare,
+                ClientSecurity.plaintext());
     }
 
     /**
@@ -79,21 +105,36 @@ public record ClientSettings(
                 0);
     }
 
+    /** Returns a copy that uses the given TLS settings and credentials for every node, including discovered ones. */
+    public ClientSettings withSecurity(ClientSecurity newSecurity) {
+        return new ClientSettings(
+                servers,
+                timeout,
+                attemptTimeout,
+                ringAware,
+                learnsNodes,
+                nodesMax,
+                underWayMax,
+                hedgeShare,
+                newSecurity);
+    }
+
     /** Returns a copy with the given time limit for one attempt. */
     public ClientSettings withAttemptTimeout(Duration limit) {
-        return new ClientSettings(servers, timeout, limit, ringAware, learnsNodes, nodesMax, underWayMax, hedgeShare);
+        return new ClientSettings(
+                servers, timeout, limit, ringAware, learnsNodes, nodesMax, underWayMax, hedgeShare, security);
     }
 
     /** Returns a copy with the given maximum number of calls in flight. */
     public ClientSettings withUnderWayMax(int limit) {
         return new ClientSettings(
-                servers, timeout, attemptTimeout, ringAware, learnsNodes, nodesMax, limit, hedgeShare);
+                servers, timeout, attemptTimeout, ringAware, learnsNodes, nodesMax, limit, hedgeShare, security);
     }
 
     /** Returns a copy that hedges at most the given fraction of reads, from 0 to 1. */
     public ClientSettings withHedgeShare(double share) {
         return new ClientSettings(
-                servers, timeout, attemptTimeout, ringAware, learnsNodes, nodesMax, underWayMax, share);
+                servers, timeout, attemptTimeout, ringAware, learnsNodes, nodesMax, underWayMax, share, security);
     }
 
     /**
@@ -102,7 +143,7 @@ public record ClientSettings(
      */
     public ClientSettings withoutLearningNodes() {
         return new ClientSettings(
-                servers, timeout, attemptTimeout, ringAware, false, nodesMax, underWayMax, hedgeShare);
+                servers, timeout, attemptTimeout, ringAware, false, nodesMax, underWayMax, hedgeShare, security);
     }
 
     /** Returns a timeout that lets a node find a new leader and still leaves time to try two more nodes. */

@@ -97,7 +97,7 @@ public final class NexusClient implements AutoCloseable {
         List<HostAndPort> addresses =
                 settings.servers().stream().map(HostAndPort::parse).toList();
         this.timeout = settings.timeout();
-        this.nodes = new NodeSet(settings.nodesMax());
+        this.nodes = new NodeSet(settings.nodesMax(), settings.security()::newChannelBuilder);
         this.resolver = new HostResolver(addresses, nodes);
         this.caller = new Caller(
                 nodes,

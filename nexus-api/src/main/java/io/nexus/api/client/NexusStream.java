@@ -1,6 +1,7 @@
 package io.nexus.api.client;
 
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
 import io.nexus.api.client.call.CallSpec;
 import io.nexus.api.client.call.CallSpec.PriorAttempt;
@@ -180,7 +181,10 @@ public final class NexusStream implements AutoCloseable {
                     return;
                 }
                 Failure failure = Failure.of(StatusProto.toStatusRuntimeException(reply.getError()), true);
-                if (failure.kind() == Failure.Kind.REJECTED) {
+                if (failure.code() == Status.Code.UNAUTHENTICATED) {
+                    // The stream has the API key from its start, and a unary call has the current one.
+                    continueAsUnary(fallback, null, deadline, callback);
+                } else if (failure.kind() == Failure.Kind.REJECTED) {
                     caller.releasePermit();
                     callback.onFailure(failure);
                 } else {
@@ -190,8 +194,20 @@ public final class NexusStream implements AutoCloseable {
 
             @Override
             public void onFailure(Throwable cause, boolean sent) {
-                link.recordFailure(System.nanoTime() - startNanos);
                 Failure failure = Failure.of(cause, sent);
+                if (failure.concernsCredentials()) {
+                    link.recordAbandoned();
+                    // A node that ends an open stream may have applied the calls that it has not answered.
+                    failure = sent
+                            ? Failure.of(
+                                    Status.UNAVAILABLE
+                                            .withDescription(failure.message())
+                                            .asException(),
+                                    true)
+                            : failure;
+                } else {
+                    link.recordFailure(System.nanoTime() - startNanos);
+                }
                 // A node that rejects the stream may still accept the unary call.
                 boolean countsAsAttempt = failure.kind() != Failure.Kind.REJECTED;
                 continueAsUnary(

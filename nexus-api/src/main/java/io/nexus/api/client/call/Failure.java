@@ -6,7 +6,9 @@ import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
+import io.nexus.api.client.security.HandshakeException;
 import java.time.Duration;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,11 @@ public record Failure(
 
     /** The first attempt may have left the deduplication window, so a retry cannot determine its outcome. */
     public static final String RETRY_EXPIRED = "RETRY_EXPIRED";
+
+    /** The identity exceeded its rate limit. The request had no effect, and the client retries it. */
+    public static final String RATE_LIMITED = "RATE_LIMITED";
+
+    private static final Set<String> ACCESS_DENIED_REASONS = Set.of("UNAUTHENTICATED", "PERMISSION_DENIED");
 
     /** Says whether a failed request had an effect. */
     public enum Kind {
@@ -75,8 +82,23 @@ public record Failure(
         // This text is gRPC's only sign that the peer closed the connection, for example for excessive traffic.
         boolean closedByPeer =
                 !reportedByNode && String.valueOf(status.getDescription()).contains("GOAWAY");
-        Kind kind = kind(closedByPeer ? Status.Code.UNAVAILABLE : status.getCode(), reportedByNode, sent);
+        if (reason.isEmpty() && isAccessDenied(status.getCode().name())) {
+            reason = status.getCode().name(); // A proxy or the supplier of the API key refused the call.
+        }
+        Kind kind = reason.equals(RATE_LIMITED)
+                ? Kind.NOT_DONE
+                : kind(closedByPeer ? Status.Code.UNAVAILABLE : status.getCode(), reportedByNode, sent);
         return new Failure(status.getCode(), kind, reason, field, message(status), retryAfter, reportedByNode, cause);
+    }
+
+    /** Returns true for the reasons with which a node refuses the credentials without looking at the request. */
+    public static boolean isAccessDenied(String reason) {
+        return ACCESS_DENIED_REASONS.contains(reason);
+    }
+
+    /** Returns true if the node refused the credentials or their rate. That says nothing about the node's health. */
+    public boolean concernsCredentials() {
+        return isAccessDenied(reason) || reason.equals(RATE_LIMITED);
     }
 
     static Failure local(Status.Code code, String reason, String message) {
@@ -122,7 +144,10 @@ public record Failure(
     private static String message(Status status) {
         String description = status.getDescription() == null ? status.getCode().name() : status.getDescription();
         Throwable transportError = status.getCause();
-        return transportError == null || transportError.getMessage() == null
+        return transportError == null
+                        || transportError.getMessage() == null
+                        || transportError instanceof HandshakeException
+                        || status.getCode() == Status.Code.UNAUTHENTICATED
                 ? description
                 : "Cannot reach a node: " + transportError.getMessage();
     }

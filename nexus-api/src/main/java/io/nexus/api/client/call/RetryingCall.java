@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.nexus.api.client.call.CallSpec.RetryMode;
 import io.nexus.api.client.call.Failure.Kind;
 import io.nexus.api.client.node.NodeLink;
+import io.nexus.api.client.security.HandshakeException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs one call through its attempts until it succeeds, is rejected or reaches its deadline. Attempts run in rounds:
  * each node is tried once, starting with the leader if it is known, and exponential backoff separates the rounds. An
- * OVERLOADED response ends the round at once, because other nodes would forward to the same leader.
+ * OVERLOADED response ends the round at once, because other nodes would forward to the same leader. So does
+ * RATE_LIMITED, because the client must slow down instead of moving its load to another node.
  *
  * <p>Once one attempt of a write has an unknown outcome, a later attempt that had no effect does not change that: the
  * call's outcome stays unknown.
@@ -210,7 +212,7 @@ final class RetryingCall<Q, R> implements Attempt.Listener<Q, R>, Runnable {
         Failure finalFailure;
         long delayNanos;
         Route route = spec.route();
-        if (route != null && failure.isRetryable()) {
+        if (route != null && failure.isRetryable() && !failure.concernsCredentials()) {
             route.onAttemptFailed();
         }
         synchronized (this) {
@@ -219,7 +221,10 @@ final class RetryingCall<Q, R> implements Attempt.Listener<Q, R>, Runnable {
             if (finished) {
                 return;
             }
-            lastNodeFailure = failure.reportedByNode() ? failure : lastNodeFailure;
+            if (failure.reportedByNode()
+                    || (lastNodeFailure == null && HandshakeException.isCauseOf(failure.cause()))) {
+                lastNodeFailure = failure;
+            }
             possiblyApplied |= failure.kind() == Kind.UNKNOWN;
             if (!inFlight.isEmpty() && failure.isRetryable()) {
                 return; // The other attempt may still succeed.
@@ -247,7 +252,8 @@ final class RetryingCall<Q, R> implements Attempt.Listener<Q, R>, Runnable {
             link.avoid(now, hint);
         }
         retryAfterNanos = retryAfterNanos == 0 ? hint : hint == 0 ? retryAfterNanos : Math.min(retryAfterNanos, hint);
-        boolean overloaded = failure.reason().equals("OVERLOADED");
+        boolean overloaded =
+                failure.reason().equals("OVERLOADED") || failure.reason().equals(Failure.RATE_LIMITED);
         if (!overloaded && caller.nodes().pick(tried, now) != null) {
             return 0;
         }
@@ -269,7 +275,7 @@ final class RetryingCall<Q, R> implements Attempt.Listener<Q, R>, Runnable {
         return timeLeft && allowed ? null : reportedFailure(failure);
     }
 
-    /** Chooses the failure to report and its kind. A node's error is more informative than a local timeout. */
+    /** Chooses the failure to report and its kind. A node's error or a failed handshake is more informative than a local timeout. */
     private Failure reportedFailure(Failure failure) {
         Failure nodeFailure = lastNodeFailure;
         Failure reported = failure.reportedByNode() || nodeFailure == null || failure.kind() != Kind.NOT_DONE
@@ -291,7 +297,12 @@ final class RetryingCall<Q, R> implements Attempt.Listener<Q, R>, Runnable {
         synchronized (this) {
             // An attempt that is in flight when the client closes may still be applied.
             possiblyApplied |= !inFlight.isEmpty();
-            reported = failure.kind() == Kind.REJECTED ? failure : reportedFailure(failure);
+            // A node checks credentials before it looks for a duplicate, so their refusal does not cover earlier
+            // attempts.
+            boolean mayHideWrite = Failure.isAccessDenied(failure.reason()) && spec.retryMode() != RetryMode.READ;
+            reported = failure.kind() == Kind.REJECTED && !(mayHideWrite && possiblyApplied)
+                    ? failure
+                    : reportedFailure(failure);
         }
         if (finish(Attempt::discard)) {
             callback.onFailure(reported);

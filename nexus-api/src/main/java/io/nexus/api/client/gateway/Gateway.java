@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A pool group's id can replace a pool id in every method. Returned allocations name the actual pool.
  *
+ * <p>If the cluster refuses the credentials, a new request is {@link Reply.Refused}. Queued releases stay queued, and the
+ * cache and the kept leases stay as they are, until the credentials work again.
+ *
  * <p>The queue is in memory, so a restart loses it. The cache never serves a lease beyond its expiry.
  *
  * <p>Thread-safe and non-blocking. Futures complete on network threads or the client's timer, so continuations must not

@@ -2,6 +2,7 @@ package io.nexus.api.client.gateway;
 
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.Outcome;
+import io.nexus.api.client.call.Failure;
 import io.nexus.api.client.gateway.RenewalScheduler.DueLease;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.RenewRequest;
@@ -165,7 +166,8 @@ final class LeaseRenewer {
                 .setGeneration(allocation.getGeneration())
                 .build();
         Outcome.of(client.renew(request)).whenComplete((outcome, thrown) -> {
-            boolean responded = outcome instanceof Outcome.Success || outcome instanceof Outcome.Rejected;
+            boolean responded = outcome instanceof Outcome.Success
+                    || (outcome instanceof Outcome.Rejected<?> refusal && !Failure.isAccessDenied(refusal.reason()));
             scheduler.onFinished(holder, responded);
             if (outcome instanceof Outcome.Success<RenewResponse> success) {
                 cache.onAllocated(success.value().getAllocation(), holder.pool());

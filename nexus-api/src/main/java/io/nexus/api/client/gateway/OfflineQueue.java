@@ -179,7 +179,7 @@ final class OfflineQueue {
      */
     private void onOutcome(Entry entry, @Nullable Outcome<List<Allocation>> outcome) {
         boolean done = outcome instanceof Outcome.Success
-                || outcome instanceof Outcome.Rejected
+                || (outcome instanceof Outcome.Rejected<?> rejected && isFinal(entry, rejected))
                 || (outcome instanceof Outcome.Unknown<?> unknown
                         && unknown.reason().equals(Failure.RETRY_EXPIRED));
         synchronized (this) {
@@ -198,6 +198,15 @@ final class OfflineQueue {
             entry.outcome.complete(outcome);
             replay();
         }
+    }
+
+    /**
+     * Returns false if a request must wait for valid credentials. Dropping a release would leak its address, and an
+     * allocate that may have been applied cannot be reported as rejected.
+     */
+    private synchronized boolean isFinal(Entry entry, Outcome.Rejected<?> rejected) {
+        return !Failure.isAccessDenied(rejected.reason())
+                || !(entry.possiblyApplied || entry.pending.original instanceof ReleaseRequest);
     }
 
     private void moveToBack(Holder holder) {

@@ -71,7 +71,7 @@ public final class HostResolver implements AutoCloseable {
                 // A stable sort puts IPv4 first, because a single-stack node usually listens on IPv4.
                 Arrays.sort(addresses, Comparator.comparingInt(address -> address.getAddress().length));
                 for (InetAddress address : addresses) {
-                    nodes.add(new HostAndPort(address.getHostAddress(), name.port()));
+                    nodes.add(new HostAndPort(address.getHostAddress(), name.port()), name);
                 }
             } catch (UnknownHostException e) {
                 error = "The host name " + name.host() + " does not resolve.";

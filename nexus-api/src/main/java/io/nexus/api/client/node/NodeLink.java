@@ -38,11 +38,9 @@ public final class NodeLink {
     private final AtomicLong failures = new AtomicLong();
     private volatile @Nullable String nodeId;
 
-    NodeLink(HostAndPort address) {
+    NodeLink(HostAndPort address, ManagedChannelBuilder<?> builder) {
         this.address = address;
-        this.channel = ManagedChannelBuilder.forAddress(address.host(), address.port())
-                .usePlaintext()
-                .directExecutor()
+        this.channel = builder.directExecutor()
                 .maxInboundMessageSize(MAX_RESPONSE_BYTES)
                 .idleTimeout(IDLE_TIMEOUT_MINUTES, TimeUnit.MINUTES)
                 .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)

@@ -2,6 +2,7 @@ package io.nexus.api.client.node;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +26,13 @@ public final class NodeSet implements AutoCloseable {
 
     private final AtomicLong lastReconnectNanos = new AtomicLong(System.nanoTime() - MIN_RECONNECT_INTERVAL_NANOS);
     private final int maxNodes;
+    private final ChannelFactory channels;
     private final Map<HostAndPort, NodeLink> links = new LinkedHashMap<>();
     private volatile List<NodeLink> all = List.of();
+
+    /** The name that each link verifies in the certificate of its node. */
+    private final Map<NodeLink, HostAndPort> names = new HashMap<>();
+
     private boolean closed;
 
     /**
@@ -34,7 +40,8 @@ public final class NodeSet implements AutoCloseable {
      *
      * @param maxNodes the maximum number of nodes, at least 1
      */
-    public NodeSet(int maxNodes) {
+    public NodeSet(int maxNodes, ChannelFactory channels) {
+        this.channels = channels;
         this.maxNodes = maxNodes;
     }
 
@@ -43,12 +50,25 @@ public final class NodeSet implements AutoCloseable {
      *
      * @return the node's link, or null if the node is new and the set is full or closed
      */
-    public synchronized @Nullable NodeLink add(HostAndPort address) {
+    public @Nullable NodeLink add(HostAndPort address) {
+        return add(address, address);
+    }
+
+    /**
+     * Adds an address that a name resolved to. If the address is unreachable under another name, the new name replaces
+     * that one, because the address may have passed to a node with another certificate.
+     */
+    synchronized @Nullable NodeLink add(HostAndPort address, HostAndPort name) {
         NodeLink known = links.get(address);
+        if (known != null && !closed && known.isUnreachable() && !name.equals(names.get(known))) {
+            remove(known);
+            known = null;
+        }
         if (known != null || closed || (links.size() >= maxNodes && !evictDeadNode())) {
             return known;
         }
-        NodeLink link = new NodeLink(address);
+        NodeLink link = new NodeLink(address, channels.newBuilder(address, name));
+        names.put(link, name);
         links.put(address, link);
         all = List.copyOf(links.values());
         return link;
@@ -63,10 +83,15 @@ public final class NodeSet implements AutoCloseable {
             }
         }
         if (worst != null) {
-            links.remove(worst.address());
-            worst.close();
+            remove(worst);
         }
         return worst != null;
+    }
+
+    private void remove(NodeLink link) {
+        links.remove(link.address());
+        names.remove(link);
+        link.close();
     }
 
     /**

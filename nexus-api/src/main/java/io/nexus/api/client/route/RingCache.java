@@ -39,6 +39,7 @@ public final class RingCache {
     private volatile RingView ring = RingView.UNKNOWN;
     private volatile long lastRefreshNanos;
     private volatile boolean refreshStarted;
+    private volatile long minRefreshIntervalNanos = MIN_REFRESH_INTERVAL_NANOS;
 
     /**
      * Creates an empty cache.
@@ -100,7 +101,7 @@ public final class RingCache {
     /** Fetches the ring in the background, unless a refresh is in flight or began too recently. */
     private void refresh() {
         long now = System.nanoTime();
-        boolean tooSoon = refreshStarted && now - lastRefreshNanos < MIN_REFRESH_INTERVAL_NANOS;
+        boolean tooSoon = refreshStarted && now - lastRefreshNanos < minRefreshIntervalNanos;
         if (tooSoon || !refreshing.compareAndSet(false, true)) {
             return;
         }
@@ -115,6 +116,7 @@ public final class RingCache {
             @Override
             public void onResponse(HashringResponse response, NodeLink responder) {
                 refreshCount.increment();
+                minRefreshIntervalNanos = MIN_REFRESH_INTERVAL_NANOS;
                 ring = RingView.of(response);
                 refreshing.set(false);
                 discoverNodes();
@@ -122,6 +124,9 @@ public final class RingCache {
 
             @Override
             public void onFailure(Failure failure) {
+                // Each refusal of the credentials is a line in the node's audit log.
+                minRefreshIntervalNanos =
+                        Failure.isAccessDenied(failure.reason()) ? maxAgeNanos : MIN_REFRESH_INTERVAL_NANOS;
                 refreshing.set(false); // The next call that needs the ring retries.
             }
         });

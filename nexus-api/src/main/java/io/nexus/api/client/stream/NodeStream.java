@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
+import io.nexus.api.client.call.Failure;
 import io.nexus.api.v1.Call;
 import io.nexus.api.v1.CallBatch;
 import io.nexus.api.v1.Reply;
@@ -138,6 +139,8 @@ public final class NodeStream implements AutoCloseable {
 
         private boolean ended;
 
+        private boolean hasReplied;
+
         void start() {
             synchronized (lock) {
                 if (started) {
@@ -214,13 +217,18 @@ public final class NodeStream implements AutoCloseable {
         @Override
         public void onNext(ReplyBatch batch) {
             List<@Nullable ReplySink> sinks = new ArrayList<>(batch.getRepliesCount());
+            boolean unauthenticated = false;
+            boolean reopen;
             synchronized (lock) {
                 dispatching = true;
+                hasReplied = true;
                 for (Reply reply : batch.getRepliesList()) {
+                    unauthenticated |= reply.getError().getCode() == Status.Code.UNAUTHENTICATED.value();
                     Sent call = awaitingReply.remove(reply.getId());
                     inFlight -= call == null ? 0 : 1;
                     sinks.add(call == null ? null : call.sink);
                 }
+                reopen = unauthenticated && awaitingReply.isEmpty();
             }
             try {
                 for (int i = 0; i < sinks.size(); i++) {
@@ -228,6 +236,10 @@ public final class NodeStream implements AutoCloseable {
                     if (sink != null) {
                         sink.onReply(batch.getReplies(i));
                     }
+                }
+                if (reopen) { // The next call opens a stream with the current credentials.
+                    end(Status.UNAUTHENTICATED.asRuntimeException());
+                    cancelStream();
                 }
             } finally {
                 synchronized (lock) {
@@ -277,19 +289,21 @@ public final class NodeStream implements AutoCloseable {
         private void end(Throwable cause) {
             List<Sent> sent;
             List<Pending> unsent;
+            boolean neverAccepted;
             synchronized (lock) {
                 if (ended) {
                     return;
                 }
                 ended = true;
                 connection = connection == this ? null : connection;
+                neverAccepted = !hasReplied && Failure.of(cause, true).concernsCredentials();
                 sent = List.copyOf(awaitingReply.values());
                 unsent = List.copyOf(sendQueue);
                 awaitingReply.clear();
                 sendQueue.clear();
                 inFlight -= sent.size() + unsent.size();
             }
-            sent.forEach(call -> call.sink.onFailure(cause, true));
+            sent.forEach(call -> call.sink.onFailure(cause, !neverAccepted));
             unsent.forEach(pending -> pending.sink.onFailure(cause, false));
         }
     }

@@ -10,7 +10,7 @@ public interface ReplySink {
     /**
      * Reports that the stream ended or the call timed out before a reply arrived.
      *
-     * @param sent false if the call was never sent and so had no effect
+     * @param sent false if the call had no effect, because it was never sent or the node refused to open the stream
      */
     void onFailure(Throwable cause, boolean sent);
 }

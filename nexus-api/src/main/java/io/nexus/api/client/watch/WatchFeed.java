@@ -7,6 +7,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.nexus.api.client.call.CallHandle;
 import io.nexus.api.client.call.Caller;
+import io.nexus.api.client.call.Failure;
 import io.nexus.api.client.node.NodeLink;
 import io.nexus.api.client.node.NodeSet;
 import io.nexus.api.v1.Change;
@@ -15,6 +16,7 @@ import io.nexus.api.v1.Resync;
 import io.nexus.api.v1.WatchRequest;
 import io.nexus.api.v1.WatchResponse;
 import io.nexus.api.v1.WatchServiceGrpc;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -26,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * A long-lived watch, obtained from {@code NexusClient.watch}. It delivers a snapshot and then changes to a
  * {@link WatchListener}. If a node ends the stream, stops responding or cannot resume, the watch continues on another
  * node, following the protocol in {@code watch.proto}. After trying every known node, it backs off exponentially. It
- * also moves from a stale node to a fresher one.
+ * also moves from a stale node to a fresher one. If a node refuses the credentials, the watch tries again after five to
+ * ten seconds, because they can be replaced while the client runs.
  *
  * <p>Thread-safe and non-blocking. The listener is called without a lock and never concurrently. Events from an
  * abandoned stream are dropped.
@@ -46,6 +49,8 @@ public final class WatchFeed implements AutoCloseable {
      * all request a snapshot together.
      */
     private static final long RESTART_JITTER_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final long ACCESS_DENIED_DELAY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final NodeSet nodes;
     private final Caller caller;
@@ -121,6 +126,17 @@ public final class WatchFeed implements AutoCloseable {
         endStream(stream, reason, () -> {
             listener.interrupted(reason);
             connect();
+        });
+    }
+
+    /** Ends the stream, notifies the listener and waits before it tries any node again. */
+    private void pause(WatchStream stream, Failure refusal) {
+        Duration retryAfter = refusal.retryAfter();
+        long nanos =
+                retryAfter == null ? ACCESS_DENIED_DELAY_NANOS : Math.max(retryAfter.toNanos(), caller.backoffNanos(1));
+        endStream(stream, refusal.message(), () -> {
+            listener.interrupted(refusal.message());
+            caller.schedule(this::connect, ThreadLocalRandom.current().nextLong(nanos, 2 * nanos));
         });
     }
 
@@ -336,6 +352,11 @@ public final class WatchFeed implements AutoCloseable {
 
         @Override
         public void onError(Throwable thrown) {
+            Failure failure = Failure.of(thrown, true);
+            if (failure.concernsCredentials()) {
+                pause(this, failure);
+                return;
+            }
             Status status = Status.fromThrowable(thrown);
             if (status.getCode() == Status.Code.UNAVAILABLE) {
                 link.avoid(System.nanoTime(), MIN_HEALTHY_STREAM_NANOS);

@@ -3,6 +3,7 @@ package io.nexus.api.client.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nexus.api.client.ClientSecurity;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -15,7 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class NodeSetTest {
     private static final long SECOND = 1_000_000_000L;
 
-    private final NodeSet nodes = new NodeSet(3);
+    private final NodeSet nodes =
+            new NodeSet(3, (address, name) -> ClientSecurity.plaintext().newChannelBuilder(address.toString()));
 
     @AfterEach
     void close() {
