@@ -161,6 +161,8 @@
             <forkCount>${surefire.forks}</forkCount>
             <argLine>-Xmx${surefire.heap} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true</argLine>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <!-- A developer's own profile and API key must not reach the tests. -->
+            <environmentVariables><NEXUS_PROFILE>/dev/null</NEXUS_PROFILE><NEXUS_API_KEY/></environmentVariables>
             <excludesFile>${skipped.tests}</excludesFile>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>

@@ -2,6 +2,9 @@ package io.nexus.cli;
 
 import io.nexus.api.client.NexusClientException;
 import io.nexus.api.client.call.Failure;
+import io.nexus.api.client.security.HandshakeException;
+import io.nexus.api.common.ApiKeys;
+import io.nexus.cli.command.option.ConnectionOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Version;
@@ -11,6 +14,7 @@ import java.io.FileOutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -42,10 +46,11 @@ public final class NexusCommand {
     public static CommandLine commandLine() {
         CommandLine commandLine = new CommandLine(new NexusCommand());
         Subcommands.addTo(commandLine);
-        commandLine.setExecutionExceptionHandler((failure, command, parsed) -> report(failure, command.getErr()));
+        commandLine.setExecutionExceptionHandler((failure, command, parsed) -> report(failure, command));
         commandLine.setParameterExceptionHandler((failure, arguments) -> {
             CommandLine command = failure.getCommandLine();
-            command.getErr().println(Colors.detect().red("error: ") + failure.getMessage());
+            command.getErr()
+                    .println(Colors.detect().red("error: ") + ApiKeys.redact(String.valueOf(failure.getMessage())));
             CommandLine.UnmatchedArgumentException.printSuggestions(failure, command.getErr());
             command.getErr().println("Run `" + command.getCommandSpec().qualifiedName() + " --help` for usage.");
             command.getErr().flush();
@@ -71,12 +76,13 @@ public final class NexusCommand {
         }
     }
 
-    private static int report(Exception failure, PrintWriter err) {
+    private static int report(Exception failure, CommandLine command) {
+        PrintWriter err = command.getErr();
         if (failure instanceof NexusClientException clientError) {
             ExitCode code = ExitCode.of(clientError);
             String reason = clientError.reason().isEmpty() ? "" : " [" + clientError.reason() + "]";
             err.println(Colors.detect().red("error: ") + clientError.getMessage() + reason);
-            String next = nextStep(code, clientError);
+            String next = securityAdvice(code, failure, command).orElseGet(() -> nextStep(code, clientError));
             if (!next.isEmpty()) {
                 err.println(next);
             }
@@ -85,6 +91,7 @@ public final class NexusCommand {
         }
         if (failure instanceof CommandException commandError) {
             err.println(Colors.detect().red("error: ") + commandError.getMessage());
+            securityAdvice(commandError.code(), failure, command).ifPresent(err::println);
             err.flush();
             return commandError.code().code();
         }
@@ -94,13 +101,30 @@ public final class NexusCommand {
         return ExitCode.FAILED.code();
     }
 
+    /** Says what the command sent and how to send something else, if the handshake or the credentials failed. */
+    private static Optional<String> securityAdvice(ExitCode code, Exception failure, CommandLine command) {
+        if (code != ExitCode.DENIED && !(code == ExitCode.UNAVAILABLE && HandshakeException.isCauseOf(failure))) {
+            return Optional.empty();
+        }
+        String advice = code == ExitCode.DENIED
+                ? "Pass credentials with --profile FILE, --api-key-file FILE, $NEXUS_API_KEY, or --tls-cert FILE and --tls-key FILE."
+                : "Set up TLS with --profile FILE or --tls-ca FILE. For plaintext, pass no credentials and --profile /dev/null.";
+        return command.getMixins().values().stream()
+                .filter(ConnectionOptions.class::isInstance)
+                .flatMap(options -> ((ConnectionOptions) options).describeSecurity().stream())
+                .map(used -> "This command used " + used + "." + System.lineSeparator() + advice)
+                .findFirst();
+    }
+
     private static String nextStep(ExitCode code, NexusClientException clientError) {
         return switch (code) {
             case UNAVAILABLE ->
-                clientError.reason().isEmpty()
-                        ? "Check that a node is running at that address. Start one with `nexus serve`, or name other"
-                                + " nodes with --server HOST:PORT,HOST:PORT."
-                        : "Run `nexus status` for details.";
+                clientError.reason().equals(Failure.RATE_LIMITED)
+                        ? "Retry later, or raise --timeout."
+                        : clientError.reason().isEmpty()
+                                ? "Check that a node is running at that address. Start one with `nexus serve`, or name other"
+                                        + " nodes with --server HOST:PORT,HOST:PORT."
+                                : "Run `nexus status` for details.";
             case UNKNOWN ->
                 clientError.requestId().isEmpty() || clientError.reason().equals(Failure.RETRY_EXPIRED)
                         ? "The request may have been applied. Check the current state before you run the command again."

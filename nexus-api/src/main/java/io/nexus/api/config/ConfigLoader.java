@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,9 @@ public final class ConfigLoader {
     public static final String CONFIG_ENV = "NEXUS_CONFIG";
 
     private static final String ENV_PREFIX = "NEXUS_";
+
+    /** The variables of the command line, which are not configuration keys. */
+    private static final Set<String> OTHER_VARIABLES = Set.of(CONFIG_ENV, "NEXUS_API_KEY", "NEXUS_PROFILE");
 
     private final Map<ConfigKey, Object> values = new EnumMap<>(ConfigKey.class);
     private final Map<ConfigKey, Setting> settings = new EnumMap<>(ConfigKey.class);
@@ -220,7 +224,7 @@ public final class ConfigLoader {
         List<String> warnings = new ArrayList<>();
         environment.keySet().stream().sorted().forEach(name -> {
             String suffix = name.startsWith(ENV_PREFIX) ? name.substring(ENV_PREFIX.length()) : "";
-            if (!suffix.isEmpty() && !name.equals(CONFIG_ENV) && !known.contains(suffix)) {
+            if (!suffix.isEmpty() && !OTHER_VARIABLES.contains(name) && !known.contains(suffix)) {
                 String suggestion = SpellingSuggester.suggest(suffix, known);
                 if (suggestion != null) {
                     warnings.add(name + " is not a Nexus setting. Did you mean " + ENV_PREFIX + suggestion + "?");

@@ -2,6 +2,7 @@ package io.nexus.cli.backup;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.nexus.api.client.call.Failure;
 import io.nexus.api.client.call.RetryFields;
 import io.nexus.api.v1.RestoreServiceGrpc.RestoreServiceBlockingStub;
 import java.util.UUID;
@@ -24,7 +25,7 @@ record RestoreTarget(RestoreServiceBlockingStub node, long origin, long backup) 
     private static final int CALL_TIMEOUT_SECONDS = 30;
 
     /**
-     * Makes a call, and retries it for up to a minute while the cluster is unavailable. Other failures are thrown at
+     * Makes a call, and retries it for up to a minute while the cluster is unavailable or limits the rate. Other failures are thrown at
      * once.
      */
     <R> R call(Function<RestoreServiceBlockingStub, R> call) {
@@ -34,7 +35,8 @@ record RestoreTarget(RestoreServiceBlockingStub node, long origin, long backup) 
                 return call.apply(node.withDeadlineAfter(CALL_TIMEOUT_SECONDS, TimeUnit.SECONDS));
             } catch (StatusRuntimeException e) {
                 Status.Code code = e.getStatus().getCode();
-                boolean isTransient = code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED;
+                boolean isTransient =
+                        code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED || isRateLimited(e);
                 if (!isTransient || System.nanoTime() - deadlineNanos > 0) {
                     throw e;
                 }
@@ -61,8 +63,12 @@ record RestoreTarget(RestoreServiceBlockingStub node, long origin, long backup) 
     /** Returns whether the failure is a rejection that a retry would not change. */
     static boolean isRejection(StatusRuntimeException failure) {
         return switch (failure.getStatus().getCode()) {
-            case ALREADY_EXISTS, FAILED_PRECONDITION, INVALID_ARGUMENT, RESOURCE_EXHAUSTED -> true;
+            case ALREADY_EXISTS, FAILED_PRECONDITION, INVALID_ARGUMENT, RESOURCE_EXHAUSTED -> !isRateLimited(failure);
             default -> false;
         };
+    }
+
+    private static boolean isRateLimited(StatusRuntimeException failure) {
+        return Failure.of(failure, true).reason().equals(Failure.RATE_LIMITED);
     }
 }

@@ -13,7 +13,8 @@ public enum ExitCode {
     UNAVAILABLE(5, "no node could serve the request; retry later"),
     UNKNOWN(6, "outcome unknown; retry with the printed --request-id"),
     STORAGE(7, "serve: the node stopped after a storage failure"),
-    VIOLATED(8, "verify: an invariant is violated");
+    VIOLATED(8, "verify: an invariant is violated"),
+    DENIED(9, "credentials are missing or invalid, or do not permit the request");
 
     private final int code;
     private final String meaning;
@@ -35,17 +36,15 @@ public enum ExitCode {
         if (failure.kind() == Failure.Kind.UNKNOWN) {
             return UNKNOWN;
         }
+        if (failure.reason().equals(Failure.RATE_LIMITED)) {
+            return UNAVAILABLE;
+        }
         return switch (failure.code()) {
             case OK -> OK;
             case INVALID_ARGUMENT -> USAGE;
             case NOT_FOUND -> NOT_FOUND;
-            case ALREADY_EXISTS,
-                    FAILED_PRECONDITION,
-                    RESOURCE_EXHAUSTED,
-                    ABORTED,
-                    OUT_OF_RANGE,
-                    PERMISSION_DENIED,
-                    UNAUTHENTICATED -> REFUSED;
+            case ALREADY_EXISTS, FAILED_PRECONDITION, RESOURCE_EXHAUSTED, ABORTED, OUT_OF_RANGE -> REFUSED;
+            case PERMISSION_DENIED, UNAUTHENTICATED -> DENIED;
             case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED -> UNAVAILABLE;
             case INTERNAL, UNKNOWN, UNIMPLEMENTED, DATA_LOSS -> FAILED;
         };

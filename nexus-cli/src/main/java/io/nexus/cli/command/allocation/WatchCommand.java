@@ -3,6 +3,7 @@ package io.nexus.cli.command.allocation;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.nexus.api.client.call.Failure;
 import io.nexus.api.v1.AddressConflict;
 import io.nexus.api.v1.Change;
 import io.nexus.api.v1.KeyValue;
@@ -86,8 +87,8 @@ public final class WatchCommand implements Callable<Integer> {
         resumeToken = since;
         int node = 0;
         while (printed < count) {
-            String address = server.servers.get(node++ % server.servers.size());
-            ManagedChannel channel = NodeChannel.open(address);
+            String address = server.servers().get(node++ % server.servers().size());
+            ManagedChannel channel = NodeChannel.open(address, server.security());
             try {
                 follow(channel);
             } catch (StatusRuntimeException e) {
@@ -130,20 +131,22 @@ public final class WatchCommand implements Callable<Integer> {
     private void pauseOrFail(StatusRuntimeException failure) {
         Status status = failure.getStatus();
         failures++;
-        boolean isTransient = status.getCode() == Status.Code.UNAVAILABLE;
-        if (!isTransient || failures > 2 * server.servers.size() + server.timeoutSeconds) {
+        boolean isTransient = status.getCode() == Status.Code.UNAVAILABLE
+                || Failure.of(failure, true).reason().equals(Failure.RATE_LIMITED);
+        if (!isTransient || failures > 2 * server.servers().size() + server.timeoutSeconds) {
             ExitCode code = status.getCode() == Status.Code.INVALID_ARGUMENT
                     ? ExitCode.USAGE
                     : isTransient ? ExitCode.UNAVAILABLE : ExitCode.FAILED;
-            String description = status.getDescription();
+            CommandException reported = CommandException.of(failure, code);
             throw new CommandException(
-                    code,
-                    (description == null ? status.getCode().name() : description)
+                    reported.code(),
+                    reported.getMessage()
                             + (resumeToken.isEmpty()
                                     ? ""
-                                    : System.lineSeparator() + "To resume, add --since " + resumeToken));
+                                    : System.lineSeparator() + "To resume, add --since " + resumeToken),
+                    failure);
         }
-        if (failures % server.servers.size() == 0) {
+        if (failures % server.servers().size() == 0) {
             LockSupport.parkNanos(RETRY_DELAY_NANOS);
         }
     }

@@ -205,7 +205,7 @@ public final class BenchCommand implements Callable<Integer> {
     private BenchReport measure(Workloads chosen, WorkloadPlan plan, ProgressLine progress)
             throws InterruptedException {
         if (cluster == 0) {
-            return new BenchRun(chosen, plan, server.servers, connections, keep, true).run(progress, null);
+            return new BenchRun(chosen, plan, server.servers(), connections, keep, true).run(progress, null);
         }
         progress.step("start " + Plurals.count(cluster, "node"));
         try (BenchCluster started = BenchCluster.start(

@@ -6,6 +6,7 @@ import io.nexus.api.v1.NodeStatus;
 import io.nexus.api.v1.StatusResponse;
 import io.nexus.cli.command.option.NodeNames;
 import io.nexus.cli.command.option.ServerOptions;
+import io.nexus.cli.common.ExitCode;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -35,6 +36,9 @@ public final class MembershipWait {
                     return true;
                 }
             } catch (NexusClientException e) {
+                if (ExitCode.of(e) == ExitCode.DENIED) {
+                    throw e;
+                }
                 printNewLines(List.of("No response: " + e.getMessage())); // The polled node may be the one that leaves.
             }
             if (System.nanoTime() - deadlineNanos >= 0) {

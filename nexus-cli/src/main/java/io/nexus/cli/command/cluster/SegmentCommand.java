@@ -96,7 +96,7 @@ public final class SegmentCommand {
          */
         private void recover() {
             ManagedChannel channel = NodeChannel.open(
-                    server.servers,
+                    server,
                     node -> ClusterServiceGrpc.newBlockingStub(node)
                             .withDeadlineAfter(server.timeoutMillis(), TimeUnit.MILLISECONDS)
                             .status(StatusRequest.getDefaultInstance()));
@@ -126,9 +126,7 @@ public final class SegmentCommand {
                 case DEADLINE_EXCEEDED -> ExitCode.UNKNOWN;
                 default -> ExitCode.FAILED;
             };
-            String description = e.getStatus().getDescription();
-            return new CommandException(
-                    code, description == null ? e.getStatus().toString() : description);
+            return CommandException.of(e, code);
         }
 
         private void print(RecoverEvent event) {

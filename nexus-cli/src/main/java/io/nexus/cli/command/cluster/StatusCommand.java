@@ -61,7 +61,7 @@ public final class StatusCommand implements Callable<Integer> {
         return status.getReady() ? ExitCode.OK.code() : ExitCode.UNAVAILABLE.code();
     }
 
-    /** Prints one refresh of {@code --watch}. A failed call is reported, and the watch continues. */
+    /** Prints one refresh of {@code --watch}. The watch continues after a failed call, unless access is denied. */
     private void refresh() {
         try {
             StatusResponse status = server.call(client -> client.status());
@@ -72,6 +72,9 @@ public final class StatusCommand implements Callable<Integer> {
             server.print(Colors.detect().on() ? CLEAR_SCREEN : "");
             print(status);
         } catch (NexusClientException e) {
+            if (ExitCode.of(e) == ExitCode.DENIED) {
+                throw e;
+            }
             server.print("No response: " + e.getMessage());
         }
     }
@@ -85,7 +88,7 @@ public final class StatusCommand implements Callable<Integer> {
                     return status;
                 }
             } catch (NexusClientException e) {
-                if (System.nanoTime() >= deadline) {
+                if (System.nanoTime() >= deadline || ExitCode.of(e) == ExitCode.DENIED) {
                     throw e;
                 }
             }

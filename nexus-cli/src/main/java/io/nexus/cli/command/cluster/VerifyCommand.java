@@ -81,8 +81,8 @@ public final class VerifyCommand implements Callable<Integer> {
     /** Runs the audit through the first node that is available. */
     private VerifyReport runAudit() {
         StatusRuntimeException last = null;
-        for (String address : server.servers) {
-            ManagedChannel channel = NodeChannel.open(address);
+        for (String address : server.servers()) {
+            ManagedChannel channel = NodeChannel.open(address, server.security());
             try {
                 return follow(channel);
             } catch (StatusRuntimeException e) {
@@ -94,7 +94,7 @@ public final class VerifyCommand implements Callable<Integer> {
                 channel.shutdownNow();
             }
         }
-        throw failure(Objects.requireNonNull(last).getStatus());
+        throw failure(Objects.requireNonNull(last));
     }
 
     private VerifyReport follow(ManagedChannel channel) {
@@ -126,14 +126,13 @@ public final class VerifyCommand implements Callable<Integer> {
         }
     }
 
-    private static CommandException failure(Status status) {
-        ExitCode code = switch (status.getCode()) {
+    private static CommandException failure(StatusRuntimeException failure) {
+        ExitCode code = switch (failure.getStatus().getCode()) {
             case UNAVAILABLE, DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED -> ExitCode.UNAVAILABLE;
             case INVALID_ARGUMENT -> ExitCode.USAGE;
             default -> ExitCode.FAILED;
         };
-        String description = status.getDescription();
-        return new CommandException(code, description == null ? status.getCode().name() : description);
+        return CommandException.of(failure, code);
     }
 
     private void print(VerifyReport report) {

@@ -148,7 +148,7 @@ public final class BackupCommand implements Callable<Integer> {
     static <T> T withNode(ServerOptions server, NodeTask<T> work) throws IOException {
         return translateErrors(() -> {
             ManagedChannel channel = NodeChannel.open(
-                    server.servers,
+                    server,
                     node -> BackupServiceGrpc.newBlockingStub(node)
                             .withDeadlineAfter(server.timeoutMillis(), TimeUnit.MILLISECONDS)
                             .describeBackup(DescribeBackupRequest.getDefaultInstance()));
@@ -179,8 +179,7 @@ public final class BackupCommand implements Callable<Integer> {
                 case DEADLINE_EXCEEDED -> ExitCode.UNKNOWN;
                 default -> ExitCode.FAILED;
             };
-            String description = e.getStatus().getDescription();
-            throw new CommandException(code, description == null ? e.getStatus().toString() : description);
+            throw CommandException.of(e, code);
         }
     }
 }

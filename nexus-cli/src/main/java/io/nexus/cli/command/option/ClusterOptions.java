@@ -18,7 +18,8 @@ public final class ClusterOptions extends ConnectionOptions {
 
     /** Creates a client that discovers the other nodes and the leader of each pool. The caller closes it. */
     public NexusClient client() {
-        return new NexusClient(ClientSettings.of(servers, Duration.ofMillis(millis(timeoutSeconds))));
+        return new NexusClient(ClientSettings.of(servers(), Duration.ofMillis(millis(timeoutSeconds)))
+                .withSecurity(security()));
     }
 
     /** Flushes standard output, and throws if any write to it failed, for example on a full disk. */

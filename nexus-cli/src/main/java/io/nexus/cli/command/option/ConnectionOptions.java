@@ -1,32 +1,69 @@
 package io.nexus.cli.command.option;
 
+import io.nexus.api.client.ClientSecurity;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.Colors;
 import io.nexus.cli.output.Table;
+import io.nexus.cli.profile.Connection;
+import io.nexus.cli.profile.ConnectionResolver;
+import io.nexus.cli.profile.SecurityOptions;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The {@code --server} option and the output streams of every command that calls a cluster. */
+/** The addresses, the credentials and the output streams of every command that calls a cluster. */
 public abstract class ConnectionOptions {
     @Option(
             names = {"-s", "--server"},
             split = ",",
             converter = NodeAddressConverter.class,
             paramLabel = "HOST:PORT",
-            defaultValue = "${env:NEXUS_SERVER:-127.0.0.1:9000}",
-            description = "gRPC addresses of one or more nodes, tried in order. Default: $NEXUS_SERVER or"
-                    + " 127.0.0.1:9000.")
-    public List<String> servers = List.of();
+            defaultValue = "${env:NEXUS_SERVER}",
+            description = "gRPC addresses of one or more nodes, tried in order. Default: $NEXUS_SERVER, the"
+                    + " profile's servers, or 127.0.0.1:9000.")
+    List<String> serverOption = List.of();
+
+    @ArgGroup(validate = false, heading = "%nTLS and credentials:%n")
+    SecurityOptions securityOptions = new SecurityOptions();
+
+    private @Nullable Connection connection;
 
     @Spec(Spec.Target.MIXEE)
     @Nullable
     CommandSpec spec;
+
+    public List<String> servers() {
+        return connection().servers();
+    }
+
+    public ClientSecurity security() {
+        return connection().security();
+    }
+
+    /** Describes the security settings that the command has used, or returns empty if it has not connected. */
+    public Optional<String> describeSecurity() {
+        return Optional.ofNullable(connection).map(Connection::description);
+    }
+
+    /** Reads the profile on first use, so that a command that starts its own cluster never does. */
+    private Connection connection() {
+        if (connection == null) {
+            connection = new ConnectionResolver(securityOptions, System.getenv(), this::warn).resolve(serverOption);
+        }
+        return connection;
+    }
+
+    private void warn(String warning) {
+        err().println("warning: " + warning);
+        err().flush();
+    }
 
     /** Validates the value of {@code --timeout} and converts it to milliseconds. */
     static long millis(double timeoutSeconds) {

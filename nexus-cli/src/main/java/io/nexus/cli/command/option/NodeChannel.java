@@ -1,10 +1,9 @@
 package io.nexus.cli.command.option;
 
 import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import java.util.List;
+import io.nexus.api.client.ClientSecurity;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -21,9 +20,8 @@ public final class NodeChannel {
 
     private NodeChannel() {}
 
-    public static ManagedChannel open(String address) {
-        return ManagedChannelBuilder.forTarget("dns:///" + address)
-                .usePlaintext()
+    public static ManagedChannel open(String address, ClientSecurity security) {
+        return security.newChannelBuilder(address)
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
@@ -35,10 +33,10 @@ public final class NodeChannel {
      *
      * @param probe probes a node; it must be read-only and have a deadline
      */
-    public static ManagedChannel open(List<String> addresses, Consumer<ManagedChannel> probe) {
+    public static ManagedChannel open(ConnectionOptions options, Consumer<ManagedChannel> probe) {
         StatusRuntimeException last = null;
-        for (String address : addresses) {
-            ManagedChannel channel = open(address);
+        for (String address : options.servers()) {
+            ManagedChannel channel = open(address, options.security());
             try {
                 probe.accept(channel);
                 return channel;

@@ -1,6 +1,7 @@
 package io.nexus.cli.command.option;
 
 import com.google.protobuf.Message;
+import io.nexus.api.client.ClientSettings;
 import io.nexus.api.client.NexusClient;
 import io.nexus.cli.common.Responses;
 import io.nexus.cli.output.JsonOutput;
@@ -33,7 +34,7 @@ public final class ServerOptions extends ConnectionOptions {
 
     /** Makes one call and waits for its response. A failed call throws the client's exception. */
     public <R> R call(Function<NexusClient, CompletableFuture<R>> request) {
-        return call(servers, request);
+        return call(servers(), request);
     }
 
     /** Makes the call to the given nodes instead of those of {@code --server}. */
@@ -45,13 +46,14 @@ public final class ServerOptions extends ConnectionOptions {
 
     /** Fetches the node names. This costs an extra call, so JSON output does not use it. */
     public NodeNames names() {
-        try (NexusClient client = client(servers)) {
+        try (NexusClient client = client(servers())) {
             return NodeNames.fetch(client);
         }
     }
 
     private NexusClient client(List<String> nodes) {
-        return new NexusClient(nodes, Duration.ofMillis(timeoutMillis()));
+        return new NexusClient(
+                ClientSettings.only(nodes, Duration.ofMillis(timeoutMillis())).withSecurity(security()));
     }
 
     public long timeoutMillis() {
