@@ -1,5 +1,6 @@
 package io.nexus.cli.local;
 
+import io.nexus.api.client.ClientSettings;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.v1.SegmentStatus;
 import io.nexus.api.v1.StatusResponse;
@@ -132,7 +133,9 @@ public final class LocalCluster {
     }
 
     public static StatusResponse status(NodeProcess node) {
-        try (NexusClient client = new NexusClient(List.of(node.grpcAddress()), Duration.ofSeconds(2))) {
+        ClientSettings settings = ClientSettings.only(List.of(node.grpcAddress()), Duration.ofSeconds(2))
+                .withSecurity(node.clientSecurity());
+        try (NexusClient client = new NexusClient(settings)) {
             return client.status().join();
         }
     }

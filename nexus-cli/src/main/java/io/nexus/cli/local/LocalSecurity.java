@@ -1,5 +1,6 @@
 package io.nexus.cli.local;
 
+import io.nexus.api.client.ClientSecurity;
 import io.nexus.api.common.ApiKeys;
 import io.nexus.api.config.ConfigKey;
 import io.nexus.cli.pki.CertificateStore;
@@ -63,6 +64,11 @@ public final class LocalSecurity {
 
     public String adminKey() {
         return Objects.requireNonNull(profile.apiKey());
+    }
+
+    /** Returns the settings with which a client connects as the admin. */
+    public ClientSecurity clientSecurity() {
+        return ClientSecurity.tls(caFile()).withApiKey(adminKey());
     }
 
     /** Returns the admin profile, which lists all nodes. */

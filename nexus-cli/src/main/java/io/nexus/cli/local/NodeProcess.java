@@ -1,5 +1,6 @@
 package io.nexus.cli.local;
 
+import io.nexus.api.client.ClientSecurity;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import java.io.IOException;
@@ -103,6 +104,11 @@ public final class NodeProcess {
     /** Returns the node's credentials, or null if it runs in plaintext. */
     public @Nullable LocalSecurity security() {
         return security;
+    }
+
+    /** Returns the settings with which a client connects to this node with all permissions. */
+    public ClientSecurity clientSecurity() {
+        return security == null ? ClientSecurity.plaintext() : security.clientSecurity();
     }
 
     public String name() {
