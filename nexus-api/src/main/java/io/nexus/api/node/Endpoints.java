@@ -142,7 +142,7 @@ final class Endpoints implements AutoCloseable {
                 base.setup().self(base.identity().nodeId()));
         RecordService records = new RecordService(base.records(), recordThreads, gate::isOpen);
         ClusterGauges.register(base.meters(), cluster, base.pools(), base.store());
-        GrpcServer.Settings settings = base.setup().grpc();
+        GrpcServer.Settings settings = base.setup().grpc(base.tls());
         streams = new StreamEndpoint(
                 allocations,
                 lookups,
@@ -189,8 +189,9 @@ final class Endpoints implements AutoCloseable {
                 base.audits());
         this.watches = base.watches();
         this.grpc = new GrpcServer(settings, services, access, base.meters());
+        grpc.reportReadiness(readiness::ready);
         this.http = new HttpServer(
-                base.setup().http(),
+                base.setup().http(base.tls()),
                 new HttpServer.Services(
                         allocations,
                         lookups,

@@ -11,12 +11,14 @@ import io.nexus.api.cluster.placement.PlacementSettings;
 import io.nexus.api.config.HostPort;
 import io.nexus.api.config.NodeConfig;
 import io.nexus.api.replication.records.RecordSettings;
+import io.nexus.api.tls.NodeTls;
 import io.nexus.api.transport.grpc.GrpcServer;
 import io.nexus.api.transport.http.HttpServer;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.storage.StoreOptions;
 import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
 
 /** Derives the settings of each component from the node's configuration. It has no side effects. */
 record NodeSetup(NodeConfig config, String machineName) {
@@ -100,20 +102,22 @@ record NodeSetup(NodeConfig config, String machineName) {
         return config.cluster().raftAddr();
     }
 
-    GrpcServer.Settings grpc() {
+    GrpcServer.Settings grpc(@Nullable NodeTls tls) {
         return new GrpcServer.Settings(
                 listen(config.api().grpcAddr()),
                 config.limits().grpcCalls(),
                 config.limits().requestTimeout(),
-                config.limits().requestTimeoutMax());
+                config.limits().requestTimeoutMax(),
+                tls);
     }
 
-    HttpServer.Settings http() {
+    HttpServer.Settings http(@Nullable NodeTls tls) {
         return new HttpServer.Settings(
                 listen(config.api().httpAddr()),
                 config.limits().httpThreads(),
                 config.limits().httpConnections(),
-                config.limits().requestTimeout());
+                config.limits().requestTimeout(),
+                tls);
     }
 
     int maxWatchers() {

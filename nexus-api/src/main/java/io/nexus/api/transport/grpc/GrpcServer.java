@@ -5,17 +5,24 @@ import io.grpc.Server;
 import io.grpc.ServerInterceptors;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.protobuf.services.HealthStatusManager;
+import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.nexus.api.access.AccessControl;
 import io.nexus.api.access.AccessRules;
 import io.nexus.api.metrics.Meters;
+import io.nexus.api.tls.GrpcTls;
+import io.nexus.api.tls.HandshakeFailures;
+import io.nexus.api.tls.NodeTls;
+import io.nexus.api.tls.TlsSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +32,9 @@ import org.jspecify.annotations.Nullable;
 public final class GrpcServer implements AutoCloseable {
     private static final int MESSAGE_BYTES_MAX = 64 << 10;
     private static final int METADATA_BYTES_MAX = 8 << 10;
-    private static final long HANDSHAKE_TIMEOUT_SECONDS = 5;
-    private static final long KEEPALIVE_PERMIT_SECONDS = 30;
+    /** Half of the usual ping interval of 10 s, so that a ping that follows a delayed one is not too early. */
+    private static final long KEEPALIVE_PERMIT_SECONDS = 5;
+
     private static final long KEEPALIVE_SECONDS = 60;
     private static final long KEEPALIVE_TIMEOUT_SECONDS = 10;
     private static final long IDLE_TIMEOUT_MINUTES = 5;
@@ -44,6 +52,7 @@ public final class GrpcServer implements AutoCloseable {
     private final AccessControl access;
     private final Meters meters;
     private final HealthStatusManager health = new HealthStatusManager();
+    private final ReadyHealth readyHealth = new ReadyHealth(health);
     private final AtomicBoolean draining = new AtomicBoolean();
     private @Nullable Server server;
 
@@ -52,9 +61,20 @@ public final class GrpcServer implements AutoCloseable {
      *
      * @param address the listen address; port 0 selects a free port
      * @param callsPerConnection the limit of concurrent calls, beyond which the client queues them
+     * @param tls null for plaintext only
      */
     public record Settings(
-            InetSocketAddress address, int callsPerConnection, Duration defaultDeadline, Duration maxDeadline) {}
+            InetSocketAddress address,
+            int callsPerConnection,
+            Duration defaultDeadline,
+            Duration maxDeadline,
+            @Nullable NodeTls tls) {
+        /** Creates the settings of a plaintext server. */
+        public Settings(
+                InetSocketAddress address, int callsPerConnection, Duration defaultDeadline, Duration maxDeadline) {
+            this(address, callsPerConnection, defaultDeadline, maxDeadline, null);
+        }
+    }
 
     public GrpcServer(Settings settings, List<BindableService> services, AccessControl access, Meters meters) {
         this.access = access;
@@ -71,16 +91,18 @@ public final class GrpcServer implements AutoCloseable {
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .maxInboundMetadataSize(METADATA_BYTES_MAX)
                 .maxConcurrentCallsPerConnection(settings.callsPerConnection())
-                .handshakeTimeout(HANDSHAKE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .handshakeTimeout(HandshakeFailures.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .permitKeepAliveTime(KEEPALIVE_PERMIT_SECONDS, TimeUnit.SECONDS)
-                .permitKeepAliveWithoutCalls(false)
+                .permitKeepAliveWithoutCalls(true)
                 // Keepalives close the idle streams of a client that has become unreachable.
                 .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .maxConnectionIdle(IDLE_TIMEOUT_MINUTES, TimeUnit.MINUTES)
                 .maxRstFramesPerWindow(RESETS_PER_CALL_SLOT * settings.callsPerConnection(), RESETS_WINDOW_SECONDS)
-                .addService(ServerInterceptors.intercept(health.getHealthService(), guard))
-                .addService(ServerInterceptors.intercept(ProtoReflectionServiceV1.newInstance(), guard));
+                .addService(ServerInterceptors.intercept(health.getHealthService(), readyHealth, guard))
+                .addService(ServerInterceptors.intercept(ProtoReflectionServiceV1.newInstance(), guard))
+                .addService(ServerInterceptors.intercept(reflectionV1Alpha(), guard));
+        applyTls(builder);
         MetricsInterceptor metrics = new MetricsInterceptor(meters);
         DeadlineInterceptor deadlines =
                 new DeadlineInterceptor(settings.defaultDeadline(), settings.maxDeadline(), meters);
@@ -94,6 +116,29 @@ public final class GrpcServer implements AutoCloseable {
                         .forEach(method ->
                                 AccessRules.of(method.getMethodDescriptor().getFullMethodName())));
         server = built.start();
+    }
+
+    private void applyTls(NettyServerBuilder builder) {
+        NodeTls tls = settings.tls();
+        if (tls != null) {
+            GrpcTls.apply(
+                    builder,
+                    tls.apiKeyManager(),
+                    tls.clientTrustManager(),
+                    ClientAuth.OPTIONAL,
+                    tls.settings().clientMode() == TlsSettings.ClientMode.OPTIONAL,
+                    new HandshakeFailures(meters, "grpc"));
+        }
+    }
+
+    @SuppressWarnings("deprecation") // Many tools, such as Python's reflection client, know only v1alpha.
+    private static BindableService reflectionV1Alpha() {
+        return ProtoReflectionService.newInstance();
+    }
+
+    /** Makes the health service name {@code ready} follow the given check, which must not block. */
+    public void reportReadiness(BooleanSupplier ready) {
+        readyHealth.follow(ready);
     }
 
     /** Sets the health status to SERVING, which tells load balancers that this node serves lookups. */
@@ -122,6 +167,7 @@ public final class GrpcServer implements AutoCloseable {
      */
     public void drain() {
         if (draining.compareAndSet(false, true)) {
+            readyHealth.close();
             health.enterTerminalState();
         }
         Server running = server;

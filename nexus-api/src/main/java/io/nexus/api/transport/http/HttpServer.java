@@ -20,6 +20,7 @@ import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.query.AllocationQueryService;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.api.service.status.ClusterService;
+import io.nexus.api.tls.NodeTls;
 import io.nexus.api.transport.http.route.ActivityRoutes;
 import io.nexus.api.transport.http.route.ApiV1Routes;
 import io.nexus.api.transport.http.route.BodyReader;
@@ -50,13 +51,8 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.eclipse.jetty.http.UriCompliance;
 import org.eclipse.jetty.server.Handler;
-import org.eclipse.jetty.server.HttpConfiguration;
-import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
-import org.eclipse.jetty.server.Server;
-import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.handler.EagerContentHandler;
 import org.eclipse.jetty.server.handler.EagerContentHandler.RetainedContentLoaderFactory;
 import org.eclipse.jetty.server.handler.GracefulHandler;
@@ -72,16 +68,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class HttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
-    private static final int HEADER_BYTES_MAX = 8 << 10;
     private static final int THREADS_MIN = 8;
-    private static final int ACCEPTORS = 1;
     /** Selector threads read the connections, and {@link LookupShortcut} answers cached lookups on them. */
     private static final int SELECTORS_MAX = 4;
 
-    /** Idle timeout between requests. A BNG polls /health every five seconds on one connection. */
-    private static final long IDLE_TIMEOUT_MILLIS = 30_000;
-    /** Minimum idle timeout while a request is read or answered. A long request timeout raises it. */
-    private static final long REQUEST_IDLE_TIMEOUT_MILLIS = 10_000;
     /** A request whose body arrives more slowly is aborted, so that slow clients cannot tie up threads. */
     private static final long BODY_BYTES_PER_SECOND_MIN = 512;
 
@@ -102,8 +92,19 @@ public final class HttpServer implements AutoCloseable {
      *
      * @param address the listen address; port 0 selects a free port
      * @param timeout the timeout of each request
+     * @param tls null for plaintext only
      */
-    public record Settings(InetSocketAddress address, int threadsMax, int connectionsMax, Duration timeout) {}
+    public record Settings(
+            InetSocketAddress address,
+            int threadsMax,
+            int connectionsMax,
+            Duration timeout,
+            @Nullable NodeTls tls) {
+        /** Creates the settings of a plaintext server. */
+        public Settings(InetSocketAddress address, int threadsMax, int connectionsMax, Duration timeout) {
+            this(address, threadsMax, connectionsMax, timeout, null);
+        }
+    }
 
     /**
      * The services that the routes call.
@@ -134,7 +135,7 @@ public final class HttpServer implements AutoCloseable {
     /** Returns once the server is listening. Throws an unchecked exception if the address cannot be bound. */
     public void start() {
         // Acceptors and selectors occupy their threads permanently, so they come on top of the request threads.
-        int connectorThreads = ACCEPTORS + selectors;
+        int connectorThreads = HttpConnector.ACCEPTORS + selectors;
         QueuedThreadPool threads =
                 new QueuedThreadPool(settings.threadsMax() + connectorThreads, THREADS_MIN + connectorThreads);
         threads.setReservedThreads(0);
@@ -193,14 +194,14 @@ public final class HttpServer implements AutoCloseable {
         config.concurrency.useVirtualThreads = false;
         config.http.prefer405over404 = true;
         config.jetty.threadPool = threads;
-        config.jetty.addConnector(this::connector);
+        config.jetty.addConnector((server, http) -> new HttpConnector(server, http, settings, selectors, meters));
         config.jetty.modifyServer(server -> {
             server.setErrorHandler(new PlainErrorHandler());
             server.addBean(new NetworkConnectionLimit(settings.connectionsMax(), server));
             Handler.Wrapper first =
                     new LookupShortcut(services.lookups(), services.pools(), httpAccess, settings.timeout(), meters);
             first.setHandler(new BlockingHandoff()); // Javalin attaches its handler below the last one
-            server.setHandler(first);
+            server.setHandler(new HttpConnector.EntryHandler(first));
         });
         config.jetty.modifyServletContextHandler(handler -> {
             handler.setErrorHandler(new PlainErrorHandler());
@@ -245,29 +246,6 @@ public final class HttpServer implements AutoCloseable {
                         services.bngReleases(),
                         sessions,
                         services.clock()));
-    }
-
-    /**
-     * Creates the listening connector.
-     *
-     * @param http Javalin's configuration, which accepts every decodable URI, so an id may contain encoded slashes
-     */
-    private ServerConnector connector(Server server, HttpConfiguration http) {
-        http.setSendServerVersion(false);
-        // Javalin cannot decode the non-standard UTF-16 escapes and would answer 500.
-        http.setUriCompliance(http.getUriCompliance().without("nexus", UriCompliance.Violation.UTF16_ENCODINGS));
-        http.setRequestHeaderSize(HEADER_BYTES_MAX);
-        http.setIdleTimeout(
-                Math.max(REQUEST_IDLE_TIMEOUT_MILLIS, 2 * settings.timeout().toMillis()));
-        ServerConnector connector =
-                new ServerConnector(server, null, null, null, ACCEPTORS, selectors, new HttpConnectionFactory(http));
-        connector.setHost(
-                settings.address().isUnresolved()
-                        ? settings.address().getHostString()
-                        : settings.address().getAddress().getHostAddress());
-        connector.setPort(settings.address().getPort());
-        connector.setIdleTimeout(IDLE_TIMEOUT_MILLIS);
-        return connector;
     }
 
     private void recordMetrics(Context context) {

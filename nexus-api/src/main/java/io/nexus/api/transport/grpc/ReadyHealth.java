@@ -1,0 +1,50 @@
+package io.nexus.api.transport.grpc;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.protobuf.services.HealthStatusManager;
+import io.nexus.api.common.concurrent.Threads;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Keeps the health service name {@code ready} equal to {@code /ready}. It updates the status before each call of the
+ * health service, and once a second for open watches.
+ */
+final class ReadyHealth implements ServerInterceptor, AutoCloseable {
+    private static final String SERVICE_NAME = "ready";
+
+    private final HealthStatusManager health;
+    private final ScheduledExecutorService poller =
+            Threads.daemons("grpc-ready").scheduler();
+    private BooleanSupplier ready = () -> false;
+
+    ReadyHealth(HealthStatusManager health) {
+        this.health = health;
+    }
+
+    synchronized void follow(BooleanSupplier readiness) {
+        ready = readiness;
+        var unused = poller.scheduleWithFixedDelay(this::update, 1, 1, TimeUnit.SECONDS);
+    }
+
+    private synchronized void update() {
+        health.setStatus(SERVICE_NAME, ready.getAsBoolean() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        update();
+        return next.startCall(call, headers);
+    }
+
+    @Override
+    public void close() {
+        poller.shutdown();
+    }
+}
