@@ -45,15 +45,21 @@ class AccessControlTest {
     private AccessControl control(Authentication authentication, int rateLimit) throws IOException {
         return new AccessControl(
                 new SecurityConfig(null, authentication, List.of(ApiKeys.hash(adminKey)), List.of(), rateLimit, null),
-                new AccessControl.Dependencies(stored, limits -> Scope.ALL, chain -> certificatesTrusted, () -> now,
-                        AuditLog.open(null, "n1", () -> now, meters), meters));
+                new AccessControl.Dependencies(
+                        stored,
+                        limits -> Scope.ALL,
+                        chain -> certificatesTrusted,
+                        () -> now,
+                        AuditLog.open(null, "n1", () -> now, meters),
+                        meters));
     }
 
     private AccessControl required() throws IOException {
         return control(Authentication.REQUIRE, 0);
     }
 
-    private static ClientRequest request(String source, Map<CredentialHeader, String> headers, X509Certificate... chain) throws IOException {
+    private static ClientRequest request(String source, Map<CredentialHeader, String> headers, X509Certificate... chain)
+            throws IOException {
         InetAddress address = InetAddress.getAllByName(source)[0];
         return new ClientRequest() {
             @Override
@@ -93,10 +99,13 @@ class AccessControlTest {
     private static ClientRequest signed(String key, Instant time) throws Exception {
         Mac mac = Mac.getInstance("HmacSHA256");
         mac.init(new SecretKeySpec(key.getBytes(UTF_8), "HmacSHA256"));
-        return request("192.0.2.1", Map.of(
-                CredentialHeader.X_DEVICE_ID, "olt-7",
-                CredentialHeader.X_DEVICE_TIMESTAMP, time.toString(),
-                CredentialHeader.X_DEVICE_SIGNATURE, HexFormat.of().formatHex(mac.doFinal(("olt-7:" + time).getBytes(UTF_8)))));
+        return request(
+                "192.0.2.1",
+                Map.of(
+                        CredentialHeader.X_DEVICE_ID, "olt-7",
+                        CredentialHeader.X_DEVICE_TIMESTAMP, time.toString(),
+                        CredentialHeader.X_DEVICE_SIGNATURE,
+                                HexFormat.of().formatHex(mac.doFinal(("olt-7:" + time).getBytes(UTF_8)))));
     }
 
     private void put(String name, Kind kind, String verifier, Role role, long expiresMillis) {
@@ -108,23 +117,36 @@ class AccessControlTest {
         if (admission.refusal() != null) {
             return admission.refusal().reason().name();
         }
-        return admission.credential() == null ? "anonymous" : admission.credential().name();
+        return admission.credential() == null
+                ? "anonymous"
+                : admission.credential().name();
     }
 
     @Test
     void key_isAcceptedInEveryUsualHeader() throws IOException {
         AccessControl access = required();
         String key = stored.key("radius", Role.BNG, Limits.NONE);
-        for (ClientRequest request : List.of(bearer(key), authorization("bearer  " + key + " "), basic("anyone:" + key), basic(key + ":"),
+        for (ClientRequest request : List.of(
+                bearer(key),
+                authorization("bearer  " + key + " "),
+                basic("anyone:" + key),
+                basic(key + ":"),
                 request("192.0.2.1", Map.of(CredentialHeader.X_API_KEY, key)))) {
             assertThat(outcome(access.admit(ALLOCATE, request))).isEqualTo("radius");
         }
-        for (ClientRequest request : List.of(from("192.0.2.1"), authorization(key), authorization("Basic %%%"), basic(key), bearer(""),
-                bearer(ApiKeys.hash(key)), authorization("Digest " + key))) {
+        for (ClientRequest request : List.of(
+                from("192.0.2.1"),
+                authorization(key),
+                authorization("Basic %%%"),
+                basic(key),
+                bearer(""),
+                bearer(ApiKeys.hash(key)),
+                authorization("Digest " + key))) {
             Admission admission = access.admit(ALLOCATE, request);
             assertThat(outcome(admission)).isEqualTo("UNAUTHENTICATED");
             assertThat(admission.refusal().message()).doesNotContain(key);
-            assertThatThrownBy(admission::scope).hasMessageContaining(admission.refusal().message());
+            assertThatThrownBy(admission::scope)
+                    .hasMessageContaining(admission.refusal().message());
         }
     }
 
@@ -136,17 +158,24 @@ class AccessControlTest {
         put("olts", Kind.SIGNING_KEY, ApiKeys.hash(signingKey), Role.BNG, 0);
         put("others", Kind.SIGNING_KEY, ApiKeys.hash(ApiKeys.generate()), Role.BNG, 0);
 
-        assertThat(outcome(access.admit(LOOKUP, signed(signingKey, now.minusSeconds(299))))).isEqualTo("olts");
+        assertThat(outcome(access.admit(LOOKUP, signed(signingKey, now.minusSeconds(299)))))
+                .isEqualTo("olts");
         assertThat(outcome(access.admit(LOOKUP, signed(plainKey, now)))).isEqualTo("UNAUTHENTICATED");
-        assertThat(access.admit(LOOKUP, signed(signingKey, now.plusSeconds(301))).refusal().message()).contains("X-Device-Timestamp");
+        assertThat(access.admit(LOOKUP, signed(signingKey, now.plusSeconds(301)))
+                        .refusal()
+                        .message())
+                .contains("X-Device-Timestamp");
         stored.revoke("olts");
-        assertThat(access.admit(LOOKUP, signed(signingKey, now)).refusal().message()).contains("revoked");
+        assertThat(access.admit(LOOKUP, signed(signingKey, now)).refusal().message())
+                .contains("revoked");
     }
 
     @Test
     void certificate_needsARoleAndMustStayTrusted() throws Exception {
         AccessControl access = required();
-        X509Certificate certificate = CertificateAuthority.create("test", Duration.ofDays(1)).issueClient("bng-1", Duration.ofDays(1)).certificate();
+        X509Certificate certificate = CertificateAuthority.create("test", Duration.ofDays(1))
+                .issueClient("bng-1", Duration.ofDays(1))
+                .certificate();
         ClientRequest request = request("192.0.2.1", Map.of(), certificate);
         assertThat(access.admit(LOOKUP, request).refusal().message()).contains("\"bng-1\" has no role");
 
@@ -169,8 +198,10 @@ class AccessControlTest {
         assertThat(outcome(access.admit(LOOKUP, from("2001:db8::9")))).isEqualTo("bngs6");
         assertThat(outcome(access.admit(LOOKUP, from("10.1.1.9")))).isEqualTo("PERMISSION_DENIED");
         assertThat(outcome(access.admit(LOOKUP, from("11.1.0.9")))).isEqualTo("UNAUTHENTICATED");
-        assertThat(outcome(access.admit(LOOKUP, request("10.1.0.9", Map.of(AUTHORIZATION, "Bearer " + ApiKeys.generate())))))
-                .as("a wrong key does not fall back to the network").isEqualTo("UNAUTHENTICATED");
+        assertThat(outcome(access.admit(
+                        LOOKUP, request("10.1.0.9", Map.of(AUTHORIZATION, "Bearer " + ApiKeys.generate())))))
+                .as("a wrong key does not fall back to the network")
+                .isEqualTo("UNAUTHENTICATED");
         stored.revoke("bngs");
         assertThat(outcome(access.admit("GET /metrics", from("10.1.0.9")))).isEqualTo("noc");
     }
@@ -181,7 +212,8 @@ class AccessControlTest {
         String key = ApiKeys.generate();
         put("temporary", Kind.API_KEY, ApiKeys.hash(key), Role.READER, now.toEpochMilli() + 1_000);
         Admission expiring = access.admit("nexus.v1.StreamService/Calls", bearer(key));
-        Admission revocable = access.admit("nexus.v1.StreamService/Calls", bearer(stored.key("bng", Role.BNG, Limits.NONE)));
+        Admission revocable =
+                access.admit("nexus.v1.StreamService/Calls", bearer(stored.key("bng", Role.BNG, Limits.NONE)));
         assertThat(outcome(expiring.next(LOOKUP))).isEqualTo("temporary");
         assertThat(outcome(expiring.next(ALLOCATE))).isEqualTo("PERMISSION_DENIED");
         assertThat(revocable.recheck()).isNull();
@@ -200,7 +232,8 @@ class AccessControlTest {
         assertThat(outcome(admin)).startsWith("config-");
         assertThat(outcome(access.admit(LOOKUP, bearer(ApiKeys.generate())))).isEqualTo("NODE_STARTING");
 
-        stored.put(new Credential(outcome(admin), Kind.API_KEY, List.of(ApiKeys.hash(adminKey)), Role.ADMIN, Limits.NONE, 0, 5, 0, 5));
+        stored.put(new Credential(
+                outcome(admin), Kind.API_KEY, List.of(ApiKeys.hash(adminKey)), Role.ADMIN, Limits.NONE, 0, 5, 0, 5));
         assertThat(outcome(access.admit(LOOKUP, bearer(adminKey)))).isEqualTo("UNAUTHENTICATED");
         assertThat(admin.recheck()).isNotNull();
     }
@@ -208,7 +241,8 @@ class AccessControlTest {
     @Test
     void optionalAuthentication_permitsAndReportsCallsWithoutAKey() throws IOException {
         AccessControl access = control(Authentication.OPTIONAL, 0);
-        assertThat(outcome(access.admit(ALLOCATE, bearer(stored.key("noc", Role.MONITOR, Limits.NONE))))).isEqualTo("PERMISSION_DENIED");
+        assertThat(outcome(access.admit(ALLOCATE, bearer(stored.key("noc", Role.MONITOR, Limits.NONE)))))
+                .isEqualTo("PERMISSION_DENIED");
         assertThat(outcome(access.admit(ALLOCATE, bearer(ApiKeys.generate())))).isEqualTo("UNAUTHENTICATED");
         assertThat(outcome(access.admit("GET /health", from("192.0.2.9")))).isEqualTo("anonymous");
         assertThat(access.recentAnonymousCall()).isEmpty();
@@ -220,7 +254,8 @@ class AccessControlTest {
 
     @Test
     void withoutAuthentication_credentialsAreIgnored() throws IOException {
-        assertThat(outcome(control(Authentication.OFF, 0).admit(ALLOCATE, bearer(ApiKeys.generate())))).isEqualTo("anonymous");
+        assertThat(outcome(control(Authentication.OFF, 0).admit(ALLOCATE, bearer(ApiKeys.generate()))))
+                .isEqualTo("anonymous");
     }
 
     @Test
@@ -234,7 +269,8 @@ class AccessControlTest {
         assertThat(admission.refusal().reason()).isEqualTo(Reason.RATE_LIMITED);
         assertThat(admission.refusal().retryAfter()).isBetween(Duration.ofNanos(1), Duration.ofSeconds(1));
         assertThat(access.admit("GET /health", noisy).refusal()).isNull();
-        assertThat(outcome(access.admit(LOOKUP, bearer(stored.key("quiet", Role.BNG, Limits.NONE))))).isEqualTo("quiet");
+        assertThat(outcome(access.admit(LOOKUP, bearer(stored.key("quiet", Role.BNG, Limits.NONE)))))
+                .isEqualTo("quiet");
     }
 
     @Test

@@ -30,7 +30,11 @@ class AuditLogTest {
     Path dir;
 
     private AuditLog open(Path file, long fileBytes) throws IOException {
-        return AuditLog.open(new SecurityConfig.AuditLog(file, fileBytes, 2), "n1", () -> Instant.parse("2030-01-01T00:00:00.123456Z"), meters);
+        return AuditLog.open(
+                new SecurityConfig.AuditLog(file, fileBytes, 2),
+                "n1",
+                () -> Instant.parse("2030-01-01T00:00:00.123456Z"),
+                meters);
     }
 
     private static AuditEvent event(String id) {
@@ -48,7 +52,9 @@ class AuditLogTest {
         assertThat(lines).hasSize(1);
         JsonNode line = new ObjectMapper().readTree(lines.get(0));
         assertThat(line.get("time").asText()).isEqualTo("2030-01-01T00:00:00.123Z");
-        assertThat(line.at("/request/id").asText()).startsWith("a\"\n{nxk_REDACTED ö").hasSizeLessThan(600);
+        assertThat(line.at("/request/id").asText())
+                .startsWith("a\"\n{nxk_REDACTED ö")
+                .hasSizeLessThan(600);
     }
 
     @Test
@@ -77,7 +83,9 @@ class AuditLogTest {
             reported += new ObjectMapper().readTree(line).path("dropped_before").asLong();
         }
         assertThat(lines.get(lines.size() - 1)).contains("change");
-        assertThat(reported).isPositive().isEqualTo(20_001 - lines.size())
+        assertThat(reported)
+                .isPositive()
+                .isEqualTo(20_001 - lines.size())
                 .isEqualTo(meters.counter(MetricNames.AUDIT_LOG_DROPPED).getCount());
     }
 
@@ -100,10 +108,22 @@ class AuditLogTest {
 
     @Test
     void details_holdOnlyListedFields() {
-        assertThat(new AuditDetails().add(JoinRequest.newBuilder().setName("n4").setToken("secret").build()).toMap())
+        assertThat(new AuditDetails()
+                        .add(JoinRequest.newBuilder()
+                                .setName("n4")
+                                .setToken("secret")
+                                .build())
+                        .toMap())
                 .isEqualTo(Map.of("name", "n4"));
-        Isp isp = Isp.newBuilder().setId("acme").addPools("a").addPools("b").putRadiusAttributes("name", "secret").build();
-        assertThat(new AuditDetails().add(PutIspRequest.newBuilder().setIsp(isp).build()).toMap())
+        Isp isp = Isp.newBuilder()
+                .setId("acme")
+                .addPools("a")
+                .addPools("b")
+                .putRadiusAttributes("name", "secret")
+                .build();
+        assertThat(new AuditDetails()
+                        .add(PutIspRequest.newBuilder().setIsp(isp).build())
+                        .toMap())
                 .isEqualTo(Map.of("id", "acme", "pools", "a,b"));
     }
 }

@@ -16,12 +16,22 @@ class CrossSiteRequestTest {
             http.allocate("ann", "homes", "\"gateway_id\":\"bng9\"");
             String release = "/api/v1/gateways/bng9/release";
 
-            HttpFixture.Answer refused = http.post(release, "", "Origin", "https://other.example", "Content-Type", "application/x-www-form-urlencoded");
+            HttpFixture.Answer refused = http.post(
+                    release,
+                    "",
+                    "Origin",
+                    "https://other.example",
+                    "Content-Type",
+                    "application/x-www-form-urlencoded");
             assertThat(refused.status()).isEqualTo(403);
             assertThat(refused.text("reason")).isEqualTo("PERMISSION_DENIED");
-            assertThat(http.get("/api/v1/allocations/ann", "Origin", "https://other.example").status()).isEqualTo(200);
+            assertThat(http.get("/api/v1/allocations/ann", "Origin", "https://other.example")
+                            .status())
+                    .isEqualTo(200);
 
-            assertThat(http.post(release, "", "Origin", "http://127.0.0.1:" + http.port()).text("released")).isEqualTo("1");
+            assertThat(http.post(release, "", "Origin", "http://127.0.0.1:" + http.port())
+                            .text("released"))
+                    .isEqualTo("1");
         }
     }
 
@@ -41,7 +51,8 @@ class CrossSiteRequestTest {
         "n1:9001, , cross-site, false"
     })
     void write_needsTheSameOrigin(String host, String origin, String fetchSite, boolean permitted) {
-        assertThat(new BrowserGuard(List.of()).check("POST", host, origin, fetchSite) == null).isEqualTo(permitted);
+        assertThat(new BrowserGuard(List.of()).check("POST", host, origin, fetchSite) == null)
+                .isEqualTo(permitted);
     }
 
     @ParameterizedTest
@@ -56,6 +67,7 @@ class CrossSiteRequestTest {
         "192.0.2.1.other.example, false"
     })
     void read_needsAnAllowedHost(String host, boolean permitted) {
-        assertThat(new BrowserGuard(List.of("nexus.example")).check("GET", host, null, null) == null).isEqualTo(permitted);
+        assertThat(new BrowserGuard(List.of("nexus.example")).check("GET", host, null, null) == null)
+                .isEqualTo(permitted);
     }
 }
