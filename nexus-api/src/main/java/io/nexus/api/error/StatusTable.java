@@ -124,6 +124,15 @@ public final class StatusTable {
                         Status.Code.ALREADY_EXISTS,
                         409,
                         "use another realm, or remove it from the ISP that has it");
+            case CREDENTIAL_EXISTS ->
+                nonRetryable(
+                        reason, Status.Code.ALREADY_EXISTS, 409, "use another name, or revoke the existing credential");
+            case CREDENTIAL_REFUSED ->
+                nonRetryable(
+                        reason,
+                        Status.Code.FAILED_PRECONDITION,
+                        409,
+                        "follow the message: it names a limit, a revocation or the last admin credential");
             case UNAUTHENTICATED ->
                 nonRetryable(reason, Status.Code.UNAUTHENTICATED, 401, "send a valid API key or client certificate");
             case PERMISSION_DENIED ->

@@ -48,7 +48,7 @@ public final class SegmentAudit {
                 index.damaged());
     }
 
-    /** Loading the catalogue validates its ids, instances, segments and overlaps. */
+    /** Loading the catalogue validates its ids, instances, segments, overlaps and credentials. */
     private static void checkCatalogue(StoreSnapshot snapshot, Findings findings) {
         try {
             new CatalogueEngine().load(snapshot, snapshot.position());

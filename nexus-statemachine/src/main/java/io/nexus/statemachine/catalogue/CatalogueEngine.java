@@ -16,6 +16,7 @@ import io.nexus.statemachine.command.Command.ReplaceNode;
 import io.nexus.statemachine.command.Command.RosterCommand;
 import io.nexus.statemachine.command.Command.Tick;
 import io.nexus.statemachine.command.Command.UpdatePool;
+import io.nexus.statemachine.command.CredentialCommand;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.command.Outcome;
@@ -42,7 +43,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of the meta group. It applies the commands that change the topology and the catalogue.
+ * The state machine of the meta group. It applies the commands that change the topology, the catalogue and the
+ * credentials.
  *
  * <p>Each command is idempotent by its content: a pool creation by the pool's id and specification, a removal by the
  * pool instance, which is never reused, and a node replacement by the two node ids. Until the cluster is bootstrapped,
@@ -61,6 +63,7 @@ public final class CatalogueEngine implements Engine {
     private final CatalogueRecovery recovery = new CatalogueRecovery();
     private final PoolPages reportedPools = new PoolPages();
     private final PoolReferences references = new PoolReferences(pools);
+    private final CredentialRegistry credentials = new CredentialRegistry();
     private final PoolUpdater updater = new PoolUpdater(pools, references);
     private final CatalogueRestoreHandler restorer = new CatalogueRestoreHandler(
             pools, references, recovery, this::checkNewPool, instances, this::placeSingleReplica);
@@ -81,6 +84,7 @@ public final class CatalogueEngine implements Engine {
         pools.clear();
         loaded.scan(CatalogueKeys.prefix(CatalogueKeys.ENTRY), (key, value) -> loadEntry(key, value));
         references.load(loaded);
+        credentials.load(loaded);
     }
 
     private void loadEntry(byte[] key, byte[] value) {
@@ -168,6 +172,9 @@ public final class CatalogueEngine implements Engine {
         }
         if (command instanceof RestoreCommand restore) {
             return restorer.decide(restore, current, pending);
+        }
+        if (command instanceof CredentialCommand credentialCommand) {
+            return credentials.decide(credentialCommand, clockMillis, pending);
         }
         if (command instanceof CatalogueCommand catalogueCommand) {
             boolean isNewGroup = catalogueCommand instanceof CatalogueCommand.CreateGroup;

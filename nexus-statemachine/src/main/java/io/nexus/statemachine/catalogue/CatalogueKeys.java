@@ -35,6 +35,7 @@ import java.nio.charset.StandardCharsets;
  *                                                 or the time it was aborted, vint, followed by 0x01
  * 0x32 [command u64]               RECEIPT        the result of a DedupCommand.Once: time vint, then a Receipt
  *                                                 (feature level 1)
+ * 0x33 [number u32]                CREDENTIAL     one credential (CredentialCodec; feature level 1)
  * </pre>
  */
 public final class CatalogueKeys {
@@ -56,6 +57,7 @@ public final class CatalogueKeys {
     static final int POOLS_PAGE = 0x30;
     static final int REMOVAL = 0x31;
     public static final int RECEIPT = 0x32;
+    public static final int CREDENTIAL = 0x33;
 
     private CatalogueKeys() {}
 
@@ -135,6 +137,17 @@ public final class CatalogueKeys {
 
     static byte[] receipt(long commandId) {
         return new ByteWriter(9).u8(RECEIPT).u64(commandId).toByteArray();
+    }
+
+    static byte[] credential(long number) {
+        return new ByteWriter(5).u8(CREDENTIAL).u32(number).toByteArray();
+    }
+
+    /** Returns the number in the key of a CREDENTIAL row. Later credentials have higher numbers. */
+    public static long credentialNumber(byte[] key) {
+        ByteReader reader = new ByteReader(key);
+        reader.u8();
+        return reader.u32();
     }
 
     static byte[] poolsPage(int page) {

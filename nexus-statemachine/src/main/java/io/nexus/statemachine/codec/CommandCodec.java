@@ -23,6 +23,7 @@ import io.nexus.statemachine.command.Command.SealPool;
 import io.nexus.statemachine.command.Command.Tick;
 import io.nexus.statemachine.command.Command.Unreserve;
 import io.nexus.statemachine.command.Command.UpdatePool;
+import io.nexus.statemachine.command.CredentialCommand;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.AllocType;
@@ -164,6 +165,8 @@ public final class CommandCodec {
             writer.u8(REMOVE_POOL).vint31(remove.instance());
         } else if (command instanceof ReplaceNode replace) {
             PlanCodec.writeNode(writer.u8(REPLACE_NODE).string(replace.oldNodeId()), replace.node());
+        } else if (command instanceof CredentialCommand credential) {
+            CredentialCodec.writeCommand(writer, credential);
         } else if (command instanceof Command.RosterCommand membership) {
             MembershipCommandCodec.write(writer, membership);
         } else {
@@ -228,6 +231,8 @@ public final class CommandCodec {
                     RecoveryCodec.RECOVER_SEGMENT,
                     RecoveryCodec.ADOPT_POOLS,
                     RecoveryCodec.POOLS_PAGE -> RecoveryCodec.read(type, reader);
+            case CredentialCodec.CREATE, CredentialCodec.EXPIRE, CredentialCodec.REVOKE, CredentialCodec.RESTORE ->
+                CredentialCodec.readCommand(type, reader);
             default -> MembershipCommandCodec.read(type, reader);
         };
     }

@@ -30,6 +30,7 @@ public final class OutcomeCodec {
     private static final int PINNED = 72;
     private static final int REPORTED = 100;
     private static final int BNGS_FOUND = 101;
+    private static final int CREDENTIAL_ACCEPTED = 110;
 
     private OutcomeCodec() {}
 
@@ -49,6 +50,8 @@ public final class OutcomeCodec {
             GroupEntryCodec.write(writer.u8(GROUP_ACCEPTED).bool(accepted.changed()), accepted.group());
         } else if (outcome instanceof Outcome.IspAccepted accepted) {
             IspEntryCodec.write(writer.u8(ISP_ACCEPTED).bool(accepted.changed()), accepted.isp());
+        } else if (outcome instanceof Outcome.CredentialAccepted accepted) {
+            CredentialCodec.write(writer.u8(CREDENTIAL_ACCEPTED).bool(accepted.changed()), accepted.credential());
         } else if (outcome instanceof Outcome.Foreseen foreseen) {
             PrefixCodec.write(writer.u8(FORESEEN).u8(foreseen.prospect().ordinal()), foreseen.prefix());
         } else if (outcome instanceof Outcome.ReleasedPart part) {
@@ -83,6 +86,7 @@ public final class OutcomeCodec {
             case REJECTED -> readRejected(reader);
             case GROUP_ACCEPTED -> new Outcome.GroupAccepted(reader.bool(), GroupEntryCodec.read(reader));
             case ISP_ACCEPTED -> new Outcome.IspAccepted(reader.bool(), IspEntryCodec.read(reader));
+            case CREDENTIAL_ACCEPTED -> new Outcome.CredentialAccepted(reader.bool(), CredentialCodec.read(reader));
             case RESTORED -> RestoreCodec.readOutcome(reader);
             case FORESEEN -> new Outcome.Foreseen(readProspect(reader), PrefixCodec.read(reader));
             case RELEASED_PART -> new Outcome.ReleasedPart(reader.vint(), reader.vint());

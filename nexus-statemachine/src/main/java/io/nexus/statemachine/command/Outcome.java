@@ -3,6 +3,7 @@ package io.nexus.statemachine.command;
 import io.nexus.statemachine.model.AddressConflict;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.LeaseMatch;
@@ -128,6 +129,9 @@ public sealed interface Outcome {
 
     /** An ISP configuration command succeeded. */
     record IspAccepted(boolean changed, IspEntry isp) implements Outcome {}
+
+    /** A credential command succeeded. */
+    record CredentialAccepted(boolean changed, Credential credential) implements Outcome {}
 
     /**
      * The result of a command that restores a pool from a backup.

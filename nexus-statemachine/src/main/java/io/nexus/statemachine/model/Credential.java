@@ -6,7 +6,7 @@ import java.util.List;
  * A client identity that the meta group stores: how the client proves it, and what the client may do. Times are Unix
  * milliseconds.
  *
- * @param name unique in the cluster; it appears in the audit log
+ * @param name unique among the credentials that are not revoked; it appears in the audit log
  * @param verifiers the values that identify the client; their form depends on {@code kind}
  * @param rateLimit the requests per second on each node; 0 for the node's default
  * @param expiresMillis 0 if the credential never expires
@@ -22,6 +22,11 @@ public record Credential(
         long createdMillis,
         long expiresMillis,
         long revokedMillis) {
+
+    /** Starts the name of each key in {@code security.admin_key_hashes}. */
+    public static final String CONFIGURED_PREFIX = "config-";
+
+    private static final int FINGERPRINT_LENGTH = 8;
 
     public Credential {
         verifiers = List.copyOf(verifiers);
@@ -61,11 +66,46 @@ public record Credential(
         }
     }
 
+    /** Returns the credential of a key in {@code security.admin_key_hashes}. */
+    public static Credential configuredAdmin(String hash) {
+        return new Credential(
+                CONFIGURED_PREFIX + fingerprint(hash),
+                Kind.API_KEY,
+                List.of(hash),
+                Role.ADMIN,
+                Limits.NONE,
+                0,
+                0,
+                0,
+                0);
+    }
+
+    /** Returns the part of a key's hash that may be shown. */
+    public static String fingerprint(String hash) {
+        return hash.substring(0, Math.min(hash.length(), FINGERPRINT_LENGTH));
+    }
+
+    public Credential withTimes(long created, long expires, long revoked) {
+        return new Credential(name, kind, verifiers, role, limits, rateLimit, created, expires, revoked);
+    }
+
+    /** Returns true if the verifier is the hash of a key. */
+    public boolean isKey() {
+        return kind == Kind.API_KEY || kind == Kind.SIGNING_KEY;
+    }
+
     public boolean isRevoked() {
         return revokedMillis != 0;
     }
 
     public boolean isExpired(long nowMillis) {
         return expiresMillis != 0 && nowMillis >= expiresMillis;
+    }
+
+    /** Omits the verifiers, because the hash of a signing key can sign. */
+    @Override
+    public String toString() {
+        return "Credential[" + name + ", " + kind + ", " + role + ", " + limits + ", rateLimit=" + rateLimit
+                + ", created=" + createdMillis + ", expires=" + expiresMillis + ", revoked=" + revokedMillis + "]";
     }
 }

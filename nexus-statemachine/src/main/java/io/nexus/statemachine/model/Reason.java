@@ -60,7 +60,11 @@ public enum Reason {
     // The node refused the caller; nothing was changed.
     UNAUTHENTICATED(60),
     PERMISSION_DENIED(61),
-    RATE_LIMITED(62);
+    RATE_LIMITED(62),
+
+    // The request conflicts with the stored credentials.
+    CREDENTIAL_EXISTS(63),
+    CREDENTIAL_REFUSED(64);
 
     private final int code;
 

@@ -1,0 +1,111 @@
+package io.nexus.statemachine.codec;
+
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.CredentialCommand;
+import io.nexus.statemachine.command.CredentialCommand.AdminGuard;
+import io.nexus.statemachine.command.CredentialCommand.CreateCredential;
+import io.nexus.statemachine.command.CredentialCommand.ExpireCredential;
+import io.nexus.statemachine.command.CredentialCommand.RestoreCredential;
+import io.nexus.statemachine.command.CredentialCommand.RevokeCredential;
+import io.nexus.statemachine.model.Credential;
+import io.nexus.statemachine.model.Expiry;
+import io.nexus.statemachine.model.Role;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** Encodes the row of a {@link Credential}, and the commands that embed it. {@link OutcomeCodec} embeds it too. */
+@SuppressWarnings("EnumOrdinal") // the order of the kinds and roles is part of the format
+public final class CredentialCodec {
+    static final int CREATE = 110;
+    static final int EXPIRE = 111;
+    static final int REVOKE = 112;
+    static final int RESTORE = 113;
+
+    private static final int VERSION = 1;
+    private static final Credential.Kind[] KINDS = Credential.Kind.values();
+    private static final Role[] ROLES = Role.values();
+
+    private CredentialCodec() {}
+
+    public static byte[] encode(Credential credential) {
+        return Framed.encode(VERSION, credential, CredentialCodec::write);
+    }
+
+    /** Decodes a credential, or throws {@link MalformedBytes}. */
+    public static Credential decode(ByteBuffer buffer) {
+        return Framed.decode(buffer, VERSION, "a credential", CredentialCodec::read);
+    }
+
+    static void write(ByteWriter writer, Credential credential) {
+        writer.string(credential.name()).vint31(credential.kind().ordinal());
+        writeStrings(writer, credential.verifiers());
+        writer.vint31(credential.role().ordinal());
+        writeStrings(writer, credential.limits().pools());
+        writeStrings(writer, credential.limits().spaces());
+        writeStrings(writer, credential.limits().isps());
+        writer.vint31(credential.rateLimit())
+                .vint(credential.createdMillis())
+                .vint(credential.expiresMillis())
+                .vint(credential.revokedMillis());
+    }
+
+    static Credential read(ByteReader reader) {
+        return new Credential(
+                reader.string(),
+                KINDS[reader.vint(KINDS.length - 1)],
+                readStrings(reader),
+                ROLES[reader.vint(ROLES.length - 1)],
+                new Credential.Limits(readStrings(reader), readStrings(reader), readStrings(reader)),
+                reader.vint31(),
+                reader.vint(),
+                reader.vint(),
+                reader.vint());
+    }
+
+    static void writeCommand(ByteWriter writer, CredentialCommand command) {
+        if (command instanceof CreateCredential create) {
+            write(writer.u8(CREATE), create.credential());
+            writeExpiry(writer, create.expiry());
+        } else if (command instanceof ExpireCredential expire) {
+            writeExpiry(writer.u8(EXPIRE).string(expire.name()), expire.expiry());
+            writeGuard(writer, expire.guard());
+        } else if (command instanceof RevokeCredential revoke) {
+            writeGuard(writer.u8(REVOKE).string(revoke.name()), revoke.guard());
+        } else {
+            write(writer.u8(RESTORE), ((RestoreCredential) command).credential());
+        }
+    }
+
+    static Command readCommand(int type, ByteReader reader) {
+        return switch (type) {
+            case CREATE -> new CreateCredential(read(reader), readExpiry(reader));
+            case EXPIRE -> new ExpireCredential(reader.string(), readExpiry(reader), readGuard(reader));
+            case REVOKE -> new RevokeCredential(reader.string(), readGuard(reader));
+            default -> new RestoreCredential(read(reader));
+        };
+    }
+
+    private static void writeExpiry(ByteWriter writer, Expiry expiry) {
+        writer.vint(expiry.millis()).bool(expiry.isRelative());
+    }
+
+    private static Expiry readExpiry(ByteReader reader) {
+        return new Expiry(reader.vint(), reader.bool());
+    }
+
+    private static void writeGuard(ByteWriter writer, AdminGuard guard) {
+        writeStrings(writer.bool(guard.force()), guard.configuredHashes());
+    }
+
+    private static AdminGuard readGuard(ByteReader reader) {
+        return new AdminGuard(reader.bool(), readStrings(reader));
+    }
+
+    private static void writeStrings(ByteWriter writer, List<String> strings) {
+        ListCodec.write(writer, strings, ByteWriter::string);
+    }
+
+    private static List<String> readStrings(ByteReader reader) {
+        return ListCodec.read(reader, 1, ByteReader::string);
+    }
+}
