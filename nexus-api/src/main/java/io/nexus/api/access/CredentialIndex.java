@@ -4,7 +4,6 @@ import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Prefix;
-import io.nexus.statemachine.model.Role;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -36,16 +35,7 @@ final class CredentialIndex {
      */
     CredentialIndex(List<Credential> stored, List<String> adminKeyHashes) {
         this.stored = stored;
-        adminKeyHashes.forEach(hash -> add(new Credential(
-                "config-" + hash.substring(0, 8),
-                Credential.Kind.API_KEY,
-                List.of(hash),
-                Role.ADMIN,
-                Credential.Limits.NONE,
-                0,
-                0,
-                0,
-                0)));
+        adminKeyHashes.forEach(hash -> add(Credential.configuredAdmin(hash)));
         // A common name or a network can be granted again after its revocation, so the live credentials come last.
         stored.stream().filter(Credential::isRevoked).forEach(this::add);
         stored.stream().filter(credential -> !credential.isRevoked()).forEach(this::add);

@@ -10,8 +10,11 @@ import io.nexus.api.admin.backup.RecordRestorer;
 import io.nexus.api.admin.backup.RestoreEndpoint;
 import io.nexus.api.cluster.bootstrap.FeatureLevelProbe;
 import io.nexus.api.common.concurrent.ShutdownSequence;
+import io.nexus.api.service.CatalogueCalls;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Readiness;
+import io.nexus.api.service.access.CredentialService;
+import io.nexus.api.service.access.ReplicationConfirmation;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.BindingSweeper;
 import io.nexus.api.service.allocation.BngReleaseService;
@@ -37,6 +40,7 @@ import io.nexus.api.service.status.MembershipService;
 import io.nexus.api.service.status.UpgradeService;
 import io.nexus.api.transport.grpc.AllocationEndpoint;
 import io.nexus.api.transport.grpc.ClusterEndpoint;
+import io.nexus.api.transport.grpc.CredentialEndpoint;
 import io.nexus.api.transport.grpc.GatewayEndpoint;
 import io.nexus.api.transport.grpc.GroupEndpoint;
 import io.nexus.api.transport.grpc.GrpcServer;
@@ -165,6 +169,12 @@ final class Endpoints implements AutoCloseable {
                 base.meters(), gate.groups(), base.identity().nodeId());
         utilizationAlerts.register(base.pools());
         base.pools().onCrossing(utilizationAlerts);
+        CredentialService credentials = new CredentialService(
+                base.credentials(),
+                base.setup().config().security().adminKeyHashes(),
+                new CatalogueCalls(gate.router(), ids),
+                freshness,
+                new ReplicationConfirmation(gate.cluster(), base.store(), gate::peerReport));
         List<BindableService> services = List.of(
                 streams,
                 new AllocationEndpoint(allocations, lookups),
@@ -178,6 +188,7 @@ final class Endpoints implements AutoCloseable {
                         ids)),
                 new GroupEndpoint(catalogue.groups(), pools),
                 new IspEndpoint(catalogue.isps()),
+                new CredentialEndpoint(credentials, gate.clockWithFallback(InstantSource.system())),
                 new RecordEndpoint(records),
                 new KeyspaceEndpoint(keyspace),
                 new QueryEndpoint(queries),

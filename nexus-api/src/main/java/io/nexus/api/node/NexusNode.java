@@ -32,7 +32,7 @@ import io.nexus.api.replication.FeedMetrics;
 import io.nexus.api.replication.records.RecordMetrics;
 import io.nexus.api.replication.records.RecordScrubber;
 import io.nexus.api.replication.records.Records;
-import io.nexus.api.service.access.CredentialSource;
+import io.nexus.api.service.access.CredentialDirectory;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.api.tls.NodeTls;
@@ -164,6 +164,7 @@ public final class NexusNode implements AutoCloseable {
                 identity,
                 store,
                 pools,
+                new CredentialDirectory(store),
                 records,
                 changes,
                 recordSubtrees,
@@ -179,7 +180,7 @@ public final class NexusNode implements AutoCloseable {
         AccessControl access = new AccessControl(
                 setup.config().security(),
                 new AccessControl.Dependencies(
-                        CredentialSource.PLACEHOLDER,
+                        base.credentials(),
                         limits -> Scope.of(limits, pools, pools.catalogueDirectory()),
                         chain -> base.tls() != null && base.tls().isStillTrusted(chain, false),
                         gate.clockWithFallback(InstantSource.system()),

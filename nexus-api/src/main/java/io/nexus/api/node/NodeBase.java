@@ -7,6 +7,7 @@ import io.nexus.api.cluster.bootstrap.BootstrapService;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.replication.records.Records;
+import io.nexus.api.service.access.CredentialDirectory;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.api.tls.NodeTls;
 import io.nexus.api.watch.WatchHub;
@@ -27,6 +28,7 @@ record NodeBase(
         NodeIdentity identity,
         NodeStore store,
         StorePoolDirectory pools,
+        CredentialDirectory credentials,
         Records records,
         WatchHub changes,
         List<Subtree> extraSubtrees,

@@ -125,6 +125,7 @@ final class RunningNode implements AutoCloseable {
         listeners = FeedListener.all(List.of(
                 hub,
                 base.pools(),
+                base.credentials(),
                 waiters,
                 new TopologyListener(topology),
                 base.changes(),
@@ -262,7 +263,15 @@ final class RunningNode implements AutoCloseable {
         scrubber.start();
         base.watches().start(repairs);
         gate.open(new StartupGate.Components(
-                membership.view(), raft.groups(), raft.router(), lookups, feed, repairs, leaseClock, channels));
+                membership.view(),
+                raft.groups(),
+                raft.router(),
+                lookups,
+                feed,
+                repairs,
+                leaseClock,
+                channels,
+                membership.reports()));
         membership.start().whenComplete((done, failure) -> {
             if (failure != null) {
                 fatal.fatal("The node could not create its Raft groups.", failure);

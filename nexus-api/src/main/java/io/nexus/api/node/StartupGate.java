@@ -1,6 +1,8 @@
 package io.nexus.api.node;
 
 import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.cluster.PeerReport;
+import io.nexus.api.cluster.PeerReports;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.peer.Peers;
@@ -59,7 +61,8 @@ final class StartupGate {
             ReplicaStates replicaStates,
             IntPredicate intact,
             TimestampSource timestamps,
-            Peers peers) {}
+            Peers peers,
+            PeerReports reports) {}
 
     private final NodeEntry self;
     private final ClusterPlan emptyTopology;
@@ -191,6 +194,13 @@ final class StartupGate {
     /** Returns the peer channels, or throws NODE_STARTING if this node has not joined a cluster yet. */
     Peers peers() {
         return requireOpen().peers;
+    }
+
+    /** Returns the latest report of a peer, or null if there is none. */
+    @Nullable
+    PeerReport peerReport(String nodeId) {
+        Components running = components;
+        return running == null ? null : running.reports.report(nodeId);
     }
 
     Lookups lookups() {

@@ -21,7 +21,7 @@ final class LatePortsTest {
                 .isInstanceOf(ProblemException.class)
                 .hasMessageContaining("not joined a cluster");
 
-        ports.open(new StartupGate.Components(null, null, null, null, null, null, () -> stamp, null));
+        ports.open(new StartupGate.Components(null, null, null, null, null, null, () -> stamp, null, null));
         assertThatThrownBy(clock::millis).isInstanceOf(ProblemException.class).hasMessageContaining("clock");
         stamp = OptionalLong.of(5_000);
 
@@ -33,7 +33,7 @@ final class LatePortsTest {
         StartupGate ports = new StartupGate(new NodeEntry("n", "n", "h:1", "h:2", "h:3", "h:4"), 4, 150);
         InstantSource clock = ports.clockWithFallback(() -> Instant.ofEpochMilli(9_000));
         assertThat(clock.millis()).isEqualTo(9_000);
-        ports.open(new StartupGate.Components(null, null, null, null, null, null, () -> stamp, null));
+        ports.open(new StartupGate.Components(null, null, null, null, null, null, () -> stamp, null, null));
         assertThat(clock.millis()).isEqualTo(9_000);
         stamp = OptionalLong.of(5_000);
         assertThat(clock.millis()).isEqualTo(5_000);

@@ -5,13 +5,17 @@ import com.google.protobuf.TextFormat;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.record.RecordKind;
 import io.nexus.api.service.record.RecordService;
+import io.nexus.statemachine.codec.CredentialCodec;
 import io.nexus.statemachine.codec.GroupEntryCodec;
 import io.nexus.statemachine.codec.IspEntryCodec;
 import io.nexus.statemachine.codec.PoolEntryCodec;
+import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Family;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.IspSpec;
+import io.nexus.statemachine.model.Role;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -60,12 +64,20 @@ final class RandomCalls {
             return "isp { id: 'i' name: 'n" + variant + "' " + policies + " }";
         });
         add("DeleteIsp", 1, () -> "id: '" + any(List.of("i", "restored")) + "'");
+        add("CreateCredential", 2, () -> "name: 'k' role: 'bng' kind: 'certificate' common_name: 'k'");
+        add("ExpireCredential", 1, () -> credential() + " expires_in_ms: " + random.nextInt(100_000));
+        add("RevokeCredential", 1, this::credential);
         add("CreateJoinToken", 1, () -> "");
         add("DrainNode", 1, () -> "node: 'n1' undo: " + random.nextBoolean());
         add("LeaveNode", 1, () -> "node: 'n1' undo: " + random.nextBoolean());
         add("RemoveNode", 1, () -> "node: 'n2'");
         add("RestorePool", 1, () -> "origin: 1 backup: 1 pool: " + quoted(backedPool));
-        add("RestoreCatalogue", 1, RandomCalls::restoreCatalogue);
+        add(
+                "RestoreCatalogue",
+                2,
+                () -> nexus.cluster.router.featureLevel() == FeatureLevel.BASE || random.nextBoolean()
+                        ? restoreCatalogue()
+                        : restoreCredential());
         for (RecordKind kind : RecordKind.values()) {
             String field = kind.name().toLowerCase(Locale.ROOT);
             String name = kind.name().charAt(0) + field.substring(1);
@@ -151,6 +163,24 @@ final class RandomCalls {
                 .limit(2 + random.nextInt(2))
                 .map(pool -> "'" + pool + "'")
                 .collect(Collectors.joining(", "));
+    }
+
+    private String credential() {
+        return "name: '" + any(List.of("k", "k", "restored")) + "'";
+    }
+
+    private static String restoreCredential() {
+        Credential credential = new Credential(
+                "restored",
+                Credential.Kind.API_KEY,
+                List.of("0".repeat(64)),
+                Role.BNG,
+                Credential.Limits.NONE,
+                0,
+                1,
+                0,
+                0);
+        return "credentials: " + quoted(CredentialCodec.encode(credential));
     }
 
     private static String restoreCatalogue() {

@@ -15,7 +15,11 @@ import io.nexus.api.admin.backup.RestoreEndpoint;
 import io.nexus.api.client.call.Failure;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.local.LocalCluster;
+import io.nexus.api.service.CatalogueCalls;
 import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.access.CredentialDirectory;
+import io.nexus.api.service.access.CredentialService;
+import io.nexus.api.service.access.ReplicationConfirmation;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.SingleReplicaPools;
@@ -23,6 +27,7 @@ import io.nexus.api.service.record.RecordKind;
 import io.nexus.api.service.status.MembershipService;
 import io.nexus.api.transport.grpc.AllocationEndpoint;
 import io.nexus.api.transport.grpc.ClusterEndpoint;
+import io.nexus.api.transport.grpc.CredentialEndpoint;
 import io.nexus.api.transport.grpc.GatewayEndpoint;
 import io.nexus.api.transport.grpc.GroupEndpoint;
 import io.nexus.api.transport.grpc.GrpcServer;
@@ -81,6 +86,15 @@ final class RetryCluster implements AutoCloseable {
             new GroupEndpoint(cluster.catalogue.groups(), cluster.pools),
             new IspEndpoint(cluster.catalogue.isps()),
             new RecordEndpoint(cluster.records),
+            new CredentialEndpoint(
+                    new CredentialService(
+                            new CredentialDirectory(cluster.store),
+                            List.of(),
+                            new CatalogueCalls(cluster.router, ids),
+                            cluster.catalogue.replicaFreshness(),
+                            new ReplicationConfirmation(
+                                    new Roster(LocalCluster.plan().nodes()), cluster.store, node -> null)),
+                    () -> Instant.ofEpochMilli(cluster.clockMillis.get())),
             new ClusterEndpoint(
                     cluster.cluster,
                     new MembershipService(

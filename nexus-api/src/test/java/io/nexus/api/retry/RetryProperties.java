@@ -35,6 +35,7 @@ final class RetryProperties {
             "ListGroups",
             "GetIsp",
             "ListIsps",
+            "ListCredentials",
             "Get",
             "List",
             "GetPool",
@@ -159,10 +160,12 @@ final class RetryProperties {
     @Test
     void everyCallWithARequestId_worksAtLevel0() {
         try (RetrySimulation simulation = new RetrySimulation(1, FeatureLevel.BASE)) {
-            for (int step = 0; step < 5_000 && !simulation.succeededRpcs.equals(simulation.rpcs()); step++) {
+            Set<String> rpcs = new HashSet<>(simulation.rpcs());
+            rpcs.removeAll(Set.of("CreateCredential", "ExpireCredential", "RevokeCredential")); // these need level 1
+            for (int step = 0; step < 5_000 && !simulation.succeededRpcs.equals(rpcs); step++) {
                 simulation.newCall();
             }
-            assertThat(simulation.succeededRpcs).containsExactlyInAnyOrderElementsOf(simulation.rpcs());
+            assertThat(simulation.succeededRpcs).containsExactlyInAnyOrderElementsOf(rpcs);
         }
     }
 }

@@ -14,11 +14,13 @@ import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.CredentialCommand.RestoreCredential;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.RestoreCommand.RestoreGroup;
 import io.nexus.statemachine.command.RestoreCommand.RestoreIsp;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.PoolEntry;
@@ -30,8 +32,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores pool groups, ISP configurations and pool group bindings from a backup, after the pools. An existing pool
- * group or ISP is kept, and is reported as a conflict if it differs from the backup. Thread-safe and non-blocking.
+ * Restores pool groups, ISP configurations, credentials and pool group bindings from a backup, after the pools. An
+ * existing pool group, ISP or credential is kept, and is reported as a conflict if it differs from the backup.
+ * Thread-safe and non-blocking.
  */
 public final class CatalogueRestorer {
 
@@ -70,20 +73,38 @@ public final class CatalogueRestorer {
         return all.thenApply(done -> conflicts);
     }
 
+    /** Restores credentials in order, and returns those that were skipped. */
+    public CompletableFuture<List<Conflict>> restoreCredentials(
+            List<Credential> credentials, Idempotency idempotency, long deadlineNanos) {
+        List<Conflict> conflicts = new ArrayList<>();
+        CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
+        for (int i = 0; i < credentials.size(); i++) {
+            Credential credential = credentials.get(i);
+            // Revoked credentials can share a name, so the command id comes from the position.
+            CatalogueCalls.Call call = catalogue.call(
+                    "restore credential", Integer.toString(i), idempotency, deadlineNanos, credential.name());
+            all = all.thenCompose(before -> restoreEntry(
+                    "credential " + credential.name(), call, new RestoreCredential(credential), conflicts));
+        }
+        return all.thenApply(done -> conflicts);
+    }
+
     private CompletableFuture<Void> restoreEntry(
             String subject, Command command, Idempotency idempotency, List<Conflict> conflicts, long deadlineNanos) {
-        return catalogue
-                .call("restore", subject, idempotency, deadlineNanos)
-                .submit(command)
-                .thenAccept(result -> {
-                    if (Outcome.Replayed.unwrap(result.outcome()) instanceof Outcome.Rejected rejected) {
-                        if (StatusTable.row(rejected.reason()).retryable()
-                                || rejected.reason() == Reason.RETRY_EXPIRED) {
-                            throw Outcomes.problem(rejected);
-                        }
-                        conflicts.add(new Conflict(subject, "", rejected.detail()));
-                    }
-                });
+        return restoreEntry(
+                subject, catalogue.call("restore", subject, idempotency, deadlineNanos), command, conflicts);
+    }
+
+    private static CompletableFuture<Void> restoreEntry(
+            String subject, CatalogueCalls.Call call, Command command, List<Conflict> conflicts) {
+        return call.submit(command).thenAccept(result -> {
+            if (Outcome.Replayed.unwrap(result.outcome()) instanceof Outcome.Rejected rejected) {
+                if (StatusTable.row(rejected.reason()).retryable() || rejected.reason() == Reason.RETRY_EXPIRED) {
+                    throw Outcomes.problem(rejected);
+                }
+                conflicts.add(new Conflict(subject, "", rejected.detail()));
+            }
+        });
     }
 
     /**

@@ -21,6 +21,7 @@ import io.nexus.api.v1.RestoreStage;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.records.Revision;
 import io.nexus.crdt.records.RevisionCodec;
+import io.nexus.statemachine.codec.CredentialCodec;
 import io.nexus.statemachine.codec.GroupEntryCodec;
 import io.nexus.statemachine.codec.IspEntryCodec;
 import io.nexus.statemachine.codec.PoolEntryCodec;
@@ -132,6 +133,10 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
 
     @Override
     public void restoreCatalogue(RestoreCatalogueRequest request, StreamObserver<RestoreCatalogueResponse> observer) {
+        if (request.getCredentialsCount() > 0) {
+            restoreCredentials(request, observer);
+            return;
+        }
         respond(
                 observer,
                 () -> {
@@ -152,6 +157,27 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
                 },
                 conflicts -> RestoreCatalogueResponse.newBuilder()
                         .addAllConflicts(conflicts(conflicts))
+                        .build());
+    }
+
+    private void restoreCredentials(
+            RestoreCatalogueRequest request, StreamObserver<RestoreCatalogueResponse> observer) {
+        respond(
+                observer,
+                () -> {
+                    checkBatchSize("credentials", request.getCredentialsCount());
+                    if (request.getGroupsCount() + request.getIspsCount() + request.getClaimsCount() > 0) {
+                        throw Problem.field("credentials", "Credentials need a request of their own.")
+                                .exception();
+                    }
+                    return catalogue.restoreCredentials(
+                            decodeAll("credentials", request.getCredentialsList(), CredentialCodec::decode),
+                            Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                            deadline());
+                },
+                conflicts -> RestoreCatalogueResponse.newBuilder()
+                        .addAllConflicts(conflicts(conflicts))
+                        .setCredentials(request.getCredentialsCount() - conflicts.size())
                         .build());
     }
 

@@ -5,19 +5,6 @@ import java.util.List;
 
 /** The credentials in the local replica of the meta group. Thread-safe; never blocks. */
 public interface CredentialSource {
-    /** A source without credentials. */
-    CredentialSource PLACEHOLDER = new CredentialSource() {
-        @Override
-        public List<Credential> credentials() {
-            return List.of();
-        }
-
-        @Override
-        public boolean isLoaded() {
-            return true;
-        }
-    };
-
     /**
      * Returns all credentials, including expired and revoked ones. The list is immutable, and the same instance is
      * returned until a credential changes.

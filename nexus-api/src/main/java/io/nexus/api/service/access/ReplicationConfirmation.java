@@ -1,0 +1,75 @@
+package io.nexus.api.service.access;
+
+import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.cluster.PeerReport;
+import io.nexus.api.common.concurrent.Futures;
+import io.nexus.crdt.Position;
+import io.nexus.crdt.Token;
+import io.nexus.statemachine.model.NodeEntry;
+import io.nexus.statemachine.model.NodeStanding;
+import io.nexus.statemachine.storage.NodeStore;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Waits briefly until every node has applied a write. It learns the positions of the other nodes from their heartbeat
+ * replies. Thread-safe; never blocks.
+ */
+public final class ReplicationConfirmation {
+    /** Four heartbeat intervals. */
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final Executor NEXT_POLL =
+            CompletableFuture.delayedExecutor(25, TimeUnit.MILLISECONDS, Runnable::run);
+
+    private final ClusterView cluster;
+    private final NodeStore store;
+    private final Function<String, @Nullable PeerReport> reports;
+
+    /** @param reports returns the latest report of the peer with the given node id */
+    public ReplicationConfirmation(
+            ClusterView cluster, NodeStore store, Function<String, @Nullable PeerReport> reports) {
+        this.cluster = cluster;
+        this.store = store;
+        this.reports = reports;
+    }
+
+    /**
+     * Returns the names of the nodes that have not confirmed the write. It does not wait for a node that is missing
+     * heartbeats, and leaves half of the caller's remaining time for the response.
+     */
+    public CompletableFuture<List<String>> unconfirmedNodes(Token write, long deadlineNanos) {
+        long now = System.nanoTime();
+        return poll(write, now + Math.min(TIMEOUT_NANOS, Futures.partialDeadline(deadlineNanos, 2) - now));
+    }
+
+    private CompletableFuture<List<String>> poll(Token write, long untilNanos) {
+        List<NodeEntry> behind = cluster.plan().nodes().stream()
+                .filter(node -> cluster.changes().standing(node.nodeId()) != NodeStanding.REMOVED)
+                .filter(node -> !hasApplied(node.nodeId(), write))
+                .toList();
+        boolean mayConfirm =
+                behind.stream().anyMatch(node -> cluster.liveness(node.nodeId()).state() == ClusterView.State.UP);
+        return mayConfirm && System.nanoTime() - untilNanos < 0
+                ? CompletableFuture.runAsync(() -> {}, NEXT_POLL).thenCompose(elapsed -> poll(write, untilNanos))
+                : CompletableFuture.completedFuture(
+                        behind.stream().map(NodeEntry::name).toList());
+    }
+
+    private boolean hasApplied(String nodeId, Token write) {
+        if (nodeId.equals(cluster.selfId())) {
+            Position position = store.segment(write.stream()).position();
+            return position != null && position.incarnation() == write.incarnation() && position.seq() >= write.seq();
+        }
+        PeerReport report = reports.apply(nodeId);
+        PeerReport.Replica replica = report == null ? null : report.replicas().get(write.stream());
+        return replica != null
+                && replica.intact()
+                && replica.incarnation() == write.incarnation()
+                && replica.seq() >= write.seq();
+    }
+}
