@@ -3,9 +3,11 @@ package io.nexus.cli.backup;
 import com.google.protobuf.ByteString;
 import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.catalogue.CatalogueKeys;
+import io.nexus.statemachine.codec.CredentialCodec;
 import io.nexus.statemachine.codec.GroupEntryCodec;
 import io.nexus.statemachine.codec.IspEntryCodec;
 import io.nexus.statemachine.codec.PoolEntryCodec;
+import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.PoolEntry;
@@ -18,11 +20,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** The catalogue in a backup: pools and pool groups by instance number, and ISPs. Not thread-safe. */
+/** The catalogue in a backup: pools and pool groups by instance number, ISPs and credentials. Not thread-safe. */
 final class BackupCatalogue {
     private final Map<Integer, PoolEntry> pools = new TreeMap<>();
     private final Map<Integer, GroupEntry> groups = new TreeMap<>();
     private final List<IspEntry> isps = new ArrayList<>();
+    private final List<Credential> credentials = new ArrayList<>();
 
     /** Reads all rows of the meta group. Blocks. */
     static BackupCatalogue of(BackupChain.Rows rows) throws IOException {
@@ -42,6 +45,8 @@ final class BackupCatalogue {
             groups.put(group.instance(), group);
         } else if (kind == CatalogueKeys.ISP) {
             isps.add(IspEntryCodec.decode(value));
+        } else if (kind == CatalogueKeys.CREDENTIAL) {
+            credentials.add(CredentialCodec.decode(value));
         }
     }
 
@@ -57,6 +62,14 @@ final class BackupCatalogue {
     List<ByteString> groupEntries() {
         return groups.values().stream()
                 .map(group -> ByteString.copyFrom(GroupEntryCodec.encode(group)))
+                .toList();
+    }
+
+    /** Returns the credentials that are revoked, or those that are not, oldest first. */
+    List<ByteString> credentialEntries(boolean revoked) {
+        return credentials.stream()
+                .filter(credential -> credential.isRevoked() == revoked)
+                .map(credential -> ByteString.copyFrom(CredentialCodec.encode(credential)))
                 .toList();
     }
 

@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -92,7 +93,9 @@ public final class BackupRun {
         maxAge.require(ages);
         Path stagingDir = target.resolveSibling(target.getFileName() + ".part");
         delete(stagingDir);
-        Files.createDirectories(stagingDir);
+        Files.createDirectories(Objects.requireNonNull(stagingDir.getParent()));
+        Files.createDirectory(
+                stagingDir, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         long expected = cluster.getPositionsList().stream()
                 .mapToLong(
                         position -> PositionCodec.decode(position.toByteArray()).live())

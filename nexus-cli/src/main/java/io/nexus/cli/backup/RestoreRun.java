@@ -7,6 +7,7 @@ import io.grpc.StatusRuntimeException;
 import io.nexus.api.v1.BackupServiceGrpc.BackupServiceBlockingStub;
 import io.nexus.api.v1.DescribeBackupRequest;
 import io.nexus.api.v1.RestoreCatalogueRequest;
+import io.nexus.api.v1.RestoreCatalogueResponse;
 import io.nexus.api.v1.RestoreConflict;
 import io.nexus.api.v1.RestoreRecordsRequest;
 import io.nexus.api.v1.RestoreRecordsResponse;
@@ -24,6 +25,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,12 +35,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores a backup in the order that returns the network to service soonest: the addresses of each pool, then pool
- * groups and ISPs, then records, and finally history. Every request can be repeated, because the cluster tracks the
+ * Restores a backup in the order that returns the network to service soonest: the clients' credentials, the addresses
+ * of each pool, pool groups and ISPs, records, and history. Revoked credentials come last, because one of them may be
+ * the configured admin key that runs the restore. Every request can be repeated, because the cluster tracks the
  * progress of each pool.
  */
 public final class RestoreRun {
     private static final int BATCH_SIZE = 200;
+
+    /** With one more credential of the largest size, a batch still fits the 64 KiB limit of a request. */
+    private static final int CREDENTIAL_BATCH_BYTES = 16 << 10;
 
     private final BackupServiceBlockingStub node;
     private final BackupChain backup;
@@ -52,6 +58,7 @@ public final class RestoreRun {
     private final Set<String> absentGroups = new HashSet<>();
     private long expected = 1;
     private long done;
+    private long credentials;
 
     /**
      * Selects what to restore.
@@ -74,8 +81,10 @@ public final class RestoreRun {
      * @param records the number of restored records
      * @param earlierConflicts the number of conflicts that earlier runs of this restore reported
      * @param alreadyRestored the number of pools that were already restored from this backup
+     * @param credentials the number of restored credentials, including revoked ones
      */
-    public record Result(int pools, long rows, long records, long earlierConflicts, long alreadyRestored) {}
+    public record Result(
+            int pools, long rows, long records, long earlierConflicts, long alreadyRestored, long credentials) {}
 
     /**
      * Prepares a restore.
@@ -118,6 +127,7 @@ public final class RestoreRun {
             }
         }
         createPools(target, segments);
+        restoreCredentials(target, catalogue.credentialEntries(false));
         sendRows(segments, BackupSegment::forEachAddressRow, RestoreStage.RESTORE_SERVING);
         long records = 0;
         if (options.pool == null) {
@@ -125,6 +135,7 @@ public final class RestoreRun {
             records = restoreRecords(target);
         }
         sendRows(segments, BackupSegment::forEachHistoryRow, RestoreStage.RESTORE_COMPLETE);
+        restoreCredentials(target, catalogue.credentialEntries(true));
         return records;
     }
 
@@ -139,7 +150,7 @@ public final class RestoreRun {
                 pools.values().stream().filter(PoolRestoreSender::isComplete).count();
         int poolCount =
                 (int) selectedPools.keySet().stream().filter(pools::containsKey).count();
-        return new Result(poolCount, rows, records, earlierConflicts, alreadyRestored);
+        return new Result(poolCount, rows, records, earlierConflicts, alreadyRestored, credentials);
     }
 
     private void requireEmpty() {
@@ -240,6 +251,28 @@ public final class RestoreRun {
         pools.values().forEach(pool -> pool.advanceTo(nextStage)); // Includes pools that are only in the catalogue.
     }
 
+    /** Restores credentials, unless only one pool is selected. */
+    private void restoreCredentials(RestoreTarget target, List<ByteString> entries) {
+        Iterator<ByteString> remaining = entries.iterator();
+        while (options.pool == null && remaining.hasNext()) {
+            RestoreCatalogueRequest.Builder request = RestoreCatalogueRequest.newBuilder();
+            int bytes = 0;
+            while (remaining.hasNext()
+                    && request.getCredentialsCount() < BATCH_SIZE
+                    && bytes < CREDENTIAL_BATCH_BYTES) {
+                ByteString entry = remaining.next();
+                request.addCredentials(entry);
+                bytes += entry.size();
+            }
+            RestoreCatalogueResponse response = sendCatalogue(target, request);
+            if (response.getCredentials() + response.getConflictsCount() == 0) {
+                throw new BackupException(
+                        "The node runs an older version that cannot restore credentials. Finish the upgrade, then resume with --again.");
+            }
+            credentials += response.getCredentials();
+        }
+    }
+
     private void restoreCatalogue(RestoreTarget target, BackupCatalogue catalogue, List<BackupSegment> segments)
             throws IOException {
         for (List<ByteString> groups : batches(catalogue.groupEntries())) {
@@ -283,10 +316,11 @@ public final class RestoreRun {
         bindings.clear();
     }
 
-    private void sendCatalogue(RestoreTarget target, RestoreCatalogueRequest.Builder request) {
-        target.callOnce(request::build, RestoreServiceBlockingStub::restoreCatalogue)
-                .getConflictsList()
-                .forEach(conflicts);
+    private RestoreCatalogueResponse sendCatalogue(RestoreTarget target, RestoreCatalogueRequest.Builder request) {
+        RestoreCatalogueResponse response =
+                target.callOnce(request::build, RestoreServiceBlockingStub::restoreCatalogue);
+        response.getConflictsList().forEach(conflicts);
+        return response;
     }
 
     private static <T> List<List<T>> batches(List<T> all) {

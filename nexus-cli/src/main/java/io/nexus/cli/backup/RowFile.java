@@ -8,11 +8,14 @@ import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -21,13 +24,15 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes a backup file of rows and deletions in key order. The file is a gzip stream of chunks; each chunk is
- * a 32-bit length followed by rows in the feed's encoding.
+ * a 32-bit length followed by rows in the feed's encoding. Only the owner can read it, because it holds subscriber data
+ * and the hashes of keys.
  */
 final class RowFile {
     private static final int CHUNK_BYTES = 64 << 10;
@@ -45,7 +50,7 @@ final class RowFile {
 
     static String sha256(Path file) throws IOException {
         try (InputStream in = new DigestInputStream(Files.newInputStream(file), sha256())) {
-            in.transferTo(java.io.OutputStream.nullOutputStream());
+            in.transferTo(OutputStream.nullOutputStream());
             return HexFormat.of()
                     .formatHex(((DigestInputStream) in).getMessageDigest().digest());
         }
@@ -53,14 +58,16 @@ final class RowFile {
 
     /** Writes a row file. Closing it does not fsync; {@code BackupRun} does that before it publishes the backup. */
     static final class Writer implements AutoCloseable {
-        private final FileOutputStream file;
         private final DataOutputStream out;
         private final List<RowChange> pending = new ArrayList<>();
         private int bytes;
         private long rows;
 
         Writer(Path path) throws IOException {
-            file = new FileOutputStream(path.toFile());
+            OutputStream file = Channels.newOutputStream(Files.newByteChannel(
+                    path,
+                    Set.of(StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE),
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))));
             out = new DataOutputStream(new GZIPOutputStream(new BufferedOutputStream(file)));
         }
 

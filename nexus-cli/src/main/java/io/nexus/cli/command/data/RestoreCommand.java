@@ -28,7 +28,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Restore a backup, or one pool from it.",
             "The backup is verified first. A full restore needs an empty cluster, and covers"
-                    + " allocations, holds, quarantines, history, reservations, pool groups, ISPs and records.",
+                    + " allocations, holds, quarantines, history, reservations, pool groups, ISPs, records and"
+                    + " credentials.",
             "Data that is newer than the backup is kept and reported as a conflict."
         },
         footerHeading = "%nExamples:%n",
@@ -135,6 +136,7 @@ public final class RestoreCommand implements Callable<Integer> {
         json.put("pools_known", result.alreadyRestored());
         json.put("rows", result.rows());
         json.put("records", result.records());
+        json.put("credentials", result.credentials());
         json.put("conflicts", conflictFile.count());
         json.put("conflicts_before", result.earlierConflicts());
         json.put(
@@ -154,6 +156,10 @@ public final class RestoreCommand implements Callable<Integer> {
         if (result.alreadyRestored() > 0) {
             server.print("This includes " + Plurals.count(result.alreadyRestored(), "pool")
                     + " that an earlier run had already restored from this backup.");
+        }
+        if (result.credentials() > 0) {
+            server.print("Restored " + Plurals.count(result.credentials(), "credential")
+                    + ". Revoke again any key that was revoked after the backup; see `nexus key list`.");
         }
         if (result.earlierConflicts() > 0) {
             server.print("Earlier runs reported " + Plurals.count(result.earlierConflicts(), "conflict") + " in "
