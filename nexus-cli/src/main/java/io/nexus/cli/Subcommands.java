@@ -28,6 +28,7 @@ import io.nexus.cli.command.cluster.StatusCommand;
 import io.nexus.cli.command.cluster.TokenCommand;
 import io.nexus.cli.command.cluster.UpgradeCommand;
 import io.nexus.cli.command.cluster.VerifyCommand;
+import io.nexus.cli.command.credential.KeyCommand;
 import io.nexus.cli.command.data.BackupCommand;
 import io.nexus.cli.command.data.ExportCommand;
 import io.nexus.cli.command.data.ImportCommand;
@@ -98,6 +99,7 @@ public final class Subcommands {
                         "Run and inspect a cluster",
                         new InitCommand(),
                         new CertCommand(),
+                        new KeyCommand(),
                         new ServeCommand(),
                         new StatusCommand(),
                         new RingCommand(),

@@ -5,6 +5,7 @@ import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.ListAllocationsRequest;
 import io.nexus.api.v1.ListAllocationsResponse;
 import io.nexus.cli.command.option.ClusterOptions;
+import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.command.option.FreshnessOptions;
 import io.nexus.cli.command.option.NodeNames;
 import io.nexus.cli.command.option.Texts;
@@ -15,13 +16,9 @@ import io.nexus.cli.transfer.AllocationPages;
 import io.nexus.cli.transfer.ExportWriter;
 import java.io.IOException;
 import java.util.concurrent.Callable;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.TypeConversionException;
 
 /** Implements {@code nexus allocations}, which lists allocations page by page. */
 @Command(
@@ -83,25 +80,6 @@ public final class AllocationsCommand implements Callable<Integer> {
 
     @Mixin
     FreshnessOptions freshness = new FreshnessOptions();
-
-    static final class DurationConverter implements ITypeConverter<Long> {
-        private static final Pattern TEXT = Pattern.compile("([0-9]{1,9})([smhd]?)");
-
-        @Override
-        public Long convert(String value) {
-            Matcher matcher = TEXT.matcher(value);
-            if (!matcher.matches()) {
-                throw new TypeConversionException("'" + value + "' is not a duration such as 90s, 30m, 12h or 7d.");
-            }
-            long unit = switch (matcher.group(2)) {
-                case "m" -> 60;
-                case "h" -> 3_600;
-                case "d" -> 86_400;
-                default -> 1;
-            };
-            return Long.parseLong(matcher.group(1)) * unit;
-        }
-    }
 
     @Override
     public Integer call() throws IOException {
