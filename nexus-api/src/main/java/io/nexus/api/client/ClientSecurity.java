@@ -5,21 +5,22 @@ import io.grpc.CompositeChannelCredentials;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannelBuilder;
-import io.grpc.TlsChannelCredentials;
 import io.nexus.api.client.node.HostAndPort;
 import io.nexus.api.client.security.BearerCredentials;
 import io.nexus.api.client.security.FileKeyManager;
 import io.nexus.api.client.security.FileTrustManager;
 import io.nexus.api.client.security.HandshakeErrorInterceptor;
+import io.nexus.api.client.security.TlsCredentials;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509KeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,29 +36,29 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientSecurity {
     private static final ClientSecurity PLAINTEXT =
-            new ClientSecurity("plaintext", InsecureChannelCredentials.create(), null, List.of(), null);
+            new ClientSecurity("plaintext", InsecureChannelCredentials.create(), null, null, null);
 
     private final String transport;
 
-    /** Null if the trust manager and the key managers define the transport. */
+    /** Null if the trust manager and the key manager define the transport. */
     private final @Nullable ChannelCredentials channelCredentials;
 
     /** Null for the system's roots. */
     private final @Nullable TrustManager trustManager;
 
-    private final List<KeyManager> keyManagers;
+    private final @Nullable KeyManager keyManager;
     private final @Nullable Supplier<String> apiKey;
 
     private ClientSecurity(
             String transport,
             @Nullable ChannelCredentials channelCredentials,
             @Nullable TrustManager trustManager,
-            List<KeyManager> keyManagers,
+            @Nullable KeyManager keyManager,
             @Nullable Supplier<String> apiKey) {
         this.transport = transport;
         this.channelCredentials = channelCredentials;
         this.trustManager = trustManager;
-        this.keyManagers = keyManagers;
+        this.keyManager = keyManager;
         this.apiKey = apiKey;
     }
 
@@ -68,7 +69,7 @@ public final class ClientSecurity {
 
     /** Returns TLS that verifies nodes against the JVM's default trust store. */
     public static ClientSecurity tls() {
-        return new ClientSecurity("TLS with the system's CA certificates", null, null, List.of(), null);
+        return new ClientSecurity("TLS with the system's CA certificates", null, null, null, null);
     }
 
     /**
@@ -77,7 +78,7 @@ public final class ClientSecurity {
      * @throws IllegalArgumentException if the file is unreadable or has no certificate
      */
     public static ClientSecurity tls(Path caFile) {
-        return new ClientSecurity("TLS with the CA " + caFile, null, new FileTrustManager(caFile), List.of(), null);
+        return new ClientSecurity("TLS with the CA " + caFile, null, new FileTrustManager(caFile), null, null);
     }
 
     /** Returns a transport that the application has configured. An API key can still be added. */
@@ -85,7 +86,7 @@ public final class ClientSecurity {
         return credentials instanceof InsecureChannelCredentials
                 ? PLAINTEXT
                 : new ClientSecurity(
-                        "custom channel credentials", Objects.requireNonNull(credentials), null, List.of(), null);
+                        "custom channel credentials", Objects.requireNonNull(credentials), null, null, null);
     }
 
     /**
@@ -103,13 +104,18 @@ public final class ClientSecurity {
     /**
      * Returns a copy that takes its client certificate from key managers, such as those of a key store.
      *
+     * @throws IllegalArgumentException if none is an {@link X509KeyManager}
      * @throws IllegalStateException unless this instance comes from {@code tls}
      */
     public ClientSecurity withKeyManagers(KeyManager... managers) {
         if (channelCredentials != null) {
             throw new IllegalStateException("A client certificate requires ClientSecurity.tls, not " + transport + ".");
         }
-        return new ClientSecurity(transport, null, trustManager, List.of(managers), apiKey);
+        KeyManager first = Stream.of(managers)
+                .filter(X509KeyManager.class::isInstance)
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("None of the key managers is an X509KeyManager."));
+        return new ClientSecurity(transport, null, trustManager, first, apiKey);
     }
 
     /**
@@ -133,8 +139,7 @@ public final class ClientSecurity {
         if (isPlaintext()) {
             throw new IllegalStateException("An API key is never sent in plaintext. Start with ClientSecurity.tls.");
         }
-        return new ClientSecurity(
-                transport, channelCredentials, trustManager, keyManagers, Objects.requireNonNull(key));
+        return new ClientSecurity(transport, channelCredentials, trustManager, keyManager, Objects.requireNonNull(key));
     }
 
     /** Returns true if connections are not encrypted. */
@@ -155,7 +160,7 @@ public final class ClientSecurity {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
-                    keyManagers.toArray(KeyManager[]::new),
+                    keyManager == null ? null : new KeyManager[] {keyManager},
                     trustManager == null ? null : new TrustManager[] {trustManager},
                     null);
             return Optional.of(context);
@@ -176,7 +181,8 @@ public final class ClientSecurity {
 
     /** Returns a builder that connects to {@code address} and verifies the certificate against {@code name}. */
     ManagedChannelBuilder<?> newChannelBuilder(HostAndPort address, HostAndPort name) {
-        ChannelCredentials credentials = channelCredentials == null ? tlsCredentials() : channelCredentials;
+        ChannelCredentials credentials =
+                channelCredentials == null ? TlsCredentials.create(trustManager, keyManager) : channelCredentials;
         if (apiKey != null) {
             credentials = CompositeChannelCredentials.create(credentials, new BearerCredentials(apiKey));
         }
@@ -185,22 +191,11 @@ public final class ClientSecurity {
         return isPlaintext() || name.equals(address) ? builder : builder.overrideAuthority(name.toString());
     }
 
-    private ChannelCredentials tlsCredentials() {
-        TlsChannelCredentials.Builder tls = TlsChannelCredentials.newBuilder();
-        if (trustManager != null) {
-            tls.trustManager(trustManager);
-        }
-        if (!keyManagers.isEmpty()) {
-            tls.keyManager(keyManagers.toArray(KeyManager[]::new));
-        }
-        return tls.build();
-    }
-
     /** Describes the transport and the kinds of credentials, without any secret. */
     @Override
     public String toString() {
         return transport
-                + (keyManagers.isEmpty() ? "" : ", a client certificate")
+                + (keyManager == null ? "" : ", a client certificate")
                 + (apiKey == null ? "" : ", an API key");
     }
 }

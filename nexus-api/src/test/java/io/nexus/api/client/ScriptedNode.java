@@ -62,10 +62,13 @@ final class ScriptedNode implements AutoCloseable {
     }
 
     ScriptedNode(String name, int port) {
+        this(name, NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
+    }
+
+    ScriptedNode(String name, NettyServerBuilder builder) {
         this.name = name;
         try {
-            server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
-                    .directExecutor()
+            server = builder.directExecutor()
                     .addService(new Allocations())
                     .addService(new Pools())
                     .addService(new Records())

@@ -254,6 +254,46 @@ final class GatewayTest {
         assertThat(((RenewRequest) pools.next().request()).getGeneration()).isEqualTo(6);
     }
 
+    @Test
+    void queuedRelease_waitsForValidCredentials() throws InterruptedException {
+        given(WALTER, 5);
+        pools.goesAway("v4");
+        Reply released = reply(release(WALTER));
+        pools.isBack("v4");
+
+        pools.next().refuse(Reason.UNAUTHENTICATED);
+        pools.next().refuse(Reason.PERMISSION_DENIED);
+        answer(pools.next(), lease(WALTER, 5));
+
+        assertThat(WiredGateway.later(released)).containsExactly(lease(WALTER, 5));
+    }
+
+    @Test
+    void refusedCredentials_endNewAndQueuedAllocates() throws InterruptedException {
+        CompletableFuture<Reply> direct = allocate(WALTER);
+        pools.next().refuse(Reason.UNAUTHENTICATED);
+        assertThat(reply(direct)).isEqualTo(new Reply.Refused("UNAUTHENTICATED", "no"));
+
+        pools.goesAway("v4");
+        Reply.Queued queued = (Reply.Queued) reply(allocate(WALTER));
+        pools.isBack("v4");
+        pools.next().refuse(Reason.UNAUTHENTICATED);
+        assertThat(queued.outcome().join()).isInstanceOf(Outcome.Rejected.class);
+    }
+
+    @Test
+    void refusedCredentials_doNotEndAKeptLease() throws InterruptedException {
+        given(WALTER, 5);
+        CompletableFuture<Void> lost = gateway.keep(WALTER, 0);
+        seconds.addAndGet(40);
+
+        pools.next().refuse(Reason.UNAUTHENTICATED);
+
+        assertThat(pools.next().request()).isInstanceOf(RenewRequest.class);
+        assertThat(lost).isNotDone();
+        assertThat(gateway.find(WALTER)).isPresent();
+    }
+
     /* --------------- steps --------------- */
 
     private void given(Holder holder, long generation) throws InterruptedException {

@@ -8,6 +8,8 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.nexus.api.client.ClientSettings;
 import io.nexus.api.client.NexusClient;
+import io.nexus.api.error.GrpcErrors;
+import io.nexus.api.error.Problem;
 import io.nexus.api.v1.Change;
 import io.nexus.api.v1.Changes;
 import io.nexus.api.v1.Entries;
@@ -18,6 +20,7 @@ import io.nexus.api.v1.SnapshotEnd;
 import io.nexus.api.v1.WatchRequest;
 import io.nexus.api.v1.WatchResponse;
 import io.nexus.api.v1.WatchServiceGrpc;
+import io.nexus.statemachine.model.Reason;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -118,6 +121,16 @@ final class WatchFeedTest {
                 .isTrue();
         second.send(change(Change.Type.PUT, "d"), "t5");
         hears("interrupted stopping", "put d");
+    }
+
+    @Test
+    void rateLimitedWatch_resumesWithItsToken() throws InterruptedException {
+        Opened first = next();
+        first.send(WatchResponse.newBuilder().setSnapshotEnd(SnapshotEnd.getDefaultInstance()), "t1");
+        first.to().onError(GrpcErrors.of(Problem.retry(Reason.RATE_LIMITED, Duration.ofMillis(1), "slow down")));
+
+        assertThat(next().request().getResumeToken()).isEqualTo("t1");
+        hears("begins", "ends", "interrupted slow down");
     }
 
     @Test
