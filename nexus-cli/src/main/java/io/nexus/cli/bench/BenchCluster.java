@@ -1,7 +1,10 @@
 package io.nexus.cli.bench;
 
+import io.nexus.api.client.ClientSecurity;
 import io.nexus.cli.bench.workload.NodeControl;
+import io.nexus.cli.local.DataDirectories;
 import io.nexus.cli.local.LocalCluster;
+import io.nexus.cli.local.LocalSecurity;
 import io.nexus.cli.local.NodeProcess;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,11 +20,13 @@ public final class BenchCluster implements NodeControl, AutoCloseable {
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(3);
 
     private final LocalCluster cluster;
+    private final @Nullable LocalSecurity credentials;
     private final NodesDirectory dir;
     private final boolean keep;
     private final Thread shutdownHook;
 
-    private BenchCluster(LocalCluster cluster, NodesDirectory dir, boolean keep) {
+    private BenchCluster(LocalCluster cluster, @Nullable LocalSecurity credentials, NodesDirectory dir, boolean keep) {
+        this.credentials = credentials;
         this.cluster = cluster;
         this.dir = dir;
         this.keep = keep;
@@ -45,10 +50,27 @@ public final class BenchCluster implements NodeControl, AutoCloseable {
      */
     public static BenchCluster start(
             int size, @Nullable Path dir, int basePort, Path launcher, boolean keep, Map<String, String> environment) {
+        return start(size, dir, basePort, launcher, keep, environment, false);
+    }
+
+    /**
+     * Starts the nodes and waits until they are ready.
+     *
+     * @param secure whether the nodes use TLS on all ports and require an API key
+     */
+    public static BenchCluster start(
+            int size,
+            @Nullable Path dir,
+            int basePort,
+            Path launcher,
+            boolean keep,
+            Map<String, String> environment,
+            boolean secure) {
         LocalCluster.requireFreePorts(size, basePort);
         NodesDirectory dataDir = NodesDirectory.prepare(dir, size);
         LocalCluster cluster = new LocalCluster(size, dataDir.path(), basePort, launcher, environment);
-        BenchCluster started = new BenchCluster(cluster, dataDir, keep);
+        LocalSecurity credentials = secure ? cluster.secure(dataDir.createSubdirectory("security")) : null;
+        BenchCluster started = new BenchCluster(cluster, credentials, dataDir, keep);
         Runtime.getRuntime().addShutdownHook(started.shutdownHook);
         try {
             cluster.start();
@@ -67,6 +89,11 @@ public final class BenchCluster implements NodeControl, AutoCloseable {
 
     public List<String> servers() {
         return cluster.servers();
+    }
+
+    /** Returns the settings with which a client reaches the nodes as an admin. */
+    public ClientSecurity security() {
+        return credentials == null ? ClientSecurity.plaintext() : credentials.clientSecurity();
     }
 
     /** Returns the CPU time that the running node processes have used. */
@@ -94,6 +121,9 @@ public final class BenchCluster implements NodeControl, AutoCloseable {
         boolean stoppedCleanly = cluster.stop();
         Runtime.getRuntime().removeShutdownHook(shutdownHook);
         if (stoppedCleanly && !keep) {
+            if (credentials != null) {
+                DataDirectories.remove(credentials.dir());
+            }
             dir.remove();
         }
     }

@@ -1,5 +1,6 @@
 package io.nexus.cli.bench;
 
+import io.nexus.api.client.ClientSecurity;
 import io.nexus.cli.bench.fleet.Fleet;
 import io.nexus.cli.bench.fleet.FleetNode;
 import io.nexus.cli.bench.report.BenchReport;
@@ -19,12 +20,19 @@ import org.jspecify.annotations.Nullable;
  * Runs one workload against a cluster and returns its report.
  *
  * @param servers the nodes' gRPC addresses
+ * @param security the TLS settings and credentials for all connections
  * @param connections the number of connections to each node
  * @param keep whether the user asked to leave the benchmark's pools in the cluster
  * @param cleanUp false if the cluster is discarded after the run, which makes deleting its pools unnecessary
  */
 public record BenchRun(
-        Workloads workload, WorkloadPlan plan, List<String> servers, int connections, boolean keep, boolean cleanUp) {
+        Workloads workload,
+        WorkloadPlan plan,
+        List<String> servers,
+        ClientSecurity security,
+        int connections,
+        boolean keep,
+        boolean cleanUp) {
 
     /**
      * Connects to the cluster and runs the workload.
@@ -32,7 +40,7 @@ public record BenchRun(
      * @param nodeControl stops and starts nodes, or null if the benchmark did not start the cluster
      */
     public BenchReport run(ProgressListener progress, @Nullable NodeControl nodeControl) throws InterruptedException {
-        try (Fleet fleet = Fleet.open(servers, connections, plan.callMode(), plan.timeout())) {
+        try (Fleet fleet = Fleet.open(servers, security, connections, plan.callMode(), plan.timeout())) {
             BenchReport report = new BenchReport(
                     workload.toString(),
                     Instant.now(),
@@ -56,6 +64,7 @@ public record BenchRun(
         options.put("target", plan.target());
         options.put("calls", plan.callMode().name());
         options.put("connections", connections);
+        options.put("secure", !security.isPlaintext());
         options.put("duration_seconds", plan.duration().toMillis() / 1e3);
         options.put("warmup_seconds", plan.warmup().toMillis() / 1e3);
         options.put("count", plan.count());

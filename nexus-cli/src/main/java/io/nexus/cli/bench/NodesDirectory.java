@@ -41,6 +41,15 @@ record NodesDirectory(Path path, int nodes, boolean isNew) {
         }
     }
 
+    /** Creates a directory whose name starts with the prefix and is not in use. The caller removes it. */
+    Path createSubdirectory(String prefix) {
+        try {
+            return Files.createTempDirectory(path, prefix);
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot create a directory in " + path, e);
+        }
+    }
+
     void remove() {
         try {
             DataDirectories.removeNodes(path, nodes);

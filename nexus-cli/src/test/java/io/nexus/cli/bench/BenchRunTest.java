@@ -2,6 +2,7 @@ package io.nexus.cli.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.client.ClientSecurity;
 import io.nexus.api.client.NexusClient;
 import io.nexus.cli.bench.fleet.CallMode;
 import io.nexus.cli.bench.load.LoadModel;
@@ -74,7 +75,8 @@ class BenchRunTest {
     }
 
     private static BenchReport run(Workloads workload, WorkloadPlan plan) throws InterruptedException {
-        return new BenchRun(workload, plan, List.of(server), 1, false, true).run(NOBODY, null);
+        return new BenchRun(workload, plan, List.of(server), ClientSecurity.plaintext(), 1, false, true)
+                .run(NOBODY, null);
     }
 
     @ParameterizedTest

@@ -1,6 +1,7 @@
 package io.nexus.cli.bench.baseline;
 
 import java.util.List;
+import java.util.OptionalDouble;
 
 /** The performance ratios that {@code bench check} tracks. The constants' names are the keys in the baseline file. */
 public enum Ratio {
@@ -15,7 +16,9 @@ public enum Ratio {
     full_p50(Better.LOWER, 0.5, "p50 allocation latency at 99.9 % utilization / at 10 %"),
     full_p99(Better.LOWER, 1.0, "p99 allocation latency at 99.9 % utilization / at 10 %"),
     visible_p50_of_allocate(
-            Better.LOWER, 0.5, "p50 time until a write is visible on the slowest node / p50 allocation latency");
+            Better.LOWER, 0.5, "p50 time until a write is visible on the slowest node / p50 allocation latency"),
+    secure_allocate_of_plain(0.85, "allocation throughput with TLS and an API key / in plaintext"),
+    secure_lookup_of_plain(0.85, "subscriber lookup throughput with TLS and an API key / in plaintext");
 
     /** The direction in which a ratio improves. */
     public enum Better {
@@ -25,9 +28,19 @@ public enum Ratio {
 
     private final Better better;
     private final double tolerance;
+    private final double floor;
     private final String meaning;
 
     Ratio(Better better, double tolerance, String meaning) {
+        this(better, tolerance, Double.NaN, meaning);
+    }
+
+    Ratio(double floor, String meaning) {
+        this(Better.HIGHER, 0, floor, meaning);
+    }
+
+    Ratio(Better better, double tolerance, double floor, String meaning) {
+        this.floor = floor;
         this.better = better;
         this.tolerance = tolerance;
         this.meaning = meaning;
@@ -40,6 +53,11 @@ public enum Ratio {
     /** Returns the default fraction by which a measurement may be worse than the baseline. The file can override it. */
     public double tolerance() {
         return tolerance;
+    }
+
+    /** Returns the lowest acceptable value if this ratio is a fixed requirement, which the baseline does not affect. */
+    public OptionalDouble floor() {
+        return Double.isNaN(floor) ? OptionalDouble.empty() : OptionalDouble.of(floor);
     }
 
     public String meaning() {

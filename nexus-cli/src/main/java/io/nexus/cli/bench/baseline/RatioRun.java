@@ -23,17 +23,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 
 /**
- * Measures every {@link Ratio} within ten minutes. It benchmarks a temporary three-node cluster first and the gRPC echo
+ * Measures every {@link Ratio} within fifteen minutes. It benchmarks a temporary three-node cluster first and the gRPC echo
  * server last, when the JIT compiler has warmed up this client.
  */
 public final class RatioRun {
     private static final int NODES = 3;
     private static final int IN_FLIGHT = 64;
     private static final int CONNECTIONS = 2;
+    private static final int SECURITY_ROUNDS = 5;
+
+    /** A node uses four of its ten ports, so a second cluster fits between the nodes of the first. */
+    private static final int PORTS_PER_NODE = 4;
+
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final double VISIBILITY_CALLS_PER_SECOND = 200;
 
@@ -62,16 +66,14 @@ public final class RatioRun {
         Throughput lookup;
         double mixed;
         try (BenchCluster cluster = BenchCluster.start(NODES, null, basePort, launcher, false)) {
-            List<String> servers = cluster.servers();
-            allocate = throughput(run(servers, Workloads.ALLOCATE, new LoadModel.Closed(IN_FLIGHT), 90, 30, 0)
-                    .phases()
-                    .get(0));
-            lookup = measureLookups(servers);
-            mixed = rate(run(servers, Workloads.MIXED, new LoadModel.Closed(IN_FLIGHT), 5, 15, 10_000), 0);
-            double storm = rate(run(servers, Workloads.STORM, new LoadModel.Closed(IN_FLIGHT), 0, 30, 20_000), 0);
+            allocate = throughput(runAllocations(cluster).phases().get(0));
+            lookup = measureLookups(cluster);
+            measureSecurityOverhead(cluster);
+            mixed = rate(run(cluster, Workloads.MIXED, new LoadModel.Closed(IN_FLIGHT), 5, 15, 10_000), 0);
+            double storm = rate(run(cluster, Workloads.STORM, new LoadModel.Closed(IN_FLIGHT), 0, 30, 20_000), 0);
             ratios.put(Ratio.storm_of_allocate, storm / allocate.perSecond());
-            measureNearlyFull(servers);
-            measureVisibility(servers);
+            measureNearlyFull(cluster);
+            measureVisibility(cluster);
         }
         Throughput echo = measureEcho();
         ratios.put(Ratio.allocate_of_echo, allocate.perSecond() / echo.perSecond());
@@ -107,8 +109,34 @@ public final class RatioRun {
                 .run();
     }
 
-    private Throughput measureLookups(List<String> servers) throws InterruptedException {
-        BenchReport report = run(servers, Workloads.LOOKUP, new LoadModel.Closed(IN_FLIGHT), 20, 10, 10_000);
+    private BenchReport runAllocations(BenchCluster cluster) throws InterruptedException {
+        return run(cluster, Workloads.ALLOCATE, new LoadModel.Closed(IN_FLIGHT), 90, 30, 0);
+    }
+
+    private BenchReport runLookups(BenchCluster cluster) throws InterruptedException {
+        return run(cluster, Workloads.LOOKUP, new LoadModel.Closed(IN_FLIGHT), 20, 10, 10_000);
+    }
+
+    /** Starts a secured cluster, gives it the load that the plaintext one has had, and compares the two. */
+    private void measureSecurityOverhead(BenchCluster plaintext) throws InterruptedException {
+        progress.step("start " + NODES + " nodes with TLS");
+        try (BenchCluster secure =
+                BenchCluster.start(NODES, null, basePort + PORTS_PER_NODE, launcher, false, Map.of(), true)) {
+            runAllocations(secure);
+            runLookups(secure);
+            SecurityOverhead overhead = new SecurityOverhead(plaintext, secure, scale < 1 ? 1 : SECURITY_ROUNDS);
+            LoadModel load = new LoadModel.Closed(IN_FLIGHT);
+            ratios.put(
+                    Ratio.secure_allocate_of_plain,
+                    overhead.ratio(cluster -> rate(run(cluster, Workloads.ALLOCATE, load, 2, 5, 0), 0)));
+            ratios.put(
+                    Ratio.secure_lookup_of_plain,
+                    overhead.ratio(cluster -> rate(run(cluster, Workloads.LOOKUP, load, 2, 3, 10_000), 0)));
+        }
+    }
+
+    private Throughput measureLookups(BenchCluster cluster) throws InterruptedException {
+        BenchReport report = runLookups(cluster);
         Throughput bySubscriber = throughput(report.phases().get(0));
         ratios.put(Ratio.address_of_lookup, rate(report, 1) / bySubscriber.perSecond());
         ratios.put(Ratio.miss_of_lookup, rate(report, 2) / bySubscriber.perSecond());
@@ -119,17 +147,17 @@ public final class RatioRun {
         return report.phases().get(phase).result().perSecond();
     }
 
-    private void measureNearlyFull(List<String> servers) throws InterruptedException {
-        BenchReport report = run(servers, Workloads.NEARLY_FULL, new LoadModel.Closed(IN_FLIGHT), 5, 10, 32_000);
+    private void measureNearlyFull(BenchCluster cluster) throws InterruptedException {
+        BenchReport report = run(cluster, Workloads.NEARLY_FULL, new LoadModel.Closed(IN_FLIGHT), 5, 10, 32_000);
         LoadResult.Kind tenPercentFull = report.phases().get(0).result().kinds().get(0);
         LoadResult.Kind full = report.phases().get(4).result().kinds().get(0);
         ratios.put(Ratio.full_p50, full.millis(50) / tenPercentFull.millis(50));
         ratios.put(Ratio.full_p99, full.millis(99) / tenPercentFull.millis(99));
     }
 
-    private void measureVisibility(List<String> servers) throws InterruptedException {
+    private void measureVisibility(BenchCluster cluster) throws InterruptedException {
         BenchReport report =
-                run(servers, Workloads.SYNC, new LoadModel.Open(VISIBILITY_CALLS_PER_SECOND, 1_024), 5, 20, 0);
+                run(cluster, Workloads.SYNC, new LoadModel.Open(VISIBILITY_CALLS_PER_SECOND, 1_024), 5, 20, 0);
         double slowest = report.visibility().stream()
                 .mapToDouble(BenchReport.Visibility::p50Millis)
                 .max()
@@ -140,7 +168,7 @@ public final class RatioRun {
     }
 
     private BenchReport run(
-            List<String> servers,
+            BenchCluster cluster,
             Workloads workload,
             LoadModel loadModel,
             double warmup,
@@ -158,7 +186,9 @@ public final class RatioRun {
                 Math.max(100, (int) (subscribers * scale)),
                 TIMEOUT,
                 "");
-        BenchReport report = new BenchRun(workload, plan, servers, CONNECTIONS, true, false).run(progress, null);
+        BenchReport report = new BenchRun(
+                        workload, plan, cluster.servers(), cluster.security(), CONNECTIONS, true, false)
+                .run(progress, null);
         if (report.verification().violations() > 0) {
             throw new CommandException(
                     ExitCode.FAILED,

@@ -1,6 +1,7 @@
 package io.nexus.cli.bench.fleet;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.nexus.api.client.ClientSecurity;
 import io.nexus.api.metrics.MetricNames;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -22,11 +23,15 @@ public final class CpuClock {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final List<FleetNode> nodes;
-    private final HttpClient http =
-            HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
+    private final ClientSecurity security;
+    private final HttpClient http;
 
-    public CpuClock(List<FleetNode> nodes) {
+    public CpuClock(List<FleetNode> nodes, ClientSecurity security) {
         this.nodes = List.copyOf(nodes);
+        this.security = security;
+        HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(TIMEOUT);
+        security.newSslContext().ifPresent(builder::sslContext);
+        this.http = builder.build();
     }
 
     /** Returns CPU seconds by node name, with this process last. Nodes that do not respond are omitted. */
@@ -62,11 +67,12 @@ public final class CpuClock {
             return OptionalDouble.empty();
         }
         try {
-            HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + node.http() + "/metrics"))
-                    .timeout(TIMEOUT)
-                    .build();
-            return parse(
-                    http.send(request, HttpResponse.BodyHandlers.ofString()).body());
+            String scheme = security.isPlaintext() ? "http://" : "https://";
+            HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(scheme + node.http() + "/metrics"))
+                    .timeout(TIMEOUT);
+            security.apiKey().ifPresent(key -> request.header("Authorization", "Bearer " + key));
+            return parse(http.send(request.build(), HttpResponse.BodyHandlers.ofString())
+                    .body());
         } catch (IOException e) {
             return OptionalDouble.empty();
         } catch (InterruptedException e) {

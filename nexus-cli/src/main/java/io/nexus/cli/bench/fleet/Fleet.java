@@ -1,7 +1,8 @@
 package io.nexus.cli.bench.fleet;
 
 import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
+import io.nexus.api.client.ClientSecurity;
+import io.nexus.api.client.ClientSettings;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.v1.StatusResponse;
 import io.nexus.cli.common.CommandException;
@@ -23,6 +24,7 @@ public final class Fleet implements AutoCloseable {
     private final List<FleetNode> roundRobinNodes;
     private final Map<String, List<ManagedChannel>> connections = new LinkedHashMap<>();
     private final Map<String, Calls> calls = new LinkedHashMap<>();
+    private final ClientSecurity security;
     private final NexusClient admin;
     private final LibraryCalls library;
 
@@ -30,8 +32,10 @@ public final class Fleet implements AutoCloseable {
             StatusResponse status,
             List<FleetNode> nodes,
             List<FleetNode> roundRobinNodes,
+            ClientSecurity security,
             NexusClient admin,
             LibraryCalls library) {
+        this.security = security;
         this.status = status;
         this.nodes = nodes;
         this.roundRobinNodes = roundRobinNodes;
@@ -48,8 +52,10 @@ public final class Fleet implements AutoCloseable {
      * @param callMode the transport of the measured calls
      * @param timeout the timeout of each measured call
      */
-    public static Fleet open(List<String> servers, int connectionsEach, CallMode callMode, Duration timeout) {
-        NexusClient admin = new NexusClient(servers, ADMIN_TIMEOUT);
+    public static Fleet open(
+            List<String> servers, ClientSecurity security, int connectionsEach, CallMode callMode, Duration timeout) {
+        NexusClient admin =
+                new NexusClient(ClientSettings.only(servers, ADMIN_TIMEOUT).withSecurity(security));
         StatusResponse status = await(() -> admin.status().join());
         List<FleetNode> nodes = new ArrayList<>();
         status.getNodesList()
@@ -62,12 +68,13 @@ public final class Fleet implements AutoCloseable {
                 status,
                 List.copyOf(all),
                 servers.size() > 1 && !listed.isEmpty() ? listed : all,
+                security,
                 admin,
-                new LibraryCalls(servers, callMode, timeout));
+                new LibraryCalls(servers, security, callMode, timeout));
         for (FleetNode node : all) {
             List<ManagedChannel> channels = new ArrayList<>();
             for (int i = 0; i < connectionsEach; i++) {
-                channels.add(connect(node.grpc()));
+                channels.add(connect(node.grpc(), security));
             }
             fleet.connections.put(node.id(), channels);
             fleet.calls.put(node.id(), callMode.over(channels, timeout));
@@ -86,10 +93,13 @@ public final class Fleet implements AutoCloseable {
                         nodes.get(0).http());
     }
 
-    /** Opens a separate connection whose callbacks run on the network thread. */
+    /** Opens a separate plaintext connection whose callbacks run on the network thread. */
     public static ManagedChannel connect(String server) {
-        return ManagedChannelBuilder.forTarget("dns:///" + server)
-                .usePlaintext()
+        return connect(server, ClientSecurity.plaintext());
+    }
+
+    private static ManagedChannel connect(String server, ClientSecurity security) {
+        return security.newChannelBuilder(server)
                 .directExecutor()
                 .maxInboundMessageSize(RESPONSE_BYTES_MAX)
                 .build();
@@ -98,6 +108,16 @@ public final class Fleet implements AutoCloseable {
     /** Returns the cluster's status at the time of {@link #open}. */
     public StatusResponse status() {
         return status;
+    }
+
+    public ClientSecurity security() {
+        return security;
+    }
+
+    /** Creates a client that calls only the given node. The caller closes it. */
+    public NexusClient newClient(FleetNode node, Duration timeout) {
+        return new NexusClient(
+                ClientSettings.only(List.of(node.grpc()), timeout).withSecurity(security));
     }
 
     public List<FleetNode> nodes() {

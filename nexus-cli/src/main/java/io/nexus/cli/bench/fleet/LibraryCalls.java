@@ -1,5 +1,6 @@
 package io.nexus.cli.bench.fleet;
 
+import io.nexus.api.client.ClientSecurity;
 import io.nexus.api.client.ClientSettings;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.NexusStream;
@@ -30,8 +31,9 @@ final class LibraryCalls implements Calls, AutoCloseable {
     private final NexusClient client;
     private final @Nullable NexusStream stream;
 
-    LibraryCalls(List<String> servers, CallMode callMode, Duration timeout) {
-        this.client = new NexusClient(ClientSettings.of(servers, timeout).withUnderWayMax(IN_FLIGHT_MAX));
+    LibraryCalls(List<String> servers, ClientSecurity security, CallMode callMode, Duration timeout) {
+        this.client = new NexusClient(
+                ClientSettings.of(servers, timeout).withSecurity(security).withUnderWayMax(IN_FLIGHT_MAX));
         this.stream = callMode == CallMode.streamed ? client.stream() : null;
     }
 

@@ -44,7 +44,7 @@ public final class NexusSystem implements Rival {
         }
         this.cluster = BenchCluster.start(NODES, dir, options.basePort(), options.launcher(), false, environment);
         try {
-            this.fleet = Fleet.open(cluster.servers(), CONNECTIONS, callMode, TIMEOUT);
+            this.fleet = Fleet.open(cluster.servers(), cluster.security(), CONNECTIONS, callMode, TIMEOUT);
             BenchPools pools = new BenchPools(fleet, verification);
             int each = (addresses + options.pools() - 1) / options.pools();
             List<PoolLedger> ledgers = pools.create(options.pools(), each, each);

@@ -37,8 +37,8 @@ final class CatchUpWorkload implements Workload {
         PoolLedger ledger = context.pools().create(1, subscribers, subscribers).get(0);
         FleetNode stopped = chooseNode(context, ledger);
         FleetNode leader = context.fleet().node(context.pools().leaderId(ledger));
-        try (NexusClient nodeClient = new NexusClient(List.of(stopped.grpc()), STATUS_TIMEOUT);
-                NexusClient leaderClient = new NexusClient(List.of(leader.grpc()), Duration.ofSeconds(5))) {
+        try (NexusClient nodeClient = context.fleet().newClient(stopped, STATUS_TIMEOUT);
+                NexusClient leaderClient = context.fleet().newClient(leader, Duration.ofSeconds(5))) {
             stop(context, stopped, nodeClient);
             CheckedCalls calls = new CheckedCalls(
                     List.of(ledger), (pool, number) -> context.fleet().calls(leader));

@@ -62,7 +62,7 @@ public final class WorkloadContext {
         this.progress = progress;
         this.nodeControl = nodeControl;
         this.pools = new BenchPools(fleet, report.verification());
-        this.cpu = new CpuClock(fleet.nodes());
+        this.cpu = new CpuClock(fleet.nodes(), fleet.security());
     }
 
     Fleet fleet() {

@@ -20,8 +20,8 @@ import picocli.CommandLine.Spec;
         name = "check",
         description = {
             "Check performance ratios against a baseline.",
-            "Runs a temporary three-node cluster for up to ten minutes. The exit code is 1 if a ratio"
-                    + " is worse than the baseline by more than its tolerance."
+            "Runs temporary three-node clusters for up to fifteen minutes. The exit code is 1 if a ratio"
+                    + " is worse than the baseline by more than its tolerance, or below its floor."
         },
         footerHeading = "%nExamples:%n",
         footer = {

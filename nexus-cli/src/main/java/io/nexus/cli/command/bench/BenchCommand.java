@@ -42,6 +42,7 @@ import picocli.CommandLine.Parameters;
         footerHeading = "%nExamples:%n",
         footer = {
             "  nexus bench allocate --cluster 3",
+            "  nexus bench allocate --cluster 3 --secure",
             "  nexus bench lookup --rate 5000 --duration 30 --html lookup.html"
         })
 public final class BenchCommand implements Callable<Integer> {
@@ -138,6 +139,9 @@ public final class BenchCommand implements Callable<Integer> {
             description = "Start a temporary cluster of N nodes on this machine.")
     int cluster;
 
+    @Option(names = "--secure", description = "Start --cluster with TLS on all ports and an API key.")
+    boolean secure;
+
     @Option(
             names = "--segments",
             paramLabel = "N",
@@ -186,6 +190,7 @@ public final class BenchCommand implements Callable<Integer> {
         require(cluster >= 0 && cluster <= 9, "--cluster must be between 1 and 9.");
         require(segments >= 0 && segments <= 64, "--segments must be between 1 and 64.");
         require(segments == 0 || cluster > 0, "--segments requires --cluster.");
+        require(!secure || cluster > 0, "--secure requires --cluster. For a running cluster, use --profile.");
         LoadModel loadModel =
                 rate > 0 ? new LoadModel.Open(rate, Math.max(1_024, inFlight)) : new LoadModel.Closed(inFlight);
         long calls = count > 0 ? count : chosen == Workloads.NEARLY_FULL ? NEARLY_FULL_COUNT : DEFAULT_COUNT;
@@ -205,12 +210,20 @@ public final class BenchCommand implements Callable<Integer> {
     private BenchReport measure(Workloads chosen, WorkloadPlan plan, ProgressLine progress)
             throws InterruptedException {
         if (cluster == 0) {
-            return new BenchRun(chosen, plan, server.servers(), connections, keep, true).run(progress, null);
+            return new BenchRun(chosen, plan, server.servers(), server.security(), connections, keep, true)
+                    .run(progress, null);
         }
         progress.step("start " + Plurals.count(cluster, "node"));
         try (BenchCluster started = BenchCluster.start(
-                cluster, dir, basePort, DemoCommand.launcher(), keep, BenchCluster.segmentsEnvironment(segments))) {
-            return new BenchRun(chosen, plan, started.servers(), connections, keep, false).run(progress, started);
+                cluster,
+                dir,
+                basePort,
+                DemoCommand.launcher(),
+                keep,
+                BenchCluster.segmentsEnvironment(segments),
+                secure)) {
+            return new BenchRun(chosen, plan, started.servers(), started.security(), connections, keep, false)
+                    .run(progress, started);
         }
     }
 

@@ -40,9 +40,22 @@ class BaselineTest {
     }
 
     @Test
-    void committedBaseline_knowsEveryRatio() {
+    void committedBaseline_knowsEveryRatioWithoutAFloor() {
         assertThat(Baseline.read(Path.of("../docs/bench-baseline.json")).ratios())
-                .containsOnlyKeys(Ratio.values());
+                .containsKeys(Ratio.all().stream()
+                        .filter(ratio -> ratio.floor().isEmpty())
+                        .toArray(Ratio[]::new));
+    }
+
+    @Test
+    void ratioWithAFloor_ignoresTheBaseline() {
+        Ratio ratio = Ratio.secure_lookup_of_plain;
+        assertThat(BaselineCheck.isRegression(ratio, 0.84, null)).isTrue();
+        assertThat(BaselineCheck.isRegression(ratio, 0.84, new Baseline.Entry(0.5, 0.5)))
+                .isTrue();
+        assertThat(BaselineCheck.isRegression(ratio, Double.NaN, null)).isTrue();
+        assertThat(BaselineCheck.isRegression(ratio, 0.85, new Baseline.Entry(1, 0)))
+                .isFalse();
     }
 
     @Test
