@@ -11,18 +11,16 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
-import io.grpc.netty.shaded.io.netty.handler.ssl.ResumableX509ExtendedTrustManager;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
-import java.net.Socket;
 import java.net.SocketAddress;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -58,7 +56,7 @@ public final class GrpcTls {
         try {
             context = GrpcSslContexts.configure(SslContextBuilder.forServer(keys))
                     .protocols(NodeTls.PROTOCOLS)
-                    .trustManager(new ResumptionVerifier(trust))
+                    .trustManager(trust)
                     .clientAuth(clientAuth)
                     .build();
         } catch (SSLException e) {
@@ -68,11 +66,15 @@ public final class GrpcTls {
                 .protocolNegotiator(new DetectingNegotiator(
                         InternalProtocolNegotiators.serverTls(context),
                         acceptsPlaintext ? InternalProtocolNegotiators.serverPlaintext() : null,
+                        trust,
                         failures));
     }
 
     private record DetectingNegotiator(
-            ProtocolNegotiator tls, @Nullable ProtocolNegotiator plaintext, HandshakeFailures failures)
+            ProtocolNegotiator tls,
+            @Nullable ProtocolNegotiator plaintext,
+            X509ExtendedTrustManager trust,
+            HandshakeFailures failures)
             implements ProtocolNegotiator {
         @Override
         public AsciiString scheme() {
@@ -128,79 +130,63 @@ public final class GrpcTls {
             context.pipeline().addAfter(context.name(), null, chosen.newHandler(grpc));
             context.fireUserEventTriggered(Objects.requireNonNull(startEvent));
             if (isTls) {
-                reportFailure(context.pipeline().get(SslHandler.class), source);
+                ChannelHandlerContext ssl = context.pipeline().context(SslHandler.class);
+                context.pipeline()
+                        .addAfter(
+                                ssl.name(),
+                                null,
+                                new HandshakeResultHandler(negotiator, (SslHandler) ssl.handler(), source));
             }
             context.fireChannelRead(bytes);
             context.pipeline().remove(this);
         }
-
-        private void reportFailure(SslHandler ssl, SocketAddress source) {
-            var unused = ssl.handshakeFuture().addListener(handshake -> {
-                if (!handshake.isSuccess()) {
-                    negotiator.failures().record(source, handshake.cause());
-                } else if (ssl.applicationProtocol() == null) {
-                    negotiator.failures().record(source, "the client did not offer HTTP/2 (ALPN h2), which gRPC needs");
-                }
-            });
-        }
     }
 
-    /** A resumed session skips the trust manager, so Netty asks this wrapper to verify the session's chain again. */
-    private static final class ResumptionVerifier extends X509ExtendedTrustManager
-            implements ResumableX509ExtendedTrustManager {
-        private final X509ExtendedTrustManager trust;
+    /**
+     * Reports a failed handshake, and verifies the client's chain after a successful one. A resumed session skips the
+     * trust manager, and Netty's own hook for that case misses the TLS 1.3 tickets of BoringSSL.
+     */
+    private static final class HandshakeResultHandler extends ChannelInboundHandlerAdapter {
+        private final DetectingNegotiator negotiator;
+        private final SslHandler ssl;
+        private final SocketAddress source;
 
-        ResumptionVerifier(X509ExtendedTrustManager trust) {
-            this.trust = trust;
+        HandshakeResultHandler(DetectingNegotiator negotiator, SslHandler ssl, SocketAddress source) {
+            this.negotiator = negotiator;
+            this.ssl = ssl;
+            this.source = source;
         }
 
         @Override
-        public void resumeClientTrusted(X509Certificate[] chain, SSLEngine engine) throws CertificateException {
-            trust.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm(), engine);
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (!(event instanceof SslHandshakeCompletionEvent handshake)) {
+                context.fireUserEventTriggered(event);
+                return;
+            }
+            SslHandshakeCompletionEvent result = handshake.isSuccess() ? verify() : handshake;
+            if (!result.isSuccess()) {
+                negotiator.failures().record(source, result.cause());
+            }
+            // On a failure, gRPC closes the connection before it reads any request.
+            context.fireUserEventTriggered(result);
+            context.pipeline().remove(this);
         }
 
-        @Override
-        public void resumeServerTrusted(X509Certificate[] chain, SSLEngine engine) throws CertificateException {
-            trust.checkServerTrusted(chain, "UNKNOWN", engine);
-        }
-
-        @Override
-        public X509Certificate[] getAcceptedIssuers() {
-            return trust.getAcceptedIssuers();
-        }
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-            trust.checkClientTrusted(chain, authType);
-        }
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
-                throws CertificateException {
-            trust.checkClientTrusted(chain, authType, socket);
-        }
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
-                throws CertificateException {
-            trust.checkClientTrusted(chain, authType, engine);
-        }
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-            trust.checkServerTrusted(chain, authType);
-        }
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
-                throws CertificateException {
-            trust.checkServerTrusted(chain, authType, socket);
-        }
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
-                throws CertificateException {
-            trust.checkServerTrusted(chain, authType, engine);
+        private SslHandshakeCompletionEvent verify() {
+            if (ssl.applicationProtocol() == null) {
+                return new SslHandshakeCompletionEvent(new SSLException("the client did not offer HTTP/2 (ALPN h2)"));
+            }
+            X509Certificate[] chain = NodeTls.peerChain(ssl.engine().getSession());
+            try {
+                if (chain.length > 0) {
+                    negotiator
+                            .trust()
+                            .checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
+                }
+                return SslHandshakeCompletionEvent.SUCCESS;
+            } catch (CertificateException e) {
+                return new SslHandshakeCompletionEvent(e);
+            }
         }
     }
 }

@@ -16,6 +16,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -141,6 +143,15 @@ public final class NodeTls implements AutoCloseable {
     public boolean isStillTrusted(X509Certificate[] chain, boolean asPeer) {
         TlsMaterial current = material;
         return (asPeer ? current.peers() : current.clients()).isTrusted(Arrays.asList(chain));
+    }
+
+    /** Returns the chain that the other end of the session presented, which is empty if it presented none. */
+    public static X509Certificate[] peerChain(SSLSession session) {
+        try {
+            return Arrays.stream(session.getPeerCertificates()).toArray(X509Certificate[]::new);
+        } catch (SSLPeerUnverifiedException e) {
+            return new X509Certificate[0];
+        }
     }
 
     /** Returns the warnings for the node's status, as of the last poll. */

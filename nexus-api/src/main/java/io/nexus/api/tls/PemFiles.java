@@ -185,6 +185,9 @@ public final class PemFiles {
             blocks.add(new Block(label, text.substring(begin.end(), end)));
             position = end + endLine.length();
         }
+        if (text.indexOf("-----BEGIN", position) >= 0) {
+            throw new TlsFileException(file, "is truncated in a BEGIN line. Copy it again.");
+        }
         return blocks;
     }
 

@@ -8,11 +8,9 @@ import java.net.InetSocketAddress;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.security.cert.X509Certificate;
-import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpHeaderValue;
@@ -109,15 +107,18 @@ final class HttpConnector extends ServerConnector {
     @Override
     protected void doStart() throws Exception {
         super.doStart();
-        closeOverdueConnections();
+        checkDeadlines();
     }
 
     /** Repeats until the connector stops its scheduler. */
-    private void closeOverdueConnections() {
-        getScheduler().schedule(this::closeOverdueConnections, DEADLINE_CHECK_MILLIS, TimeUnit.MILLISECONDS);
-        long now = System.nanoTime();
+    private void checkDeadlines() {
+        getScheduler().schedule(this::checkDeadlines, DEADLINE_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        closeOverdueConnections(System.nanoTime());
+    }
+
+    void closeOverdueConnections(long nowNanos) {
         for (EndPoint endPoint : getConnectedEndPoints()) {
-            if (TimedEndPoint.of(endPoint).isOverdue(now)) {
+            if (TimedEndPoint.of(endPoint).isOverdue(nowNanos)) {
                 endPoint.close();
             }
         }
@@ -128,7 +129,7 @@ final class HttpConnector extends ServerConnector {
         @Override
         public void handshakeSucceeded(Event event) throws SSLException {
             SSLSession session = event.getSSLEngine().getSession();
-            X509Certificate[] chain = clientChain(session);
+            X509Certificate[] chain = NodeTls.peerChain(session);
             TimedEndPoint endPoint = TimedEndPoint.of(event.getEndPoint());
             if (chain.length > 0 && !tls.isStillTrusted(chain, false)) {
                 session.invalidate();
@@ -142,14 +143,6 @@ final class HttpConnector extends ServerConnector {
         @Override
         public void handshakeFailed(Event event, Throwable failure) {
             TimedEndPoint.of(event.getEndPoint()).onHandshakeFailed(failure);
-        }
-
-        private static X509Certificate[] clientChain(SSLSession session) {
-            try {
-                return Arrays.stream(session.getPeerCertificates()).toArray(X509Certificate[]::new);
-            } catch (SSLPeerUnverifiedException e) {
-                return new X509Certificate[0];
-            }
         }
     }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * has only an idle timeout, which every received byte restarts. Thread-safe.
  */
 final class TimedEndPoint extends SocketChannelEndPoint {
-    static final Duration HEADER_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration HEADER_TIMEOUT = Duration.ofSeconds(10);
 
     private enum Phase {
         /** No byte has arrived. */
