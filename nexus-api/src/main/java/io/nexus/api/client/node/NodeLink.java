@@ -19,7 +19,8 @@ public final class NodeLink {
 
     private static final long IDLE_TIMEOUT_MINUTES = 5;
     /**
-     * Nodes reject more frequent pings. Attempts have their own deadlines, so keepalive only clears dead connections.
+     * Older nodes reject more frequent pings. Attempts have their own deadlines, so keepalive only clears dead
+     * connections.
      */
     private static final long KEEPALIVE_SECONDS = 35;
 

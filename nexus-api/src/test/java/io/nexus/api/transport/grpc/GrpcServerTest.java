@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
@@ -24,9 +25,11 @@ import io.nexus.api.v1.LookupRequest;
 import io.nexus.api.v1.StatusRequest;
 import io.nexus.api.v1.StatusResponse;
 import io.nexus.statemachine.model.ClusterPlan;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -117,6 +120,24 @@ final class GrpcServerTest extends GrpcFixture {
                 .until(() -> error(() -> lookup("a")).getStatus().getCode() == Status.Code.UNAVAILABLE);
     }
 
+    @Test
+    void health_ready_followsReadinessAtOnce() {
+        HealthGrpc.HealthBlockingStub health = HealthGrpc.newBlockingStub(channel);
+        HealthCheckRequest request =
+                HealthCheckRequest.newBuilder().setService("ready").build();
+        AtomicBoolean ready = new AtomicBoolean();
+        server.reportReadiness(ready::get);
+        server.markServing();
+        Iterator<HealthCheckResponse> watch =
+                health.withDeadlineAfter(20, TimeUnit.SECONDS).watch(request);
+        assertThat(watch.next().getStatus()).isEqualTo(ServingStatus.NOT_SERVING);
+        ready.set(true);
+        assertThat(watch.next().getStatus()).isEqualTo(ServingStatus.SERVING);
+        ready.set(false);
+        assertThat(health.check(request).getStatus()).isEqualTo(ServingStatus.NOT_SERVING);
+        channel.shutdownNow();
+    }
+
     private static void assertHealth(HealthGrpc.HealthBlockingStub health, ServingStatus expected) {
         for (String service : List.of("", "nexus.v1.AllocationService", "nexus.v1.PoolService")) {
             assertThat(health.check(HealthCheckRequest.newBuilder()
@@ -156,7 +177,8 @@ final class GrpcServerTest extends GrpcFixture {
                         "nexus.v1.AllocationService",
                         "nexus.v1.PoolService",
                         "nexus.v1.ClusterService",
-                        "grpc.health.v1.Health");
+                        "grpc.health.v1.Health",
+                        "grpc.reflection.v1alpha.ServerReflection");
         requests.onCompleted();
     }
 

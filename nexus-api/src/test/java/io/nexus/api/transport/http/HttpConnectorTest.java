@@ -156,6 +156,8 @@ final class HttpConnectorTest {
             assertThat(slow.getInputStream().read()).isEqualTo(-1);
             assertThat(exchange(idle, REQUEST)).startsWith("HTTP/1.1 200");
             assertThat(connector.getConnectedEndPoints()).hasSize(2);
+            // With a timeout, closing a TLS socket waits for the server, which does not read during a stream.
+            stream.setSoTimeout(0);
         }
     }
 
