@@ -178,7 +178,9 @@ public final class AccessControl {
                 throw refusal.exception();
             }
             Credential credential = identity.credential();
-            return credential == null ? Scope.ALL : dependencies.scopes().apply(credential.limits());
+            return credential == null
+                    ? Scope.ALL
+                    : dependencies.scopes().apply(credential.limits()).among(dependencies.credentials());
         }
 
         /** Returns the sender's credential, or null if it is anonymous. */

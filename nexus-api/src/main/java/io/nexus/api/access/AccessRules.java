@@ -60,7 +60,7 @@ public final class AccessRules {
         // Pools and pool groups
         add(
                 rules,
-                needs(MONITOR),
+                needs(MONITOR).scoped(),
                 "nexus.v1.PoolService/GetPool",
                 "nexus.v1.PoolService/ListPools",
                 "nexus.v1.GroupService/GetGroup",
@@ -71,7 +71,7 @@ public final class AccessRules {
                 "GET /api/v1/groups/{id}");
         add(
                 rules,
-                needs(PROVISION).andAudited(),
+                needs(PROVISION).scoped().andAudited(),
                 "nexus.v1.PoolService/CreatePool",
                 "nexus.v1.PoolService/UpdatePool",
                 "nexus.v1.PoolService/DeletePool",
@@ -92,14 +92,14 @@ public final class AccessRules {
         // ISPs
         add(
                 rules,
-                needs(READ),
+                needs(READ).scoped(),
                 "nexus.v1.IspService/GetIsp",
                 "nexus.v1.IspService/ListIsps",
                 "GET /api/v1/isps",
                 "GET /api/v1/isps/{id}");
         add(
                 rules,
-                needs(PROVISION).andAudited(),
+                needs(PROVISION).scoped().andAudited(),
                 "nexus.v1.IspService/PutIsp",
                 "nexus.v1.IspService/DeleteIsp",
                 "PUT /api/v1/isps/{id}",
@@ -108,7 +108,7 @@ public final class AccessRules {
         // Lookups and lists. Each call on a stream is admitted as the unary method of the same name.
         add(
                 rules,
-                needs(READ),
+                needs(READ).scoped(),
                 "nexus.v1.AllocationService/LookupBySubscriber",
                 "nexus.v1.AllocationService/LookupByIP",
                 "nexus.v1.StreamService/Calls",
@@ -125,7 +125,7 @@ public final class AccessRules {
         // History
         add(
                 rules,
-                needs(HISTORY).andAudited(),
+                needs(HISTORY).scoped().andAudited(),
                 "nexus.v1.HistoryService/WhoHad",
                 "nexus.v1.HistoryService/Explain",
                 "GET /api/v1/history/{ip}",
@@ -134,7 +134,7 @@ public final class AccessRules {
         // Allocation
         add(
                 rules,
-                needs(ALLOCATE),
+                needs(ALLOCATE).scoped(),
                 "nexus.v1.AllocationService/Allocate",
                 "nexus.v1.AllocationService/Offer",
                 "nexus.v1.AllocationService/Confirm",
@@ -159,7 +159,7 @@ public final class AccessRules {
                 "POST /api/v1/radius/accounting");
         add(
                 rules,
-                needs(ALLOCATE).andAudited(),
+                needs(ALLOCATE).scoped().andAudited(),
                 "nexus.v1.GatewayService/ReleaseGateway",
                 "POST /api/v1/gateways/{gateway}/release");
 

@@ -14,6 +14,7 @@ import io.nexus.api.replication.FollowState;
 import io.nexus.api.replication.ReplicaStates;
 import io.nexus.api.service.HistoryQuery;
 import io.nexus.api.service.ReadConsistency;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.history.HistoryResult;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.lookup.Lookups;
@@ -204,10 +205,21 @@ final class StartupGate {
     }
 
     Lookups lookups() {
-        return new GatedLookups();
+        return new GatedLookups(Scope.ALL);
     }
 
     private final class GatedLookups implements Lookups {
+        private final Scope scope;
+
+        GatedLookups(Scope scope) {
+            this.scope = scope;
+        }
+
+        @Override
+        public Lookups within(Scope callerScope) {
+            return new GatedLookups(callerScope);
+        }
+
         @Override
         public CompletableFuture<LookupResult> bySubscriber(
                 String subscriber, @Nullable String poolId, ReadConsistency consistency, long deadline) {
@@ -217,7 +229,9 @@ final class StartupGate {
         @Override
         public Optional<LookupResult> bySubscriberCached(String subscriber, List<String> poolIds) {
             Components running = components;
-            return running == null ? Optional.empty() : running.lookups.bySubscriberCached(subscriber, poolIds);
+            return running == null
+                    ? Optional.empty()
+                    : running.lookups.within(scope).bySubscriberCached(subscriber, poolIds);
         }
 
         @Override
@@ -281,7 +295,9 @@ final class StartupGate {
 
         private <T> CompletableFuture<T> whenOpen(Function<Lookups, CompletableFuture<T>> query) {
             Components running = components;
-            return running == null ? CompletableFuture.failedFuture(starting()) : query.apply(running.lookups);
+            return running == null
+                    ? CompletableFuture.failedFuture(starting())
+                    : query.apply(running.lookups.within(scope));
         }
     }
 

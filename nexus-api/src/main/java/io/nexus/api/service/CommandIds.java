@@ -16,7 +16,22 @@ import org.jspecify.annotations.Nullable;
  * processes are improbable. Thread-safe.
  */
 public final class CommandIds {
-    private final AtomicLong next = new AtomicLong(new SecureRandom().nextLong());
+    private final AtomicLong next;
+    private final String kindPrefix;
+
+    public CommandIds() {
+        this(new AtomicLong(new SecureRandom().nextLong()), "");
+    }
+
+    private CommandIds(AtomicLong next, String kindPrefix) {
+        this.next = next;
+        this.kindPrefix = kindPrefix;
+    }
+
+    /** Returns ids that share this sequence, but hash equal requests differently from every other namespace. */
+    public CommandIds inNamespace(String namespace) {
+        return new CommandIds(next, namespace + '\n');
+    }
 
     /** Returns the next id of the sequence, which never repeats within this process. */
     public long next() {
@@ -35,7 +50,7 @@ public final class CommandIds {
             return next();
         }
         MessageDigest digest = sha256();
-        for (String part : new String[] {kind, subscriber, requestId}) {
+        for (String part : new String[] {kindPrefix.isEmpty() ? kind : kindPrefix + kind, subscriber, requestId}) {
             byte[] bytes = part.getBytes(StandardCharsets.UTF_8);
             digest.update(
                     ByteBuffer.allocate(Integer.BYTES).putInt(bytes.length).flip());

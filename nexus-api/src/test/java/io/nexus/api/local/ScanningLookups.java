@@ -3,6 +3,8 @@ package io.nexus.api.local;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.HistoryQuery;
 import io.nexus.api.service.ReadConsistency;
+import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.history.HistoryReader;
 import io.nexus.api.service.history.HistoryResult;
 import io.nexus.api.service.history.UnitReader;
@@ -41,18 +43,23 @@ public final class ScanningLookups implements Lookups {
             .thenComparing(Comparator.comparingLong(Allocation::seq).reversed());
 
     private final NodeStore store;
-    private final LocalDirectory directory;
+    private final PoolDirectory directory;
     private final LocalRouter router;
     private final int segments;
     private volatile long stalenessMillis;
     private volatile ReadConsistency lastDemand = ReadConsistency.LOCAL;
     private volatile boolean behind;
 
-    public ScanningLookups(NodeStore store, LocalDirectory directory, LocalRouter router, int segments) {
+    public ScanningLookups(NodeStore store, PoolDirectory directory, LocalRouter router, int segments) {
         this.store = store;
         this.directory = directory;
         this.router = router;
         this.segments = segments;
+    }
+
+    @Override
+    public Lookups within(Scope scope) {
+        return scope.isUnlimited() ? this : new ScanningLookups(store, scope.restrict(directory), router, segments);
     }
 
     public void staleness(long millis) {
@@ -186,7 +193,7 @@ public final class ScanningLookups implements Lookups {
         for (int segment = 1; segment <= segments; segment++) {
             store.segment(segment).scan(RowKeys.allOf(RowKeys.ALLOCATION), (key, value) -> {
                 PoolEntry pool = directory.byInstance(RowKeys.instance(key));
-                if (UnitRow.isAllocation(value)) {
+                if (pool != null && UnitRow.isAllocation(value)) {
                     all.add(AllocationRow.decode(value).toAllocation(pool, RowKeys.unit(key)));
                 }
             });

@@ -1,5 +1,6 @@
 package io.nexus.api.service;
 
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.history.HistoryResult;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.lookup.Lookups;
@@ -15,6 +16,11 @@ import java.util.function.Supplier;
 
 /** For services of which only writes are asked that need no lookup. */
 class NoLookups implements Lookups {
+    @Override
+    public Lookups within(Scope scope) {
+        return this;
+    }
+
     @Override
     public void runBatch(Runnable lookups) {
         lookups.run();

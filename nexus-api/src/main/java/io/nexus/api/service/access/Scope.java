@@ -2,14 +2,24 @@ package io.nexus.api.service.access;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
+import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.directory.CatalogueDirectory;
 import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.service.directory.PoolResolver;
+import io.nexus.api.service.directory.PoolSet;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +37,14 @@ public final class Scope {
     }
 
     public static Scope of(Credential.Limits limits, PoolDirectory pools, CatalogueDirectory catalogue) {
-        return limits.isUnlimited() ? ALL : new Scope(new Limited(limits, pools, catalogue));
+        return limits.isUnlimited() ? ALL : new Scope(new Limited(limits, pools, catalogue, List::of));
+    }
+
+    /** Returns this scope with knowledge of the cluster's credentials, which {@link #requireUnclaimed} needs. */
+    public Scope among(CredentialSource credentials) {
+        return limited == null
+                ? this
+                : new Scope(new Limited(limited.limits, limited.pools, limited.catalogue, credentials::credentials));
     }
 
     public boolean isUnlimited() {
@@ -56,8 +73,90 @@ public final class Scope {
     /** Throws PERMISSION_DENIED unless {@link #allowsTarget}. The error is the same whether or not the id exists. */
     public void requireTarget(String poolOrGroupId) {
         if (!allowsTarget(poolOrGroupId)) {
-            throw outside("Pool " + poolOrGroupId);
+            throw outsideTarget(poolOrGroupId);
         }
+    }
+
+    /** Returns the PERMISSION_DENIED error for the id of a pool or pool group. */
+    public static ProblemException outsideTarget(String poolOrGroupId) {
+        return outside("Pool " + poolOrGroupId);
+    }
+
+    /** Returns whether the scope has the pool group or all its pools. The entry may be newer than the local catalogue. */
+    public boolean allowsGroup(GroupEntry group) {
+        return limited == null
+                || allowsPool(group.id(), group.space())
+                || group.pools().stream().allMatch(limited::isNamed);
+    }
+
+    /** Throws PERMISSION_DENIED unless {@link #allowsIsp}. */
+    public void requireIsp(String ispId) {
+        if (!allowsIsp(ispId)) {
+            throw outside("ISP " + ispId);
+        }
+    }
+
+    /**
+     * Throws PERMISSION_DENIED if the caller may not create a pool or pool group with this id: it belongs to one outside the
+     * scope, or it is free and another credential names it, whose requests would then reach the caller's pools.
+     */
+    public void requireUnclaimed(String id) {
+        if (limited != null && !limited.allowsTarget(id) && (limited.exists(id) || limited.isNamedByAnyone(id))) {
+            throw outsideTarget(id);
+        }
+    }
+
+    /**
+     * Throws PERMISSION_DENIED unless the caller may change the pool group or add it to an ISP. Having all its pools suffices
+     * only while no credential or ISP names the group, because its members then define no other scope.
+     */
+    public void requireOwnGroup(GroupEntry group) {
+        if (limited != null
+                && !allowsPool(group.id(), group.space())
+                && (!allowsGroup(group) || limited.isNamedByAnyone(group.id()))) {
+            throw outsideTarget(group.id());
+        }
+    }
+
+    /** Throws PERMISSION_DENIED if the prefix overlaps a pool outside the scope, in an address space that the caller shares. */
+    public void requireNoForeignPool(String space, Prefix prefix) {
+        if (limited == null) {
+            return;
+        }
+        List<PoolEntry> inSpace = limited.pools.all().stream()
+                .filter(pool -> pool.spec().space().equals(space))
+                .toList();
+        if (inSpace.stream().anyMatch(pool -> pool.spec().addresses().overlaps(prefix) && !allowsPool(pool))
+                && inSpace.stream().anyMatch(this::allowsPool)) {
+            throw outside("Address " + prefix);
+        }
+    }
+
+    /** Returns the pools that the scope has now, or null if it is unlimited. */
+    public @Nullable PoolSet poolSet() {
+        return limited == null ? null : limited.poolSet();
+    }
+
+    /** Returns whether a change to a pool group or an ISP could add a pool to the scope. */
+    public boolean dependsOnCatalogue() {
+        return limited != null
+                && (!limited.limits.isps().isEmpty()
+                        || limited.limits.pools().stream().anyMatch(id -> limited.pools.byId(id) == null));
+    }
+
+    /** Returns a view of the directory without the pools outside the scope. */
+    public PoolDirectory restrict(PoolDirectory directory) {
+        return limited == null ? directory : new ScopedPoolDirectory(directory, this);
+    }
+
+    /** Returns a resolver for one request that refuses the ids outside the scope. */
+    public PoolResolver restrict(PoolResolver resolver) {
+        return limited == null ? resolver : new ScopedPoolResolver(resolver, this);
+    }
+
+    /** Returns command ids that only callers with the same limits share, so that one tenant's request ids cannot affect another's. */
+    public CommandIds restrict(CommandIds ids) {
+        return limited == null ? ids : ids.inNamespace(limited.namespace());
     }
 
     /** Returns the PERMISSION_DENIED error for something that the request named, such as "Pool homes". */
@@ -67,7 +166,47 @@ public final class Scope {
     }
 
     /** The union of a credential's pools, pool groups, address spaces and ISPs. */
-    private record Limited(Credential.Limits limits, PoolDirectory pools, CatalogueDirectory catalogue) {
+    private record Limited(
+            Credential.Limits limits,
+            PoolDirectory pools,
+            CatalogueDirectory catalogue,
+            Supplier<List<Credential>> credentials) {
+        /** The text is hashed into command ids, so it must never change. */
+        String namespace() {
+            return Stream.of(limits.pools(), limits.spaces(), limits.isps())
+                    .map(names -> String.join(",", new TreeSet<>(names)))
+                    .collect(Collectors.joining(";"));
+        }
+
+        PoolSet poolSet() {
+            Set<String> ids = new HashSet<>(limits.pools());
+            for (String ispId : limits.isps()) {
+                IspEntry isp = catalogue.isp(ispId);
+                if (isp != null) {
+                    ids.addAll(isp.spec().pools());
+                }
+            }
+            for (String id : List.copyOf(ids)) {
+                GroupEntry group = catalogue.group(id);
+                if (group != null) {
+                    ids.addAll(group.pools());
+                }
+            }
+            return new PoolSet(ids, Set.copyOf(limits.spaces()));
+        }
+
+        boolean exists(String id) {
+            return pools.byId(id) != null || catalogue.group(id) != null;
+        }
+
+        boolean isNamedByAnyone(String id) {
+            return credentials.get().stream()
+                            .anyMatch(credential -> !credential.isRevoked()
+                                    && credential.limits().pools().contains(id))
+                    || catalogue.isps().stream()
+                            .anyMatch(isp -> isp.spec().pools().contains(id));
+        }
+
         boolean allowsTarget(String poolOrGroupId) {
             GroupEntry group = catalogue.group(poolOrGroupId);
             if (group == null || group.pools().isEmpty()) {

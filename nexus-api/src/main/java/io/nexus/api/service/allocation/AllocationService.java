@@ -16,6 +16,8 @@ import io.nexus.api.service.MultiSegmentChange;
 import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.TargetPins;
+import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.lookup.Lookups;
 import io.nexus.api.service.lookup.PoolGroupLookups;
@@ -53,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe; never blocks. Futures fail with {@link ProblemException}, and complete on a router thread or an event
  * loop. Deadlines are {@link System#nanoTime} values.
  */
-public final class AllocationService {
+public final class AllocationService implements Scoped<AllocationService> {
     /** The metric label for every unknown pool id, so that callers cannot create unlimited label values. */
     private static final String UNKNOWN_POOL = "_unknown";
 
@@ -78,8 +80,14 @@ public final class AllocationService {
     private final DryRunService dryRuns;
     private final LineLeaseService lineLeases;
     private final Meters meters;
+    private final Dependencies dependencies;
 
     public AllocationService(Dependencies dependencies) {
+        this(dependencies, Scope.ALL);
+    }
+
+    private AllocationService(Dependencies dependencies, Scope scope) {
+        this.dependencies = dependencies;
         this.router = dependencies.router;
         this.pins = new TargetPins(router);
         this.poolResolver = dependencies.poolResolver;
@@ -90,9 +98,24 @@ public final class AllocationService {
         this.groupAccess =
                 new PoolGroupAccess(poolResolver, commands, dependencies.router, ids, dependencies.groupReader);
         this.groupCalls = new PoolGroupCalls(groupAccess);
-        this.dryRuns = new DryRunService(groupAccess, subscriberResolver);
+        this.dryRuns = new DryRunService(groupAccess, subscriberResolver, callerScope -> within(callerScope).dryRuns);
         this.meters = dependencies.meters;
-        this.lineLeases = new LineLeaseService(groupAccess, meters, this::recordMetrics);
+        this.lineLeases = new LineLeaseService(groupAccess, meters, this::recordMetrics, scope);
+    }
+
+    @Override
+    public AllocationService within(Scope scope) {
+        return scope.isUnlimited()
+                ? this
+                : new AllocationService(
+                        new Dependencies(
+                                scope.restrict(poolResolver),
+                                dependencies.groupReader.within(scope),
+                                router,
+                                scope.restrict(ids),
+                                dependencies.lookups.within(scope),
+                                meters),
+                        scope);
     }
 
     /** Returns the service for the leases of RADIUS logins. */

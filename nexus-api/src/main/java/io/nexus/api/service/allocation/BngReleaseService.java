@@ -10,6 +10,8 @@ import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.TargetPins;
+import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.pool.PoolCommands;
@@ -31,7 +33,7 @@ import java.util.stream.Collectors;
  * Releases the allocations that were made through one BNG. A full release is one command per pool, so it is atomic
  * within a pool but not across pools. Thread-safe; never blocks. Futures fail with a {@code ProblemException}.
  */
-public final class BngReleaseService {
+public final class BngReleaseService implements Scoped<BngReleaseService> {
     /** The number of pools that one call releases concurrently in a segment, or in a pool group. */
     private static final int IN_FLIGHT_MAX = 16;
 
@@ -40,6 +42,7 @@ public final class BngReleaseService {
     private final PoolResolver poolResolver;
     private final PoolCommands commands;
     private final CommandIds ids;
+    private final CommandRouter router;
 
     public BngReleaseService(PoolDirectory directory, PoolResolver poolResolver, CommandRouter router, CommandIds ids) {
         this.pins = new TargetPins(router);
@@ -47,6 +50,16 @@ public final class BngReleaseService {
         this.poolResolver = poolResolver;
         this.commands = new PoolCommands(poolResolver, router, ids);
         this.ids = ids;
+        this.router = router;
+    }
+
+    private BngReleaseService(BngReleaseService base, Scope scope) {
+        this(scope.restrict(base.directory), scope.restrict(base.poolResolver), base.router, scope.restrict(base.ids));
+    }
+
+    @Override
+    public BngReleaseService within(Scope scope) {
+        return scope.isUnlimited() ? this : new BngReleaseService(this, scope);
     }
 
     /** The number of allocations released in one pool. */

@@ -4,6 +4,8 @@ import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.DryRunResult;
 import io.nexus.api.service.RequestValidator;
+import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.lookup.SubscriberResolver;
 import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.api.v1.ExplainRequest;
@@ -22,16 +24,24 @@ import java.util.concurrent.CompletableFuture;
  * Predicts the result of an allocate without allocating. The leader of each pool evaluates the request with the
  * allocator's own rules. Thread-safe; never blocks. Futures fail with a {@code ProblemException}.
  */
-public final class DryRunService {
+public final class DryRunService implements Scoped<DryRunService> {
     /** These errors fail the dry run itself. Any other error is reported as the predicted result. */
-    private static final Set<Reason> REQUEST_ERRORS = EnumSet.of(Reason.INVALID_FIELD, Reason.NO_SUCH_POOL);
+    private static final Set<Reason> REQUEST_ERRORS =
+            EnumSet.of(Reason.INVALID_FIELD, Reason.NO_SUCH_POOL, Reason.PERMISSION_DENIED);
 
     private final PoolGroupAccess access;
+    private final Scoped<DryRunService> views;
     private final SubscriberResolver subscriberResolver;
 
-    DryRunService(PoolGroupAccess access, SubscriberResolver subscriberResolver) {
+    DryRunService(PoolGroupAccess access, SubscriberResolver subscriberResolver, Scoped<DryRunService> views) {
+        this.views = views;
         this.subscriberResolver = subscriberResolver;
         this.access = access;
+    }
+
+    @Override
+    public DryRunService within(Scope scope) {
+        return views.within(scope);
     }
 
     /** Returns one result for a pool, or one for each pool of a pool group in the order that an allocate tries them. */

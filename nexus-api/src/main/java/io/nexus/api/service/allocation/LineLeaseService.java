@@ -8,6 +8,7 @@ import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.RequestValidator;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.read.StoredUnit;
@@ -45,13 +46,15 @@ public final class LineLeaseService {
     private final PoolGroupAccess access;
     private final Meters meters;
     private final AllocationMeter allocationMeter;
+    private final Scope scope;
 
     /** Counts and times one allocation. */
     interface AllocationMeter {
         void measure(String poolId, long startNanos, @Nullable Granted granted, @Nullable Throwable thrown);
     }
 
-    LineLeaseService(PoolGroupAccess access, Meters meters, AllocationMeter allocationMeter) {
+    LineLeaseService(PoolGroupAccess access, Meters meters, AllocationMeter allocationMeter, Scope scope) {
+        this.scope = scope;
         this.access = access;
         this.meters = meters;
         this.allocationMeter = allocationMeter;
@@ -68,6 +71,21 @@ public final class LineLeaseService {
     /** False until the cluster's upgrade is finalized. */
     public boolean isAvailable() {
         return access.router().featureLevel() >= FeatureLevel.LEVEL_1;
+    }
+
+    public Scope scope() {
+        return scope;
+    }
+
+    /** Throws UPGRADE_REQUIRED at feature level 0, where RADIUS relies on session records that all tenants share. */
+    public void requireAvailable() {
+        if (!isAvailable()) {
+            throw Problem.upgradeRequired(
+                            "RADIUS with a limited credential",
+                            FeatureLevel.LEVEL_1,
+                            access.router().featureLevel())
+                    .exception();
+        }
     }
 
     /** A number that no other call returns, on any node. */
@@ -163,7 +181,9 @@ public final class LineLeaseService {
     /** Stores a value under a key in a Raft group's log. Within the deduplication window, returns the first value stored. */
     public CompletableFuture<Long> remember(int segment, long key, long value, long deadlineNanos) {
         Command command = new DedupCommand.Once(new DedupCommand.Pin(List.of(value)), 0);
-        return Futures.guarded(() -> access.router().submit(segment, key, command, deadlineNanos))
+        // The key derives from the packet, so a limited caller could otherwise forge another tenant's.
+        long commandId = scope.isUnlimited() ? key : access.ids().of("remember", "", Long.toString(key));
+        return Futures.guarded(() -> access.router().submit(segment, commandId, command, deadlineNanos))
                 .thenApply(result ->
                         ((Outcome.Pinned) Outcomes.accepted(result)).targets().get(0));
     }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * lacks. It caches the leader's response for one second, including "not found", so that requests for an unknown id
  * cannot overload the meta group. Thread-safe; never blocks.
  */
-public final class PoolResolver {
+public class PoolResolver {
     private static final long CACHE_TTL_NANOS = 1_000_000_000L;
     private static final int CACHE_ENTRIES_MAX = 10_000;
 
@@ -34,11 +34,11 @@ public final class PoolResolver {
     private final CommandRouter router;
     private final CommandIds ids;
     private final LongSupplier nanoClock;
-    private final Map<String, Cached<PoolEntry>> cachedPools = new ConcurrentHashMap<>();
-    private final Map<String, Cached<GroupEntry>> cachedGroups = new ConcurrentHashMap<>();
+    private final Map<String, Cached<PoolEntry>> cachedPools;
+    private final Map<String, Cached<GroupEntry>> cachedGroups;
 
     /** By pool instance, the revision that its segment has reported. The local replica may not have it yet. */
-    private final Map<Integer, Integer> openedRevisions = new ConcurrentHashMap<>();
+    private final Map<Integer, Integer> openedRevisions;
 
     /**
      * A response from the leader of the meta group.
@@ -58,6 +58,31 @@ public final class PoolResolver {
         this.router = router;
         this.ids = ids;
         this.nanoClock = nanoClock;
+        this.cachedPools = new ConcurrentHashMap<>();
+        this.cachedGroups = new ConcurrentHashMap<>();
+        this.openedRevisions = new ConcurrentHashMap<>();
+    }
+
+    /** Creates a resolver that shares the caches of another, for a subclass that applies a caller's scope. */
+    protected PoolResolver(PoolResolver shared) {
+        this.pools = shared.pools;
+        this.catalogue = shared.catalogue;
+        this.router = shared.router;
+        this.ids = shared.ids;
+        this.nanoClock = shared.nanoClock;
+        this.cachedPools = shared.cachedPools;
+        this.cachedGroups = shared.cachedGroups;
+        this.openedRevisions = shared.openedRevisions;
+    }
+
+    /** Returns whether the local catalogue shows that the caller may use the pool or pool group id. */
+    public boolean isPermittedLocally(String id) {
+        return true;
+    }
+
+    /** Fails with PERMISSION_DENIED unless the caller may use the pool or pool group id, which need not exist. */
+    public CompletableFuture<?> requirePermitted(String id, long deadlineNanos) {
+        return CompletableFuture.completedFuture(id);
     }
 
     // Pools

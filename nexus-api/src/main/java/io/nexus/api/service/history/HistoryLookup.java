@@ -6,6 +6,9 @@ import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.HistoryQuery;
 import io.nexus.api.service.ReadConsistency;
+import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.access.Scoped;
+import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.history.HistoryReader.StoredHistory;
 import io.nexus.api.service.read.LookupQuery;
 import io.nexus.api.service.read.ReadCoordinator;
@@ -29,13 +32,14 @@ import org.jspecify.annotations.Nullable;
  * Finds the past holders of an address. The local replicas answer alone if they have a holder and cannot lack an entry
  * of the time range. Otherwise the lookup waits for a read barrier first. Thread-safe; never blocks.
  */
-public final class HistoryLookup {
+public final class HistoryLookup implements Scoped<HistoryLookup> {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final ReadSources sources;
     private final ReadCoordinator coordinator;
     private final Executor executor;
     private final HistoryReader reader;
+    private final PoolDirectory directory;
 
     /**
      * Creates the lookup.
@@ -47,6 +51,20 @@ public final class HistoryLookup {
         this.coordinator = coordinator;
         this.executor = executor;
         this.reader = new HistoryReader(sources.store());
+        this.directory = sources.directory();
+    }
+
+    private HistoryLookup(HistoryLookup base, Scope scope) {
+        this.sources = base.sources;
+        this.coordinator = base.coordinator;
+        this.executor = base.executor;
+        this.reader = base.reader;
+        this.directory = scope.restrict(base.directory);
+    }
+
+    @Override
+    public HistoryLookup within(Scope scope) {
+        return scope.isUnlimited() ? this : new HistoryLookup(this, scope);
     }
 
     public CompletableFuture<HistoryResult> lookup(
@@ -83,7 +101,7 @@ public final class HistoryLookup {
 
     private StoredHistory read(HistoryQuery query) {
         return reader.read(
-                sources.directory().everOverlapping(query.space(), query.address()),
+                directory.everOverlapping(query.space(), query.address()),
                 query.address(),
                 query.fromMillis(),
                 query.toMillis());
@@ -95,10 +113,8 @@ public final class HistoryLookup {
      */
     private Set<Integer> relevantSegments(HistoryQuery query) {
         Set<Integer> segments = new TreeSet<>();
-        sources.directory()
-                .everOverlapping(query.space(), query.address())
-                .forEach(pool -> segments.add(pool.segment()));
-        PoolEntry current = sources.directory().containing(query.space(), query.address());
+        directory.everOverlapping(query.space(), query.address()).forEach(pool -> segments.add(pool.segment()));
+        PoolEntry current = directory.containing(query.space(), query.address());
         if (current != null) {
             segments.add(current.segment());
         }

@@ -6,6 +6,8 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.service.HistoryQuery;
 import io.nexus.api.service.ReadConsistency;
+import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.directory.PoolSet;
 import io.nexus.api.service.history.HistoryLookup;
 import io.nexus.api.service.history.HistoryResult;
 import io.nexus.api.service.history.UnitReader;
@@ -37,7 +39,10 @@ public final class LocalLookups implements Lookups {
     /** The catalogue alone determines that an address belongs to no pool. */
     private static final Set<Integer> CATALOGUE = Set.of(META_SEGMENT);
 
+    private static final ReadConsistency LINEARIZABLE = new ReadConsistency(null, 0, true);
+
     private final ReadSources sources;
+    private final Scope scope;
     private final Executor executor;
     private final ReadCoordinator coordinator;
     private final UnitReader unitReader;
@@ -50,17 +55,32 @@ public final class LocalLookups implements Lookups {
      */
     public LocalLookups(ReadSources sources, Executor executor) {
         this.sources = sources;
+        this.scope = Scope.ALL;
         this.executor = executor;
         this.coordinator = new ReadCoordinator(sources, executor);
         this.unitReader = new UnitReader(sources.store(), sources.directory());
         this.history = new HistoryLookup(sources, coordinator, executor);
     }
 
+    private LocalLookups(LocalLookups base, Scope scope) {
+        this.sources = base.sources;
+        this.scope = scope;
+        this.executor = base.executor;
+        this.coordinator = base.coordinator;
+        this.unitReader = new UnitReader(sources.store(), scope.restrict(sources.directory()));
+        this.history = base.history.within(scope);
+    }
+
+    @Override
+    public Lookups within(Scope callerScope) {
+        return callerScope.isUnlimited() ? this : new LocalLookups(this, callerScope);
+    }
+
     @Override
     public CompletableFuture<LookupResult> bySubscriber(
             String subscriber, @Nullable String poolId, ReadConsistency consistency, long deadlineNanos) {
         @Nullable PoolEntry pool = poolId == null ? null : sources.directory().byId(poolId);
-        return coordinator.lookup(LookupQuery.byAnySpelling(subscriber, poolId), pool, consistency, deadlineNanos);
+        return lookup(LookupQuery.byAnySpelling(subscriber, poolId), pool, consistency, deadlineNanos);
     }
 
     @Override
@@ -70,7 +90,8 @@ public final class LocalLookups implements Lookups {
                 .filter(Objects::nonNull)
                 .map(PoolEntry::segment)
                 .collect(Collectors.toCollection(TreeSet::new));
-        LookupResult found = coordinator.lookupCached(LookupQuery.byAnySpelling(subscriber, null), segments);
+        LookupResult found = coordinator.lookupCached(
+                LookupQuery.byAnySpelling(subscriber, null).restrictedTo(scope.poolSet()), segments);
         return Optional.ofNullable(found)
                 .map(result -> new LookupResult(
                         result.allocations().stream()
@@ -84,12 +105,38 @@ public final class LocalLookups implements Lookups {
     public CompletableFuture<LookupResult> byAddress(
             String space, Prefix address, ReadConsistency consistency, long deadlineNanos) {
         @Nullable PoolEntry pool = sources.directory().containing(space, address);
-        return coordinator.lookup(LookupQuery.byAddress(space, address), pool, consistency, deadlineNanos);
+        return lookup(LookupQuery.byAddress(space, address), pool, consistency, deadlineNanos);
+    }
+
+    /**
+     * Applies the scope where the rows are read, so that a foreign allocation never counts as a hit. If a pool may have joined
+     * the scope, a miss also needs a current catalogue.
+     */
+    private CompletableFuture<LookupResult> lookup(
+            LookupQuery query, @Nullable PoolEntry pool, ReadConsistency consistency, long deadlineNanos) {
+        PoolSet visible = scope.poolSet();
+        if (visible == null) {
+            return coordinator.lookup(query, pool, consistency, deadlineNanos);
+        }
+        CompletableFuture<LookupResult> first =
+                coordinator.lookup(query.restrictedTo(visible), pool, consistency, deadlineNanos);
+        if ((pool != null && visible.contains(pool)) || !scope.dependsOnCatalogue()) {
+            return first;
+        }
+        return first.thenCompose(result -> !result.allocations().isEmpty()
+                ? first
+                : coordinator
+                        .awaitConsistency(LINEARIZABLE, () -> CATALOGUE, deadlineNanos)
+                        .thenCompose(caughtUpAt -> visible.equals(scope.poolSet())
+                                ? first
+                                : coordinator.lookup(
+                                        query.restrictedTo(scope.poolSet()), pool, consistency, deadlineNanos)));
     }
 
     @Override
     public CompletableFuture<LookupResult> bySubscriberLocal(String subscriber) {
-        return onExecutor(() -> coordinator.lookupLocal(LookupQuery.bySubscriber(subscriber, null)));
+        return onExecutor(() -> coordinator.lookupLocal(
+                LookupQuery.bySubscriber(subscriber, null).restrictedTo(scope.poolSet())));
     }
 
     @Override

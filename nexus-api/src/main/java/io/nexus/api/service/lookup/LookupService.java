@@ -7,6 +7,8 @@ import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.DryRunResult;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
+import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.history.HistoryEntry;
@@ -30,13 +32,15 @@ import org.jspecify.annotations.Nullable;
  * Serves the lookup requests of all transports. It validates a request, calls {@link Lookups}, and adds the pool
  * settings that a BNG needs to each allocation. Thread-safe; never blocks.
  */
-public final class LookupService {
+public final class LookupService implements Scoped<LookupService> {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final Lookups lookups;
     private final PoolGroupLookups groupLookups;
     private final PoolDirectory directory;
     private final String selfId;
+    private final PoolResolver resolver;
+    private final Scope scope;
 
     /**
      * Creates the service.
@@ -44,10 +48,24 @@ public final class LookupService {
      * @param selfId this node's id, which each response reports
      */
     public LookupService(Lookups lookups, PoolResolver resolver, PoolDirectory directory, String selfId) {
+        this(lookups, resolver, directory, selfId, Scope.ALL);
+    }
+
+    private LookupService(Lookups lookups, PoolResolver resolver, PoolDirectory directory, String selfId, Scope scope) {
+        this.scope = scope;
+        this.resolver = resolver;
         this.lookups = lookups;
         this.groupLookups = new PoolGroupLookups(lookups, resolver);
         this.directory = directory;
         this.selfId = selfId;
+    }
+
+    @Override
+    public LookupService within(Scope scope) {
+        return scope.isUnlimited()
+                ? this
+                : new LookupService(
+                        lookups.within(scope), scope.restrict(resolver), scope.restrict(directory), selfId, scope);
     }
 
     /**
@@ -204,6 +222,7 @@ public final class LookupService {
         return guarded(() -> {
             PoolEntry pool = directory.byId(RequestValidator.pool("pool_id", poolId));
             if (pool == null) {
+                scope.requireTarget(poolId);
                 throw PoolResolver.noSuchPool("pool_id", poolId);
             }
             return lookups.reservations(pool);

@@ -2,6 +2,7 @@ package io.nexus.api.service.lookup;
 
 import io.nexus.api.service.HistoryQuery;
 import io.nexus.api.service.ReadConsistency;
+import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.history.HistoryResult;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.history.UnitView;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>INVALID_FIELD if no leader issued the token.
  * </ul>
  */
-public interface Lookups extends ConsistencyWaiter {
+public interface Lookups extends ConsistencyWaiter, Scoped<Lookups> {
     /**
      * Finds a subscriber's allocations. A segment without an exact match returns those of the first other spelling that
      * it has; see {@link Ids#spellings}.

@@ -53,6 +53,14 @@ public final class PoolGroupLookups {
      */
     public CompletableFuture<LookupResult> bySubscriber(
             String subscriber, @Nullable String poolId, ReadConsistency consistency, long deadlineNanos) {
+        return poolId == null || resolver.isPermittedLocally(poolId)
+                ? find(subscriber, poolId, consistency, deadlineNanos)
+                : resolver.requirePermitted(poolId, deadlineNanos)
+                        .thenCompose(permitted -> find(subscriber, poolId, consistency, deadlineNanos));
+    }
+
+    private CompletableFuture<LookupResult> find(
+            String subscriber, @Nullable String poolId, ReadConsistency consistency, long deadlineNanos) {
         CompletableFuture<LookupResult> result = poolId == null || resolver.isListedPool(poolId)
                 ? lookups.bySubscriber(subscriber, poolId, consistency, deadlineNanos)
                 : new GroupLookup(subscriber, poolId, consistency, deadlineNanos).run();

@@ -1,5 +1,7 @@
 package io.nexus.api.service.lookup;
 
+import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.read.StoredUnit;
 import io.nexus.statemachine.model.Allocation;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Reads a holder's state in a pool group from the local replicas, so that an allocation knows which pool to try first.
  * The replicas may lag, so the result is only a hint and never decides a request. Thread-safe.
  */
-public final class PoolGroupReader {
+public final class PoolGroupReader implements Scoped<PoolGroupReader> {
     private final NodeStore store;
     private final PoolDirectory directory;
     private final Executor executor;
@@ -38,6 +40,15 @@ public final class PoolGroupReader {
         this.store = store;
         this.directory = directory;
         this.executor = executor;
+    }
+
+    private PoolGroupReader(PoolGroupReader base, Scope scope) {
+        this(base.store, scope.restrict(base.directory), base.executor);
+    }
+
+    @Override
+    public PoolGroupReader within(Scope scope) {
+        return scope.isUnlimited() ? this : new PoolGroupReader(this, scope);
     }
 
     /**

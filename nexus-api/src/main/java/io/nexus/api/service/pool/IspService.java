@@ -12,6 +12,8 @@ import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
+import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.directory.CatalogueDirectory;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.service.read.ReplicaFreshness;
@@ -27,12 +29,14 @@ import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.FieldProblem;
+import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.IspRules;
 import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.LoginPolicy;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.Reason;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -46,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * catalogue. Only the leader of the meta group reports that an ISP does not exist. Thread-safe; never blocks. Futures
  * fail with a {@code ProblemException}.
  */
-public final class IspService {
+public final class IspService implements Scoped<IspService> {
     private static final int ANY_REVISION = -1;
 
     private final CatalogueDirectory directory;
@@ -54,6 +58,8 @@ public final class IspService {
     private final CommandRouter router;
     private final CommandIds ids;
     private final CatalogueCalls catalogue;
+    private final Scope scope;
+    private final ProvisioningGuard guard;
 
     public IspService(
             CatalogueDirectory directory, ReplicaFreshness replicaFreshness, CommandRouter router, CommandIds ids) {
@@ -62,6 +68,23 @@ public final class IspService {
         this.router = router;
         this.ids = ids;
         this.catalogue = new CatalogueCalls(router, ids);
+        this.scope = Scope.ALL;
+        this.guard = new ProvisioningGuard(scope, replicaFreshness);
+    }
+
+    private IspService(IspService base, Scope scope) {
+        this.directory = base.directory;
+        this.replicaFreshness = base.replicaFreshness;
+        this.router = base.router;
+        this.ids = scope.restrict(base.ids);
+        this.catalogue = new CatalogueCalls(router, ids);
+        this.scope = scope;
+        this.guard = new ProvisioningGuard(scope, replicaFreshness);
+    }
+
+    @Override
+    public IspService within(Scope scope) {
+        return scope.isUnlimited() ? this : new IspService(this, scope);
     }
 
     /**
@@ -115,19 +138,47 @@ public final class IspService {
 
     public CompletableFuture<Written> put(
             Request request, @Nullable Integer ifRevision, Idempotency idempotency, long deadlineNanos) {
-        return guarded(() -> {
+        return guard.run(deadlineNanos, () -> {
             IspSpec spec = spec(request);
-            boolean isKnown = directory.isp(spec.id()) != null;
+            IspEntry stored = directory.isp(spec.id());
+            boolean isKnown = stored != null;
+            requireInScope(spec, stored);
             Command command = write(request, new PutIsp(spec, ifRevision == null ? ANY_REVISION : ifRevision));
             String body = Arrays.toString(CommandCodec.encode(command));
+            // A limited caller's write applies only to the revision that was checked against its scope.
+            Command checked = scope.isUnlimited() || ifRevision != null
+                    ? command
+                    : write(request, new PutIsp(spec, stored == null ? 0 : stored.revision()));
             return catalogue
                     .call("put isp", spec.id(), idempotency, deadlineNanos, body)
-                    .submit(command)
+                    .submit(checked)
                     .thenApply(result -> {
                         Outcome.IspAccepted accepted = (Outcome.IspAccepted) Outcomes.accepted(result);
                         return new Written(accepted.isp(), accepted.changed() && !isKnown, result.token());
                     });
         });
+    }
+
+    /** A realm directs logins to the ISP, so a limited caller cannot set or change it. */
+    private void requireInScope(IspSpec spec, @Nullable IspEntry stored) {
+        if (scope.isUnlimited()) {
+            return;
+        }
+        scope.requireIsp(spec.id());
+        if (!spec.realm().equals(stored == null ? "" : stored.spec().realm())) {
+            throw Problem.of(
+                            Reason.PERMISSION_DENIED,
+                            "Only an unlimited credential can set or change the realm of ISP %s.",
+                            spec.id())
+                    .exception();
+        }
+        for (String id : spec.pools()) {
+            scope.requireTarget(id);
+            GroupEntry group = directory.group(id);
+            if (group != null) {
+                scope.requireOwnGroup(group);
+            }
+        }
     }
 
     /** Below level 1 every ISP has the default policy, so an omitted policy needs no merge. */
@@ -158,6 +209,7 @@ public final class IspService {
             String id, @Nullable Integer ifRevision, Idempotency idempotency, long deadlineNanos) {
         return guarded(() -> {
             RequestValidator.pool("id", id);
+            scope.requireIsp(id);
             RemoveIsp command = new RemoveIsp(id, ifRevision == null ? ANY_REVISION : ifRevision);
             return catalogue
                     .call("delete isp", id, idempotency, deadlineNanos, ifRevision)
@@ -172,6 +224,7 @@ public final class IspService {
     public CompletableFuture<Read> get(String id, Requests.Freshness freshness, long deadlineNanos) {
         return guarded(() -> {
             RequestValidator.pool("id", id);
+            scope.requireIsp(id);
             return replicaFreshness
                     .awaitCatalogue(freshness, deadlineNanos)
                     .thenCompose(replicas -> read(id, replicas, deadlineNanos));
@@ -202,13 +255,37 @@ public final class IspService {
     public CompletableFuture<Listed> list(Requests.Freshness freshness, long deadlineNanos) {
         return replicaFreshness.awaitCatalogue(freshness, deadlineNanos).thenApply(replicas -> {
             ReadPosition asOf = replicas.position(META_SEGMENT);
-            return new Listed(directory.isps(), asOf, replicaFreshness.selfId());
+            return new Listed(
+                    directory.isps().stream()
+                            .filter(isp -> scope.allowsIsp(isp.spec().id()))
+                            .toList(),
+                    asOf,
+                    replicaFreshness.selfId());
         });
     }
 
-    /** Returns the ISP configurations in the local replica, sorted by id. */
-    public List<IspEntry> localEntries() {
-        return directory.isps();
+    /**
+     * Returns the ISP of a login's realm from the local replica, or null. Throws PERMISSION_DENIED unless the scope has the ISP or
+     * its pools.
+     *
+     * @param namesPools true if the login names its own pools; one pool in common with the ISP suffices then
+     */
+    public @Nullable IspSpec ofRealm(String realm, boolean namesPools) {
+        IspSpec isp = realm.isEmpty()
+                ? null
+                : directory.isps().stream()
+                        .map(IspEntry::spec)
+                        .filter(spec -> spec.realm().equals(realm))
+                        .findFirst()
+                        .orElse(null);
+        if (isp == null || scope.allowsIsp(isp.id())) {
+            return isp;
+        }
+        long allowed = isp.pools().stream().filter(scope::allowsTarget).count();
+        if (allowed == 0 || (!namesPools && allowed < isp.pools().size())) {
+            throw Scope.outside("Realm " + realm);
+        }
+        return isp;
     }
 
     private static IspSpec spec(Request request) {

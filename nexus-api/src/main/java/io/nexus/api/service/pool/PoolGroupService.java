@@ -12,6 +12,8 @@ import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
+import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.directory.CatalogueDirectory;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
@@ -39,12 +41,16 @@ import org.jspecify.annotations.Nullable;
  * Creates, updates, deletes and reads pool groups, which the meta group stores in the catalogue. Thread-safe; never
  * blocks. Futures fail with a {@code ProblemException}.
  */
-public final class PoolGroupService {
+public final class PoolGroupService implements Scoped<PoolGroupService> {
+    private static final int ANY_REVISION = -1;
+
     private final CatalogueDirectory directory;
     private final PoolDirectory pools;
     private final ReplicaFreshness replicaFreshness;
     private final PoolResolver poolResolver;
     private final CatalogueCalls catalogue;
+    private final Scope scope;
+    private final ProvisioningGuard guard;
 
     /**
      * Creates the service.
@@ -63,6 +69,23 @@ public final class PoolGroupService {
         this.replicaFreshness = replicaFreshness;
         this.poolResolver = poolResolver;
         this.catalogue = new CatalogueCalls(router, ids);
+        this.scope = Scope.ALL;
+        this.guard = new ProvisioningGuard(scope, replicaFreshness);
+    }
+
+    private PoolGroupService(PoolGroupService base, Scope scope) {
+        this.directory = base.directory;
+        this.pools = scope.restrict(base.pools);
+        this.replicaFreshness = base.replicaFreshness;
+        this.poolResolver = scope.restrict(base.poolResolver);
+        this.catalogue = new CatalogueCalls(base.catalogue.router(), scope.restrict(base.catalogue.ids()));
+        this.scope = scope;
+        this.guard = new ProvisioningGuard(scope, replicaFreshness);
+    }
+
+    @Override
+    public PoolGroupService within(Scope scope) {
+        return scope.isUnlimited() ? this : new PoolGroupService(this, scope);
     }
 
     /**
@@ -99,9 +122,11 @@ public final class PoolGroupService {
 
     public CompletableFuture<Written> create(
             String id, List<String> poolIds, Idempotency idempotency, long deadlineNanos) {
-        return guarded(() -> {
+        return guard.run(deadlineNanos, () -> {
             RequestValidator.pool("id", id);
             poolIds.forEach(pool -> RequestValidator.pool("pools", pool));
+            scope.requireUnclaimed(id);
+            poolIds.forEach(scope::requireTarget);
             return catalogue
                     .call("create group", id, idempotency, deadlineNanos, poolIds)
                     .submit(new CreateGroup(id, poolIds))
@@ -120,12 +145,13 @@ public final class PoolGroupService {
 
     public CompletableFuture<Written> update(
             String id, List<String> poolIds, int revision, Idempotency idempotency, long deadlineNanos) {
-        return guarded(() -> {
+        return guard.run(deadlineNanos, () -> {
             poolIds.forEach(pool -> RequestValidator.pool("pools", pool));
+            poolIds.forEach(scope::requireTarget);
             return existing("group to update", id, idempotency, deadlineNanos)
                     .thenCompose(group -> catalogue
                             .call("update group", id, idempotency, deadlineNanos, poolIds, revision)
-                            .submit(new UpdateGroup(group.instance(), revision, poolIds)))
+                            .submit(new UpdateGroup(group.instance(), expectedRevision(group, revision), poolIds)))
                     .thenApply(this::written);
         });
     }
@@ -140,24 +166,27 @@ public final class PoolGroupService {
     }
 
     public CompletableFuture<Token> delete(String id, Idempotency idempotency, long deadlineNanos) {
-        return guarded(() -> existing("group to delete", id, idempotency, deadlineNanos)
-                .thenCompose(group -> catalogue
-                        .call("delete group", id, idempotency, deadlineNanos)
-                        .submit(new RemoveGroup(group.instance())))
-                .thenApply(result -> {
-                    Outcomes.accepted(result);
-                    if (!Outcomes.isReplay(result)) {
-                        poolResolver.cacheGroup(id, null);
-                    }
-                    return result.token();
-                }));
+        return guard.run(
+                deadlineNanos,
+                () -> existing("group to delete", id, idempotency, deadlineNanos)
+                        .thenCompose(group -> catalogue
+                                .call("delete group", id, idempotency, deadlineNanos)
+                                .submit(new RemoveGroup(group.instance())))
+                        .thenApply(result -> {
+                            Outcomes.accepted(result);
+                            if (!Outcomes.isReplay(result)) {
+                                poolResolver.cacheGroup(id, null);
+                            }
+                            return result.token();
+                        }));
     }
 
     public CompletableFuture<GroupView> get(String id, long deadlineNanos) {
         return guarded(() -> {
             RequestValidator.pool("id", id);
             return poolResolver
-                    .resolveGroup(id, deadlineNanos)
+                    .requirePermitted(id, deadlineNanos)
+                    .thenCompose(permitted -> poolResolver.resolveGroup(id, deadlineNanos))
                     .thenApply(group -> view(group.orElseThrow(() -> noSuchGroup(id))));
         });
     }
@@ -171,11 +200,12 @@ public final class PoolGroupService {
         return guarded(() -> {
             RequestValidator.pool("id", id);
             return replicaFreshness
-                    .await(freshness, true, () -> segments(directory.group(id)), deadlineNanos)
+                    .await(freshness, true, () -> segments(visibleGroup(id)), deadlineNanos)
                     .thenApply(replicas -> {
                         Map<Integer, ReadPosition> positions = replicas.positions();
-                        GroupEntry group = directory.group(id);
+                        GroupEntry group = visibleGroup(id);
                         if (group == null) {
+                            scope.requireTarget(id);
                             throw noSuchGroup(id);
                         }
                         return listing(positions, List.of(view(group)));
@@ -186,10 +216,24 @@ public final class PoolGroupService {
     /** Reads all pool groups, sorted by id. */
     public CompletableFuture<GroupListing> list(Requests.Freshness freshness, long deadlineNanos) {
         return replicaFreshness
-                .await(freshness, true, () -> segments(directory.groups()), deadlineNanos)
+                .await(freshness, true, () -> segments(visibleGroups()), deadlineNanos)
                 .thenApply(replicas -> listing(
                         replicas.positions(),
-                        directory.groups().stream().map(this::view).toList()));
+                        visibleGroups().stream().map(this::view).toList()));
+    }
+
+    /** A limited caller's update applies only to the revision that was checked against its scope. */
+    private int expectedRevision(GroupEntry checked, int requested) {
+        return scope.isUnlimited() || requested != ANY_REVISION ? requested : checked.revision();
+    }
+
+    private @Nullable GroupEntry visibleGroup(String id) {
+        GroupEntry group = directory.group(id);
+        return group != null && scope.allowsGroup(group) ? group : null;
+    }
+
+    private List<GroupEntry> visibleGroups() {
+        return directory.groups().stream().filter(scope::allowsGroup).toList();
     }
 
     private GroupListing listing(Map<Integer, ReadPosition> positions, List<GroupView> groups) {
@@ -228,9 +272,12 @@ public final class PoolGroupService {
                 .thenApply(found -> {
                     if (Outcome.Replayed.unwrap(found.outcome()) instanceof Outcome.Rejected rejected
                             && rejected.reason() == Reason.NO_SUCH_POOL) {
+                        scope.requireTarget(id);
                         throw noSuchGroup(id);
                     }
-                    return ((Outcome.GroupAccepted) Outcomes.accepted(found)).group();
+                    GroupEntry group = ((Outcome.GroupAccepted) Outcomes.accepted(found)).group();
+                    scope.requireOwnGroup(group);
+                    return group;
                 });
     }
 

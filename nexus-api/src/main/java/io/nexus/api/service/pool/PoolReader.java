@@ -4,7 +4,8 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
-import io.nexus.api.service.directory.PoolResolver;
+import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.PoolService.PoolView;
@@ -18,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Reads pools, their usage and their reservations with the requested consistency. Thread-safe; never blocks. */
-public final class PoolReader {
+public final class PoolReader implements Scoped<PoolReader> {
 
     private final PoolService pools;
     private final LookupService lookups;
@@ -26,6 +27,15 @@ public final class PoolReader {
     public PoolReader(PoolService pools, LookupService lookups) {
         this.pools = pools;
         this.lookups = lookups;
+    }
+
+    private PoolReader(PoolReader base, Scope scope) {
+        this(base.pools.within(scope), base.lookups.within(scope));
+    }
+
+    @Override
+    public PoolReader within(Scope scope) {
+        return scope.isUnlimited() ? this : new PoolReader(this, scope);
     }
 
     /**
@@ -51,7 +61,7 @@ public final class PoolReader {
             Map<Integer, ReadPosition> positions = replicas.positions();
             List<PoolView> found = pools.localPools(List.of(poolId));
             if (found.isEmpty()) {
-                throw PoolResolver.noSuchPool("id", poolId);
+                throw pools.missing("id", poolId);
             }
             return PoolListing.of(positions, found);
         });

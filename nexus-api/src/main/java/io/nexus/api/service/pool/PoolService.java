@@ -14,6 +14,8 @@ import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
+import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.api.service.directory.PoolForecast;
@@ -44,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * create or delete completes it. Thread-safe; never blocks. Futures fail with
  * {@link io.nexus.api.error.ProblemException}.
  */
-public final class PoolService {
+public final class PoolService implements Scoped<PoolService> {
     /** Limits the attempts of an update that conflicts with concurrent updates. */
     private static final int UPDATE_ATTEMPTS_MAX = 3;
 
@@ -58,7 +60,10 @@ public final class PoolService {
     private final PoolDeletion deletion;
     private final SingleReplicaPools singleReplicaPools;
     private final DefaultGatewayCheck gatewayCheck;
-    private final ShrinkLeaseTracker shrinkLeases = new ShrinkLeaseTracker();
+    private final ShrinkLeaseTracker shrinkLeases;
+    private final Lookups lookups;
+    private final Scope scope;
+    private final ProvisioningGuard guard;
 
     /**
      * Creates the service.
@@ -85,6 +90,32 @@ public final class PoolService {
         this.catalogue = new CatalogueCalls(router, ids);
         this.singleReplicaPools = singleReplicaPools;
         this.gatewayCheck = new DefaultGatewayCheck(lookups, commands, ids);
+        this.shrinkLeases = new ShrinkLeaseTracker();
+        this.lookups = lookups;
+        this.scope = Scope.ALL;
+        this.guard = new ProvisioningGuard(scope, replicaFreshness);
+    }
+
+    private PoolService(PoolService base, Scope scope) {
+        this.directory = scope.restrict(base.directory);
+        this.poolResolver = scope.restrict(base.poolResolver);
+        this.router = base.router;
+        this.ids = scope.restrict(base.ids);
+        this.replicaFreshness = base.replicaFreshness;
+        this.commands = new PoolCommands(poolResolver, router, ids);
+        this.deletion = base.deletion;
+        this.catalogue = new CatalogueCalls(router, ids);
+        this.singleReplicaPools = base.singleReplicaPools;
+        this.lookups = base.lookups.within(scope);
+        this.gatewayCheck = new DefaultGatewayCheck(lookups, commands, ids);
+        this.shrinkLeases = base.shrinkLeases;
+        this.scope = scope;
+        this.guard = new ProvisioningGuard(scope, replicaFreshness);
+    }
+
+    @Override
+    public PoolService within(Scope scope) {
+        return scope.isUnlimited() ? this : new PoolService(this, scope);
     }
 
     /**
@@ -155,8 +186,12 @@ public final class PoolService {
 
     public CompletableFuture<CreatedPool> create(
             Requests.NewPool request, String node, Idempotency idempotency, long deadlineNanos) {
-        return guarded(() -> {
+        return guard.run(deadlineNanos, () -> {
             PoolSpec spec = PoolRequestValidator.spec(singleReplicaPools.normalizeReplicas(request));
+            if (!scope.allowsPool(spec.id(), spec.space())) {
+                throw Scope.outsideTarget(spec.id());
+            }
+            scope.requireUnclaimed(spec.id());
             requireFeatureLevel(spec);
             return catalogue
                     .call("create pool", spec.id(), idempotency, deadlineNanos, request.sorted(), node)
@@ -197,8 +232,9 @@ public final class PoolService {
 
     public CompletableFuture<ChangedPool> update(
             Requests.PoolChange change, Idempotency idempotency, long deadlineNanos) {
-        return guarded(() -> {
+        return guard.run(deadlineNanos, () -> {
             String id = RequestValidator.pool("id", change.body().id());
+            scope.requireTarget(id);
             CatalogueCalls.Call call = catalogue.call(
                     "update pool",
                     id,
@@ -330,21 +366,29 @@ public final class PoolService {
 
     /** The catalogue remembers which instance the first attempt found, so a retry never deletes a later pool of the same id. */
     public CompletableFuture<Token> delete(String id, Idempotency idempotency, long deadlineNanos) {
-        return guarded(() -> catalogue
+        return guard.run(
+                deadlineNanos,
+                () -> catalogue
                         .call("delete pool", RequestValidator.pool("id", id), idempotency, deadlineNanos)
-                        .submit(new Command.FindPool(id)))
-                .thenApply(found -> {
-                    if (Outcome.Replayed.unwrap(found.outcome()) instanceof Outcome.Rejected rejected
-                            && rejected.reason() == Reason.NO_SUCH_POOL) {
-                        throw PoolResolver.noSuchPool("id", id);
-                    }
-                    return Objects.requireNonNull(accepted(found).pool(), "FindPool returned no pool entry.");
-                })
-                .thenCompose(entry -> deletion.run(entry, deadlineNanos))
-                .thenApply(token -> {
-                    poolResolver.cachePool(id, null);
-                    return token;
-                });
+                        .submit(new Command.FindPool(id))
+                        .thenApply(found -> {
+                            if (Outcome.Replayed.unwrap(found.outcome()) instanceof Outcome.Rejected rejected
+                                    && rejected.reason() == Reason.NO_SUCH_POOL) {
+                                scope.requireTarget(id);
+                                throw PoolResolver.noSuchPool("id", id);
+                            }
+                            return Objects.requireNonNull(accepted(found).pool(), "FindPool returned no pool entry.");
+                        })
+                        .thenCompose(entry -> {
+                            if (!scope.allowsPool(entry)) {
+                                throw Scope.outsideTarget(id);
+                            }
+                            return deletion.run(entry, deadlineNanos);
+                        })
+                        .thenApply(token -> {
+                            poolResolver.cachePool(id, null);
+                            return token;
+                        }));
     }
 
     /**
@@ -403,6 +447,11 @@ public final class PoolService {
                         deadlineNanos,
                         ip)
                 .thenApply(result -> new Unreserved(result.accepted().changed(), result.token())));
+    }
+
+    /** Returns the error for a pool that the local directory lacks or that is outside the caller's scope. */
+    RuntimeException missing(String field, String poolId) {
+        return scope.allowsTarget(poolId) ? PoolResolver.noSuchPool(field, poolId) : Scope.outsideTarget(poolId);
     }
 
     private PoolView view(PoolEntry entry) {

@@ -6,6 +6,8 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.Requests;
+import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.directory.CatalogueDirectory;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Lists the allocations in this node's store, page by page or as a stream. Thread-safe; never blocks, because the
  * executor does the reading. Futures fail with {@link ProblemException}.
  */
-public final class AllocationQueryService {
+public final class AllocationQueryService implements Scoped<AllocationQueryService> {
     private static final int PAGE_SIZE_DEFAULT = 100;
     private static final int PAGE_SIZE_MAX = 1_000;
     /**
@@ -44,7 +46,8 @@ public final class AllocationQueryService {
     private final CatalogueDirectory catalogue;
     private final InstantSource clock;
     private final Executor executor;
-    private final Semaphore streamPermits = new Semaphore(STREAMS_MAX);
+    private final Semaphore streamPermits;
+    private final Scope scope;
 
     /**
      * Creates the service.
@@ -62,6 +65,23 @@ public final class AllocationQueryService {
         this.catalogue = catalogue;
         this.clock = clock;
         this.executor = executor;
+        this.streamPermits = new Semaphore(STREAMS_MAX);
+        this.scope = Scope.ALL;
+    }
+
+    private AllocationQueryService(AllocationQueryService base, Scope scope) {
+        this.replicas = base.replicas;
+        this.pools = scope.restrict(base.pools);
+        this.catalogue = base.catalogue;
+        this.clock = base.clock;
+        this.executor = base.executor;
+        this.streamPermits = base.streamPermits;
+        this.scope = scope;
+    }
+
+    @Override
+    public AllocationQueryService within(Scope scope) {
+        return scope.isUnlimited() ? this : new AllocationQueryService(this, scope);
     }
 
     /**
@@ -150,14 +170,14 @@ public final class AllocationQueryService {
     private CompletableFuture<ReplicaFreshness> awaitFreshness(
             AllocationFilter filter, Requests.Freshness freshness, long deadlineNanos) {
         String id = filter.poolId();
-        boolean isKnown = id == null || catalogue.group(id) != null || pools.byId(id) != null;
+        boolean isKnown = id == null || group(id) != null || pools.byId(id) != null;
         return replicas.await(freshness, isKnown, () -> segments(filter), deadlineNanos);
     }
 
     /** Returns the segments to catch up; see {@link io.nexus.api.service.read.ConsistencyWaiter#awaitConsistency}. */
     private Set<Integer> segments(AllocationFilter filter) {
         String id = filter.poolId();
-        if (id != null && catalogue.group(id) == null) {
+        if (id != null && group(id) == null) {
             PoolEntry pool = pools.byId(id);
             if (pool == null) {
                 return Set.of();
@@ -175,7 +195,7 @@ public final class AllocationQueryService {
     /** Returns the pools that the filter selects, ordered by instance. */
     List<PoolEntry> pools(AllocationFilter filter, PageToken from) {
         String id = filter.poolId();
-        GroupEntry group = id == null ? null : catalogue.group(id);
+        GroupEntry group = id == null ? null : group(id);
         if (id == null || group != null) {
             return pools.all().stream()
                     .filter(pool ->
@@ -185,6 +205,7 @@ public final class AllocationQueryService {
         }
         @Nullable PoolEntry pool = pools.byId(id);
         if (pool == null) {
+            scope.requireTarget(id);
             throw PoolResolver.noSuchPool("pool_id", id);
         }
         if (from != PageToken.START && from.instance() != pool.instance()) {
@@ -192,6 +213,11 @@ public final class AllocationQueryService {
                     "The pool was deleted and recreated after this token was issued. Start the listing again.");
         }
         return List.of(pool);
+    }
+
+    private @Nullable GroupEntry group(String id) {
+        GroupEntry group = catalogue.group(id);
+        return group != null && scope.allowsGroup(group) ? group : null;
     }
 
     long nowMillis() {

@@ -3,6 +3,8 @@ package io.nexus.api.service.read;
 import com.google.protobuf.ByteString;
 import io.nexus.api.peer.v1.OwnerAnswer;
 import io.nexus.api.peer.v1.OwnerQuestion;
+import io.nexus.api.peer.v1.PoolFilter;
+import io.nexus.api.service.directory.PoolSet;
 import io.nexus.crdt.Branches.Coverage;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.codec.AllocationCodec;
@@ -11,6 +13,7 @@ import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Prefix;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Set;
 
 /** Converts leader reads to and from their peer protocol messages. Stateless. */
 final class LeaderReadMapper {
@@ -28,6 +31,10 @@ final class LeaderReadMapper {
         if (poolId != null) {
             request.setPoolId(poolId);
         }
+        PoolSet visible = query.visiblePools();
+        if (visible != null) {
+            request.setFilter(PoolFilter.newBuilder().addAllIds(visible.ids()).addAllSpaces(visible.spaces()));
+        }
         if (token != null) {
             request.setToken(token.encode());
         }
@@ -42,7 +49,12 @@ final class LeaderReadMapper {
      * @throws IllegalArgumentException if its address is malformed
      */
     static LookupQuery toQuery(OwnerQuestion request) {
+        PoolFilter filter = request.getFilter();
         return queryWithoutToken(request)
+                .restrictedTo(
+                        request.hasFilter()
+                                ? new PoolSet(Set.copyOf(filter.getIdsList()), Set.copyOf(filter.getSpacesList()))
+                                : null)
                 .withToken(Token.decode(request.getToken()).orElse(null));
     }
 

@@ -1,7 +1,9 @@
 package io.nexus.api.service.read;
 
+import io.nexus.api.service.directory.PoolSet;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param poolId restricts the query to one pool; null for all pools
  * @param space the address space of {@code address}
  * @param token a write that the result must include; null for none
+ * @param visiblePools the pools of the caller's scope; null for all pools
  */
 public record LookupQuery(
         @Nullable String subscriber,
@@ -19,24 +22,35 @@ public record LookupQuery(
         @Nullable String poolId,
         @Nullable String space,
         @Nullable Prefix address,
-        @Nullable Token token) {
+        @Nullable Token token,
+        @Nullable PoolSet visiblePools) {
     /** Reads no rows; it only asks for the positions of the segments. */
-    static final LookupQuery POSITION = new LookupQuery(null, false, null, null, null, null);
+    static final LookupQuery POSITION = new LookupQuery(null, false, null, null, null, null, null);
 
     public static LookupQuery bySubscriber(String subscriber, @Nullable String poolId) {
-        return new LookupQuery(subscriber, false, poolId, null, null, null);
+        return new LookupQuery(subscriber, false, poolId, null, null, null, null);
     }
 
     public static LookupQuery byAnySpelling(String subscriber, @Nullable String poolId) {
-        return new LookupQuery(subscriber, true, poolId, null, null, null);
+        return new LookupQuery(subscriber, true, poolId, null, null, null, null);
     }
 
     public static LookupQuery byAddress(String space, Prefix address) {
-        return new LookupQuery(null, false, null, space, address, null);
+        return new LookupQuery(null, false, null, space, address, null, null);
     }
 
     LookupQuery withToken(@Nullable Token newToken) {
-        return new LookupQuery(subscriber, anySpelling, poolId, space, address, newToken);
+        return new LookupQuery(subscriber, anySpelling, poolId, space, address, newToken, visiblePools);
+    }
+
+    public LookupQuery restrictedTo(@Nullable PoolSet pools) {
+        return new LookupQuery(subscriber, anySpelling, poolId, space, address, token, pools);
+    }
+
+    /** Returns whether the query covers the pool. */
+    boolean covers(PoolEntry pool) {
+        return (poolId == null || poolId.equals(pool.spec().id()))
+                && (visiblePools == null || visiblePools.contains(pool));
     }
 
     /** Returns whether an allocation that another node returned belongs to the queried pool. */

@@ -84,12 +84,10 @@ public final class StoreReader {
         String space = query.space();
         Prefix address = query.address();
         if (subscriber != null) {
-            Map<Integer, List<Allocation>> exact = bySubscriber(rows, subscriber, query.poolId(), segments);
-            return exact.isEmpty() && query.anySpelling()
-                    ? byOtherSpelling(rows, subscriber, query.poolId(), segments)
-                    : exact;
+            Map<Integer, List<Allocation>> exact = bySubscriber(rows, subscriber, query, segments);
+            return exact.isEmpty() && query.anySpelling() ? byOtherSpelling(rows, subscriber, query, segments) : exact;
         }
-        return space != null && address != null ? byAddress(rows, space, address, segments) : Map.of();
+        return space != null && address != null ? byAddress(rows, space, address, query, segments) : Map.of();
     }
 
     /**
@@ -125,17 +123,17 @@ public final class StoreReader {
     }
 
     private Map<Integer, List<Allocation>> byOtherSpelling(
-            NodeRows rows, String subscriber, @Nullable String poolId, Set<Integer> segments) {
+            NodeRows rows, String subscriber, LookupQuery query, Set<Integer> segments) {
         List<String> spellings = Ids.spellings(subscriber);
         Map<Integer, List<Allocation>> found = Map.of();
         for (int i = 1; i < spellings.size() && found.isEmpty(); i++) {
-            found = bySubscriber(rows, spellings.get(i), poolId, segments);
+            found = bySubscriber(rows, spellings.get(i), query, segments);
         }
         return found;
     }
 
     private Map<Integer, List<Allocation>> bySubscriber(
-            NodeRows rows, String subscriber, @Nullable String poolId, Set<Integer> segments) {
+            NodeRows rows, String subscriber, LookupQuery query, Set<Integer> segments) {
         Map<Integer, List<Allocation>> found = new HashMap<>();
         long markBefore = rows.rareMark();
         rows.holdings(SubscriberHash.of(subscriber), (segment, key, stored) -> {
@@ -148,9 +146,7 @@ public final class StoreReader {
             PoolEntry pool = directory.byInstance(RowKeys.instance(key));
             boolean isSameSubscriber =
                     row.owner().subscriber().equals(subscriber); // another subscriber may have the same hash
-            if (isSameSubscriber
-                    && pool != null
-                    && (poolId == null || poolId.equals(pool.spec().id()))) {
+            if (isSameSubscriber && pool != null && query.covers(pool)) {
                 found.computeIfAbsent(segment, s -> new ArrayList<>()).add(row.toAllocation(pool, RowKeys.unit(key)));
             }
         });
@@ -162,12 +158,13 @@ public final class StoreReader {
      * successor in another segment.
      */
     private Map<Integer, List<Allocation>> byAddress(
-            NodeRows rows, String space, Prefix address, Set<Integer> segments) {
+            NodeRows rows, String space, Prefix address, LookupQuery query, Set<Integer> segments) {
         Map<Integer, List<Allocation>> found = new HashMap<>();
         long markBefore = rows.rareMark();
         for (int segment : segments) {
             PoolEntry pool = directory.openIn(segment, space, address);
-            Allocation allocation = pool == null ? null : allocationAt(markBefore, rows, segment, pool, address);
+            Allocation allocation =
+                    pool == null || !query.covers(pool) ? null : allocationAt(markBefore, rows, segment, pool, address);
             if (allocation != null) {
                 found.put(segment, List.of(allocation));
             }

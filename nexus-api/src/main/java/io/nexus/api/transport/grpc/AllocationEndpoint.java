@@ -3,6 +3,7 @@ package io.nexus.api.transport.grpc;
 import io.grpc.stub.StreamObserver;
 import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.v1.AllocateRequest;
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves {@code nexus.v1.AllocationService}. A lookup that finds nothing succeeds with {@code found = false}. */
 public final class AllocationEndpoint extends AllocationServiceGrpc.AllocationServiceImplBase {
-    private final AllocationService allocations;
-    private final LookupService lookups;
+    private final Scoped<AllocationService> allocations;
+    private final Scoped<LookupService> lookups;
 
     public AllocationEndpoint(AllocationService allocations, LookupService lookups) {
         this.allocations = allocations;
@@ -34,37 +35,55 @@ public final class AllocationEndpoint extends AllocationServiceGrpc.AllocationSe
     @Override
     public void allocate(AllocateRequest request, StreamObserver<AllocateResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        UnaryCalls.respond(observer, () -> allocations.allocate(request, deadline), ProtoMapper::response);
+        UnaryCalls.respond(
+                observer,
+                () -> allocations.within(AccessInterceptor.scope()).allocate(request, deadline),
+                ProtoMapper::response);
     }
 
     @Override
     public void offer(AllocateRequest request, StreamObserver<AllocateResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        UnaryCalls.respond(observer, () -> allocations.offer(request, deadline), ProtoMapper::response);
+        UnaryCalls.respond(
+                observer,
+                () -> allocations.within(AccessInterceptor.scope()).offer(request, deadline),
+                ProtoMapper::response);
     }
 
     @Override
     public void confirm(ConfirmRequest request, StreamObserver<RenewResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        UnaryCalls.respond(observer, () -> allocations.confirm(request, deadline), ProtoMapper::response);
+        UnaryCalls.respond(
+                observer,
+                () -> allocations.within(AccessInterceptor.scope()).confirm(request, deadline),
+                ProtoMapper::response);
     }
 
     @Override
     public void decline(ReleaseRequest request, StreamObserver<ReleaseResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        UnaryCalls.respond(observer, () -> allocations.decline(request, deadline), ProtoMapper::response);
+        UnaryCalls.respond(
+                observer,
+                () -> allocations.within(AccessInterceptor.scope()).decline(request, deadline),
+                ProtoMapper::response);
     }
 
     @Override
     public void release(ReleaseRequest request, StreamObserver<ReleaseResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        UnaryCalls.respond(observer, () -> allocations.release(request, deadline), ProtoMapper::response);
+        UnaryCalls.respond(
+                observer,
+                () -> allocations.within(AccessInterceptor.scope()).release(request, deadline),
+                ProtoMapper::response);
     }
 
     @Override
     public void renew(RenewRequest request, StreamObserver<RenewResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        UnaryCalls.respond(observer, () -> allocations.renew(request, deadline), ProtoMapper::response);
+        UnaryCalls.respond(
+                observer,
+                () -> allocations.within(AccessInterceptor.scope()).renew(request, deadline),
+                ProtoMapper::response);
     }
 
     @Override
@@ -72,11 +91,13 @@ public final class AllocationEndpoint extends AllocationServiceGrpc.AllocationSe
         long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> allocations.releaseAll(
-                        request.getSubscriberId(),
-                        orNull(request.getPoolId()),
-                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                        deadline),
+                () -> allocations
+                        .within(AccessInterceptor.scope())
+                        .releaseAll(
+                                request.getSubscriberId(),
+                                orNull(request.getPoolId()),
+                                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                                deadline),
                 ProtoMapper::response);
     }
 
@@ -85,12 +106,14 @@ public final class AllocationEndpoint extends AllocationServiceGrpc.AllocationSe
         long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> allocations.renewAll(
-                        request.getSubscriberId(),
-                        orNull(request.getPoolId()),
-                        request.getTtlSeconds(),
-                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                        deadline),
+                () -> allocations
+                        .within(AccessInterceptor.scope())
+                        .renewAll(
+                                request.getSubscriberId(),
+                                orNull(request.getPoolId()),
+                                request.getTtlSeconds(),
+                                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                                deadline),
                 all -> RenewAllResponse.newBuilder()
                         .addAllRenewed(all.stream().map(ProtoMapper::response).toList())
                         .build());
@@ -106,8 +129,12 @@ public final class AllocationEndpoint extends AllocationServiceGrpc.AllocationSe
         String pool = orNull(request.getPoolId());
         UnaryCalls.respond(
                 observer,
-                () -> lookups.bySubscriber(
-                        request.getSubscriberId(), pool, ProtoMapper.freshness(request.getConsistency()), deadline),
+                () -> lookups.within(AccessInterceptor.scope())
+                        .bySubscriber(
+                                request.getSubscriberId(),
+                                pool,
+                                ProtoMapper.freshness(request.getConsistency()),
+                                deadline),
                 ProtoMapper::response);
     }
 
@@ -116,8 +143,12 @@ public final class AllocationEndpoint extends AllocationServiceGrpc.AllocationSe
         long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> lookups.byAddress(
-                        request.getIp(), request.getSpace(), ProtoMapper.freshness(request.getConsistency()), deadline),
+                () -> lookups.within(AccessInterceptor.scope())
+                        .byAddress(
+                                request.getIp(),
+                                request.getSpace(),
+                                ProtoMapper.freshness(request.getConsistency()),
+                                deadline),
                 ProtoMapper::response);
     }
 }

@@ -2,6 +2,7 @@ package io.nexus.api.transport.grpc;
 
 import io.grpc.stub.StreamObserver;
 import io.nexus.api.mapping.QueryMapper;
+import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.v1.GatewayServiceGrpc;
 import io.nexus.api.v1.ReleaseGatewayRequest;
@@ -9,7 +10,7 @@ import io.nexus.api.v1.ReleaseGatewayResponse;
 
 /** Serves {@code nexus.v1.GatewayService}, which releases the allocations of a BNG. */
 public final class GatewayEndpoint extends GatewayServiceGrpc.GatewayServiceImplBase {
-    private final BngReleaseService bngReleases;
+    private final Scoped<BngReleaseService> bngReleases;
 
     public GatewayEndpoint(BngReleaseService bngReleases) {
         this.bngReleases = bngReleases;
@@ -20,12 +21,14 @@ public final class GatewayEndpoint extends GatewayServiceGrpc.GatewayServiceImpl
         long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> bngReleases.release(
-                        request.getGatewayId(),
-                        request.getPoolId(),
-                        request.getRequestId(),
-                        request.getRetryAgeMs(),
-                        deadline),
+                () -> bngReleases
+                        .within(AccessInterceptor.scope())
+                        .release(
+                                request.getGatewayId(),
+                                request.getPoolId(),
+                                request.getRequestId(),
+                                request.getRetryAgeMs(),
+                                deadline),
                 QueryMapper::response);
     }
 }

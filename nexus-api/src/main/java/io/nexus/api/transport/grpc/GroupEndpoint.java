@@ -4,6 +4,8 @@ import io.grpc.stub.StreamObserver;
 import io.nexus.api.mapping.CatalogueMapper;
 import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.pool.PoolGroupService;
 import io.nexus.api.service.pool.PoolGroupService.GroupView;
 import io.nexus.api.service.pool.PoolService;
@@ -21,8 +23,8 @@ import io.nexus.api.v1.UpdateGroupRequest;
 public final class GroupEndpoint extends GroupServiceGrpc.GroupServiceImplBase {
     private static final int ANY_REVISION = -1;
 
-    private final PoolGroupService groups;
-    private final PoolService pools;
+    private final Scoped<PoolGroupService> groups;
+    private final Scoped<PoolService> pools;
 
     public GroupEndpoint(PoolGroupService groups, PoolService pools) {
         this.groups = groups;
@@ -34,24 +36,29 @@ public final class GroupEndpoint extends GroupServiceGrpc.GroupServiceImplBase {
         long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> groups.create(
-                        request.getId(),
-                        request.getPoolsList(),
-                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                        deadline),
+                () -> groups.within(AccessInterceptor.scope())
+                        .create(
+                                request.getId(),
+                                request.getPoolsList(),
+                                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                                deadline),
                 CatalogueMapper::written);
     }
 
     @Override
     public void getGroup(GetGroupRequest request, StreamObserver<Group> observer) {
+        Scope scope = AccessInterceptor.scope(); // the response is built on another thread
+
         long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> groups.get(request.getId(), ProtoMapper.freshness(request.getConsistency()), deadline),
+                () -> groups.within(AccessInterceptor.scope())
+                        .get(request.getId(), ProtoMapper.freshness(request.getConsistency()), deadline),
                 listing -> {
                     GroupView group = listing.groups().get(0);
                     return CatalogueMapper.group(
-                                    group, pools.localPools(group.entry().pools()))
+                                    group,
+                                    pools.within(scope).localPools(group.entry().pools()))
                             .toBuilder()
                             .addAllAsOf(ProtoMapper.asOf(listing.asOf()))
                             .build();
@@ -63,7 +70,8 @@ public final class GroupEndpoint extends GroupServiceGrpc.GroupServiceImplBase {
         long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> groups.list(ProtoMapper.freshness(request.getConsistency()), deadline),
+                () -> groups.within(AccessInterceptor.scope())
+                        .list(ProtoMapper.freshness(request.getConsistency()), deadline),
                 listing -> ListGroupsResponse.newBuilder()
                         .addAllGroups(listing.groups().stream()
                                 .map(CatalogueMapper::group)
@@ -78,12 +86,13 @@ public final class GroupEndpoint extends GroupServiceGrpc.GroupServiceImplBase {
         int revision = request.hasIfRevision() ? request.getIfRevision() : ANY_REVISION;
         UnaryCalls.respond(
                 observer,
-                () -> groups.update(
-                        request.getId(),
-                        request.getPoolsList(),
-                        revision,
-                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                        deadline),
+                () -> groups.within(AccessInterceptor.scope())
+                        .update(
+                                request.getId(),
+                                request.getPoolsList(),
+                                revision,
+                                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                                deadline),
                 CatalogueMapper::written);
     }
 
@@ -92,8 +101,11 @@ public final class GroupEndpoint extends GroupServiceGrpc.GroupServiceImplBase {
         long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> groups.delete(
-                        request.getId(), Idempotency.of(request.getRequestId(), request.getRetryAgeMs()), deadline),
+                () -> groups.within(AccessInterceptor.scope())
+                        .delete(
+                                request.getId(),
+                                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                                deadline),
                 token -> DeleteGroupResponse.newBuilder()
                         .setToken(token.encode())
                         .build());

@@ -5,6 +5,7 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.mapping.HistoryMapper;
 import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.service.Requests;
+import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.allocation.DryRunService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.v1.ExplainRequest;
@@ -15,8 +16,8 @@ import io.nexus.api.v1.WhoHadResponse;
 
 /** Serves {@code nexus.v1.HistoryService}. */
 public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImplBase {
-    private final LookupService lookups;
-    private final DryRunService dryRuns;
+    private final Scoped<LookupService> lookups;
+    private final Scoped<DryRunService> dryRuns;
 
     public HistoryEndpoint(LookupService lookups, DryRunService dryRuns) {
         this.lookups = lookups;
@@ -28,11 +29,12 @@ public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImpl
         long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> lookups.history(
-                        new Requests.HistoryRequest(
-                                request.getIp(), request.getSpace(), request.getFromMs(), request.getToMs()),
-                        ProtoMapper.freshness(request.getConsistency()),
-                        deadline),
+                () -> lookups.within(AccessInterceptor.scope())
+                        .history(
+                                new Requests.HistoryRequest(
+                                        request.getIp(), request.getSpace(), request.getFromMs(), request.getToMs()),
+                                ProtoMapper.freshness(request.getConsistency()),
+                                deadline),
                 HistoryMapper::response);
     }
 
@@ -43,9 +45,11 @@ public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImpl
                 observer,
                 () -> {
                     if (!request.getPoolId().isEmpty()) {
-                        return dryRuns.predict(request, deadline)
+                        return dryRuns.within(AccessInterceptor.scope())
+                                .predict(request, deadline)
                                 .thenCombine(
-                                        lookups.explainSubscriber(request.getSubscriberId(), deadline),
+                                        lookups.within(AccessInterceptor.scope())
+                                                .explainSubscriber(request.getSubscriberId(), deadline),
                                         (predictions, explained) -> explained.withDryRuns(predictions));
                     }
                     if (request.getIp().isEmpty() == request.getSubscriberId().isEmpty()) {
@@ -53,8 +57,10 @@ public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImpl
                                 .exception();
                     }
                     return request.getIp().isEmpty()
-                            ? lookups.explainSubscriber(request.getSubscriberId(), deadline)
-                            : lookups.explainAddress(request.getIp(), request.getSpace(), deadline);
+                            ? lookups.within(AccessInterceptor.scope())
+                                    .explainSubscriber(request.getSubscriberId(), deadline)
+                            : lookups.within(AccessInterceptor.scope())
+                                    .explainAddress(request.getIp(), request.getSpace(), deadline);
                 },
                 HistoryMapper::response);
     }

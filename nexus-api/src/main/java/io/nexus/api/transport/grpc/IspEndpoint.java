@@ -4,6 +4,7 @@ import io.grpc.stub.StreamObserver;
 import io.nexus.api.mapping.CatalogueMapper;
 import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.pool.IspService;
 import io.nexus.api.v1.DeleteIspRequest;
 import io.nexus.api.v1.DeleteIspResponse;
@@ -17,7 +18,7 @@ import io.nexus.api.v1.PutIspResponse;
 
 /** Serves {@code nexus.v1.IspService}. */
 public final class IspEndpoint extends IspServiceGrpc.IspServiceImplBase {
-    private final IspService isps;
+    private final Scoped<IspService> isps;
 
     public IspEndpoint(IspService isps) {
         this.isps = isps;
@@ -28,11 +29,12 @@ public final class IspEndpoint extends IspServiceGrpc.IspServiceImplBase {
         long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> isps.put(
-                        CatalogueMapper.request(request.getIsp()),
-                        request.hasIfRevision() ? Integer.valueOf(request.getIfRevision()) : null,
-                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                        deadline),
+                () -> isps.within(AccessInterceptor.scope())
+                        .put(
+                                CatalogueMapper.request(request.getIsp()),
+                                request.hasIfRevision() ? Integer.valueOf(request.getIfRevision()) : null,
+                                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                                deadline),
                 written -> PutIspResponse.newBuilder()
                         .setIsp(CatalogueMapper.isp(written.entry()))
                         .setCreated(written.created())
@@ -45,7 +47,8 @@ public final class IspEndpoint extends IspServiceGrpc.IspServiceImplBase {
         long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> isps.get(request.getId(), ProtoMapper.freshness(request.getConsistency()), deadline),
+                () -> isps.within(AccessInterceptor.scope())
+                        .get(request.getId(), ProtoMapper.freshness(request.getConsistency()), deadline),
                 read -> GetIspResponse.newBuilder()
                         .setIsp(CatalogueMapper.isp(read.entry()))
                         .setAsOf(ProtoMapper.asOf(read.asOf()))
@@ -58,7 +61,8 @@ public final class IspEndpoint extends IspServiceGrpc.IspServiceImplBase {
         long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> isps.list(ProtoMapper.freshness(request.getConsistency()), deadline),
+                () -> isps.within(AccessInterceptor.scope())
+                        .list(ProtoMapper.freshness(request.getConsistency()), deadline),
                 listed -> ListIspsResponse.newBuilder()
                         .addAllIsps(listed.entries().stream()
                                 .map(CatalogueMapper::isp)
@@ -73,11 +77,12 @@ public final class IspEndpoint extends IspServiceGrpc.IspServiceImplBase {
         long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> isps.delete(
-                        request.getId(),
-                        request.hasIfRevision() ? Integer.valueOf(request.getIfRevision()) : null,
-                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                        deadline),
+                () -> isps.within(AccessInterceptor.scope())
+                        .delete(
+                                request.getId(),
+                                request.hasIfRevision() ? Integer.valueOf(request.getIfRevision()) : null,
+                                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                                deadline),
                 token -> DeleteIspResponse.newBuilder().setToken(token.encode()).build());
     }
 }

@@ -4,6 +4,7 @@ import io.grpc.stub.StreamObserver;
 import io.nexus.api.mapping.PoolMapper;
 import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.PoolReader;
 import io.nexus.api.service.pool.PoolService;
@@ -24,11 +25,13 @@ import io.nexus.api.v1.UpdatePoolRequest;
 
 /** Serves {@code nexus.v1.PoolService}. */
 public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
-    private final PoolService pools;
-    private final PoolReader reader;
+    private final Scoped<PoolService> pools;
+    private final Scoped<PoolReader> reader;
+    private final String selfId;
 
     public PoolEndpoint(PoolService pools, LookupService lookups) {
         this.pools = pools;
+        this.selfId = pools.replicaFreshness().selfId();
         this.reader = new PoolReader(pools, lookups);
     }
 
@@ -37,11 +40,12 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
         long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> pools.create(
-                        PoolMapper.request(request.getSpec()),
-                        request.getNode(),
-                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                        deadline),
+                () -> pools.within(AccessInterceptor.scope())
+                        .create(
+                                PoolMapper.request(request.getSpec()),
+                                request.getNode(),
+                                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                                deadline),
                 created -> PoolMapper.written(created.pool(), created.token()));
     }
 
@@ -50,7 +54,8 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
         long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> reader.get(request.getId(), ProtoMapper.freshness(request.getConsistency()), deadline),
+                () -> reader.within(AccessInterceptor.scope())
+                        .get(request.getId(), ProtoMapper.freshness(request.getConsistency()), deadline),
                 listing -> PoolMapper.pool(listing.pools().get(0)).toBuilder()
                         .addAllAsOf(ProtoMapper.asOf(listing.asOf()))
                         .build());
@@ -61,12 +66,13 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
         long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> reader.list(request.getSpace(), ProtoMapper.freshness(request.getConsistency()), deadline),
+                () -> reader.within(AccessInterceptor.scope())
+                        .list(request.getSpace(), ProtoMapper.freshness(request.getConsistency()), deadline),
                 listing -> ListPoolsResponse.newBuilder()
                         .addAllPools(
                                 listing.pools().stream().map(PoolMapper::pool).toList())
                         .addAllAsOf(ProtoMapper.asOf(listing.asOf()))
-                        .setAnsweredBy(pools.replicaFreshness().selfId())
+                        .setAnsweredBy(selfId)
                         .build());
     }
 
@@ -75,10 +81,11 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
         long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> pools.update(
-                        PoolMapper.request(request),
-                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                        deadline),
+                () -> pools.within(AccessInterceptor.scope())
+                        .update(
+                                PoolMapper.request(request),
+                                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                                deadline),
                 changed -> PoolMapper.written(changed.pool(), changed.token()));
     }
 
@@ -87,10 +94,11 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
         long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> pools.reserve(
-                        PoolMapper.request(request),
-                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                        deadline),
+                () -> pools.within(AccessInterceptor.scope())
+                        .reserve(
+                                PoolMapper.request(request),
+                                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                                deadline),
                 reserved -> PoolMapper.changed(reserved.changed(), reserved.token()));
     }
 
@@ -99,11 +107,12 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
         long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> pools.unreserve(
-                        request.getPoolId(),
-                        request.getIp(),
-                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                        deadline),
+                () -> pools.within(AccessInterceptor.scope())
+                        .unreserve(
+                                request.getPoolId(),
+                                request.getIp(),
+                                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                                deadline),
                 result -> PoolMapper.changed(result.changed(), result.token()));
     }
 
@@ -112,8 +121,8 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
         long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> reader.reservations(
-                        request.getPoolId(), ProtoMapper.freshness(request.getConsistency()), deadline),
+                () -> reader.within(AccessInterceptor.scope())
+                        .reservations(request.getPoolId(), ProtoMapper.freshness(request.getConsistency()), deadline),
                 listing -> PoolMapper.reservations(listing.reservations(), listing.asOf()));
     }
 
@@ -122,8 +131,11 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
         long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> pools.delete(
-                        request.getId(), Idempotency.of(request.getRequestId(), request.getRetryAgeMs()), deadline),
+                () -> pools.within(AccessInterceptor.scope())
+                        .delete(
+                                request.getId(),
+                                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                                deadline),
                 token ->
                         DeletePoolResponse.newBuilder().setToken(token.encode()).build());
     }

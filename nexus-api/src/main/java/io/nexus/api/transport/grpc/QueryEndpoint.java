@@ -7,6 +7,7 @@ import io.nexus.api.error.ProblemException;
 import io.nexus.api.error.Problems;
 import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.mapping.QueryMapper;
+import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.query.AllocationQueryService;
 import io.nexus.api.service.query.AllocationQueryService.Listing;
 import io.nexus.api.service.query.AllocationStream;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * one.
  */
 public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
-    private final AllocationQueryService queries;
+    private final Scoped<AllocationQueryService> queries;
 
     public QueryEndpoint(AllocationQueryService queries) {
         this.queries = queries;
@@ -34,11 +35,12 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
         long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> queries.list(
-                        QueryMapper.filter(request),
-                        new AllocationQueryService.PageRequest(request.getPageSize(), request.getPageToken()),
-                        ProtoMapper.freshness(request.getConsistency()),
-                        deadline),
+                () -> queries.within(AccessInterceptor.scope())
+                        .list(
+                                QueryMapper.filter(request),
+                                new AllocationQueryService.PageRequest(request.getPageSize(), request.getPageToken()),
+                                ProtoMapper.freshness(request.getConsistency()),
+                                deadline),
                 QueryMapper::response);
     }
 
@@ -51,7 +53,7 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
         out.setOnCancelHandler(() -> ifPresent(sender.get(), PageSender::close));
         CompletableFuture<AllocationStream> opened;
         try {
-            opened = queries.stream(
+            opened = queries.within(AccessInterceptor.scope()).stream(
                     QueryMapper.filter(request),
                     request.getPageToken(),
                     ProtoMapper.freshness(request.getConsistency()),

@@ -8,6 +8,7 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
 import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.v1.AllocationServiceGrpc;
@@ -20,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** Dispatches streamed calls to the services, as {@link AllocationEndpoint} does for unary calls. Thread-safe. */
 final class StreamedCalls {
-    private final AllocationService allocations;
-    private final LookupService lookups;
+    private final Scoped<AllocationService> allocations;
+    private final Scoped<LookupService> lookups;
 
     StreamedCalls(AllocationService allocations, LookupService lookups) {
         this.allocations = allocations;
@@ -79,30 +80,36 @@ final class StreamedCalls {
         return switch (call.getRequestCase()) {
             case ALLOCATE ->
                 allocations
+                        .within(scope)
                         .allocate(call.getAllocate(), deadline)
                         .thenApply(granted -> Reply.newBuilder().setAllocated(ProtoMapper.response(granted)));
             case OFFER ->
                 allocations
+                        .within(scope)
                         .offer(call.getOffer(), deadline)
                         .thenApply(granted -> Reply.newBuilder().setAllocated(ProtoMapper.response(granted)));
             case CONFIRM ->
                 allocations
+                        .within(scope)
                         .confirm(call.getConfirm(), deadline)
                         .thenApply(renewed -> Reply.newBuilder().setRenewed(ProtoMapper.response(renewed)));
             case RENEW ->
                 allocations
+                        .within(scope)
                         .renew(call.getRenew(), deadline)
                         .thenApply(renewed -> Reply.newBuilder().setRenewed(ProtoMapper.response(renewed)));
             case RELEASE ->
                 allocations
+                        .within(scope)
                         .release(call.getRelease(), deadline)
                         .thenApply(released -> Reply.newBuilder().setReleased(ProtoMapper.response(released)));
             case DECLINE ->
                 allocations
+                        .within(scope)
                         .decline(call.getDecline(), deadline)
                         .thenApply(released -> Reply.newBuilder().setReleased(ProtoMapper.response(released)));
-            case LOOKUP_BY_SUBSCRIBER -> bySubscriber(call.getLookupBySubscriber(), deadline);
-            case LOOKUP_BY_IP -> byAddress(call.getLookupByIp(), deadline);
+            case LOOKUP_BY_SUBSCRIBER -> bySubscriber(call.getLookupBySubscriber(), scope, deadline);
+            case LOOKUP_BY_IP -> byAddress(call.getLookupByIp(), scope, deadline);
             case REQUEST_NOT_SET ->
                 CompletableFuture.failedFuture(Problem.field(
                                 "request", "The call has no request. Set one of the requests of AllocationService.")
@@ -110,15 +117,17 @@ final class StreamedCalls {
         };
     }
 
-    private CompletableFuture<Reply.Builder> bySubscriber(LookupRequest request, long deadline) {
+    private CompletableFuture<Reply.Builder> bySubscriber(LookupRequest request, Scope scope, long deadline) {
         String pool = request.getPoolId().isEmpty() ? null : request.getPoolId();
-        return lookups.bySubscriber(
+        return lookups.within(scope)
+                .bySubscriber(
                         request.getSubscriberId(), pool, ProtoMapper.freshness(request.getConsistency()), deadline)
                 .thenApply(found -> Reply.newBuilder().setLookedUp(ProtoMapper.response(found)));
     }
 
-    private CompletableFuture<Reply.Builder> byAddress(LookupByIPRequest request, long deadline) {
-        return lookups.byAddress(
+    private CompletableFuture<Reply.Builder> byAddress(LookupByIPRequest request, Scope scope, long deadline) {
+        return lookups.within(scope)
+                .byAddress(
                         request.getIp(), request.getSpace(), ProtoMapper.freshness(request.getConsistency()), deadline)
                 .thenApply(found -> Reply.newBuilder().setLookedUp(ProtoMapper.response(found)));
     }

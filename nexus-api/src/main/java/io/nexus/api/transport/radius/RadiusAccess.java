@@ -4,13 +4,14 @@ import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
 import io.nexus.api.error.StatusTable;
+import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.transport.radius.RadiusReply.GrantedLease;
 import io.nexus.api.transport.radius.packet.RadiusPacket;
-import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.LoginPolicy;
 import io.nexus.statemachine.model.Reason;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Gives an authenticated user one lease for each address attribute, all of them or none. Thread-safe, never blocks; futures
  * fail with {@link io.nexus.api.error.ProblemException}.
  */
-public final class RadiusAccess {
+public final class RadiusAccess implements Scoped<RadiusAccess> {
     /** No Stop follows a rejection, so a rollback continues after the request's deadline. */
     private static final long ROLLBACK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -36,13 +37,29 @@ public final class RadiusAccess {
     private final CatalogueServices catalogue;
     private final RadiusSessions sessions;
     private final LeaseSourceSelector selector;
+    private final PoolService pools;
 
     public RadiusAccess(
             AllocationService allocations, PoolService pools, CatalogueServices catalogue, RadiusSessions sessions) {
         this.allocations = allocations;
         this.catalogue = catalogue;
         this.sessions = sessions;
+        this.pools = pools;
         this.selector = new LeaseSourceSelector(pools, catalogue, allocations.lineLeases());
+    }
+
+    private RadiusAccess(RadiusAccess base, Scope scope) {
+        this(
+                base.allocations.within(scope),
+                base.pools.within(scope),
+                base.catalogue.within(scope),
+                base.sessions.within(scope));
+        allocations.lineLeases().requireAvailable();
+    }
+
+    @Override
+    public RadiusAccess within(Scope scope) {
+        return scope.isUnlimited() ? this : new RadiusAccess(this, scope);
     }
 
     /** Returns the attributes of the Access-Accept, or none for a user whom Nexus does not serve. */
@@ -51,7 +68,8 @@ public final class RadiusAccess {
         if (!options.acceptsUnmanaged()) {
             packet.requireSubscriber();
         }
-        IspSpec isp = ispOf(packet.realm());
+        IspSpec isp =
+                catalogue.isps().ofRealm(packet.realm(), !options.poolIds().isEmpty());
         boolean isUnmanaged = options.poolIds().isEmpty() && isp == null;
         if (isUnmanaged) {
             catalogue.replicaFreshness().requireRecentCatalogue(); // the response is final, and the realm may be new
@@ -63,6 +81,9 @@ public final class RadiusAccess {
             }
             if (options.acceptsUnmanaged()) {
                 return CompletableFuture.completedFuture(Map.of());
+            }
+            if (!packet.realm().isEmpty() && !allocations.lineLeases().scope().isUnlimited()) {
+                throw Scope.outside("Realm " + packet.realm()); // the same error as for another tenant's realm
             }
             throw Problem.field("pool_id", "is missing, and no ISP has the realm of the user name")
                     .exception();
@@ -161,16 +182,5 @@ public final class RadiusAccess {
                         .toArray(CompletableFuture[]::new))
                 .handle((done, thrown) -> thrown == null)
                 .completeOnTimeout(false, ROLLBACK_WAIT_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
-    private @Nullable IspSpec ispOf(String realm) {
-        if (realm.isEmpty()) {
-            return null;
-        }
-        return catalogue.isps().localEntries().stream()
-                .map(IspEntry::spec)
-                .filter(isp -> isp.realm().equals(realm))
-                .findFirst()
-                .orElse(null);
     }
 }

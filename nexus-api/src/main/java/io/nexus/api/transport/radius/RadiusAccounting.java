@@ -1,6 +1,8 @@
 package io.nexus.api.transport.radius;
 
 import io.nexus.api.error.Problem;
+import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.allocation.LineLeaseService;
@@ -14,11 +16,12 @@ import java.util.concurrent.CompletableFuture;
  * Dispatches an Accounting-Request by its Acct-Status-Type and the cluster's feature level. Thread-safe, never blocks;
  * futures fail with {@link io.nexus.api.error.ProblemException}.
  */
-public final class RadiusAccounting {
+public final class RadiusAccounting implements Scoped<RadiusAccounting> {
     private final LineLeaseService leases;
     private final SessionAccounting sessions;
     private final BngRestarts restarts;
     private final BaseLevelAccounting baseLevel;
+    private final Scoped<RadiusAccounting> views;
 
     public RadiusAccounting(
             AllocationService allocations,
@@ -31,6 +34,22 @@ public final class RadiusAccounting {
         this.sessions = new SessionAccounting(leases, lookups, pools, records);
         this.restarts = new BngRestarts(leases, clock);
         this.baseLevel = new BaseLevelAccounting(allocations, lookups, pools, bngReleases, records, clock);
+        this.views = scope -> new RadiusAccounting(
+                allocations.within(scope),
+                lookups.within(scope),
+                pools.within(scope),
+                bngReleases.within(scope),
+                records.within(scope),
+                clock);
+    }
+
+    @Override
+    public RadiusAccounting within(Scope scope) {
+        if (scope.isUnlimited()) {
+            return this;
+        }
+        leases.requireAvailable();
+        return views.within(scope);
     }
 
     /**

@@ -1,6 +1,8 @@
 package io.nexus.api.transport.radius;
 
 import io.nexus.api.error.Problems;
+import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.record.RecordKind;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.api.service.record.RecordService.View;
@@ -27,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * Stop or report from a current one. From level 1 on the Raft log decides that, and the record can only make Nexus keep a
  * lease longer. A record that cannot be written is skipped. Thread-safe, never blocks.
  */
-public final class RadiusSessions {
+public final class RadiusSessions implements Scoped<RadiusSessions> {
     private static final Logger LOG = LoggerFactory.getLogger(RadiusSessions.class);
     /** Covers the clock skew between nodes and the delay between the Access-Accept and the start of the session. */
     private static final long SLACK_SECONDS = 5;
@@ -38,7 +40,10 @@ public final class RadiusSessions {
 
     private final RecordService records;
     private final InstantSource clock;
-    private final StoppedSessions stopped = new StoppedSessions();
+    private final StoppedSessions stopped;
+
+    /** False for a limited caller. All tenants share the record of a user name, so it neither reads nor writes any. */
+    private final boolean usesRecords;
 
     /** The state of a reported session, compared with the subscriber's session record. */
     enum SessionStatus {
@@ -52,6 +57,20 @@ public final class RadiusSessions {
     public RadiusSessions(RecordService records, InstantSource clock) {
         this.records = records;
         this.clock = clock;
+        this.stopped = new StoppedSessions();
+        this.usesRecords = true;
+    }
+
+    private RadiusSessions(RadiusSessions base, Scope scope) {
+        this.records = base.records;
+        this.clock = base.clock;
+        this.stopped = base.stopped;
+        this.usesRecords = scope.isUnlimited();
+    }
+
+    @Override
+    public RadiusSessions within(Scope scope) {
+        return scope.isUnlimited() ? this : new RadiusSessions(this, scope);
     }
 
     long nowMillis() {
@@ -120,11 +139,16 @@ public final class RadiusSessions {
 
     /** Records the end of a line's last session. */
     CompletableFuture<Void> loggedOut(RadiusPacket stop, long deadlineNanos) {
-        return ignoreFailure(writeStopped(stop, "", 1, deadlineNanos));
+        return usesRecords
+                ? ignoreFailure(writeStopped(stop, "", 1, deadlineNanos))
+                : CompletableFuture.completedFuture(null);
     }
 
-    /** True if the subscriber's record shows a live session with another id. */
+    /** True if the subscriber's record shows a live session with another id. Also true if the caller cannot use records, which is the result that never ends a lease early. */
     CompletableFuture<Boolean> showsOtherSession(RadiusPacket report) {
+        if (!usesRecords) {
+            return CompletableFuture.completedFuture(true);
+        }
         return readRecord(report)
                 .thenApply(found -> found.filter(view -> !isStopped(view))
                         .filter(view -> bothHaveSessionIds(view, report)
@@ -177,6 +201,9 @@ public final class RadiusSessions {
 
     /** Returns the session record, or nothing if it is missing or cannot be read. */
     private CompletableFuture<Optional<View>> readRecord(RadiusPacket packet) {
+        if (!usesRecords) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
         return records.get(RecordKind.SESSION, packet.subscriber())
                 .handle((found, thrown) -> Optional.ofNullable(found));
     }
@@ -184,6 +211,9 @@ public final class RadiusSessions {
     /** Like {@link #write}, but returns an empty version instead of failing. */
     private CompletableFuture<String> put(
             RadiusPacket packet, String state, String ip, long startedSeconds, String ifMatch, long deadlineNanos) {
+        if (!usesRecords) {
+            return CompletableFuture.completedFuture("");
+        }
         return write(packet, state, ip, startedSeconds, ifMatch, deadlineNanos).handle((version, thrown) -> {
             logFailure(thrown);
             return version == null ? "" : version;

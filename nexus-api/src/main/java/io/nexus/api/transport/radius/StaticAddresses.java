@@ -35,8 +35,10 @@ record StaticAddresses(PoolService pools, LineLeaseService leases) {
         PoolEntry pool = pools.containing(space, prefix).orElse(null);
         OptionalLong unit = pool == null ? OptionalLong.empty() : AddressPlan.unitContaining(pool.spec(), prefix);
         if (pool == null || unit.isEmpty()) {
+            String spaceName = space.isEmpty() ? PoolSpec.DEFAULT_SPACE : space;
+            leases.scope().requireNoForeignPool(spaceName, prefix); // no lease could keep the address from another line
             if (!prefix.isAddress()) {
-                requireNoOverlap(prefix, space.isEmpty() ? PoolSpec.DEFAULT_SPACE : space);
+                requireNoOverlap(prefix, spaceName);
             }
             return Optional.empty();
         }

@@ -10,6 +10,7 @@ import io.nexus.api.mapping.PoolMapper;
 import io.nexus.api.mapping.ProtoJson;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Requests;
+import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.lookup.LookupService.LookupView;
@@ -22,10 +23,13 @@ import io.nexus.api.transport.http.json.JsonFields;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.ConfirmRequest;
 import io.nexus.api.v1.ReleaseRequest;
+import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the pool, allocation and node routes under {@code /api/v1}, which BNGs call. A subscriber id in a path may
@@ -43,13 +47,13 @@ public final class ApiV1Routes {
             "expiring_within_seconds",
             "within");
 
-    private final AllocationService allocations;
-    private final LookupService lookups;
-    private final PoolService pools;
-    private final PoolReader poolReader;
+    private final Scoped<AllocationService> allocations;
+    private final Scoped<LookupService> lookups;
+    private final Scoped<PoolService> pools;
+    private final Scoped<PoolReader> poolReader;
     private final ClusterService cluster;
     private final QueryRoutes queries;
-    private final AllocateConflicts conflicts;
+    private final Function<PoolEntry, @Nullable String> leaders;
 
     public ApiV1Routes(
             AllocationService allocations,
@@ -63,7 +67,7 @@ public final class ApiV1Routes {
         this.pools = pools;
         this.poolReader = new PoolReader(pools, lookups);
         this.cluster = cluster;
-        this.conflicts = new AllocateConflicts(lookups);
+        this.leaders = pools::leader;
     }
 
     public void register(Routes baseRoutes) {
@@ -92,7 +96,7 @@ public final class ApiV1Routes {
     private void listPools(Exchange exchange) {
         String space = exchange.queryOrEmpty("space");
         exchange.respond(
-                poolReader.list(space, exchange.freshness(), exchange.deadlineNanos()),
+                poolReader.within(exchange.scope()).list(space, exchange.freshness(), exchange.deadlineNanos()),
                 result -> exchange.json(200, ApiV1Json.pools(result.pools()).setAll(exchange.asOf(result.asOf()))));
     }
 
@@ -102,38 +106,49 @@ public final class ApiV1Routes {
         String node = body.text("node");
         Idempotency idempotency = exchange.idempotency(body);
         body.rejectUnknownFields(ApiV1Json.READ_ONLY_POOL_FIELDS);
-        exchange.respond(pools.create(request, node, idempotency, exchange.deadlineNanos()), created -> {
-            exchange.token(created.token());
-            exchange.json(created.created() ? 201 : 200, ApiV1Json.pool(created.pool()));
-        });
+        exchange.respond(
+                pools.within(exchange.scope()).create(request, node, idempotency, exchange.deadlineNanos()),
+                created -> {
+                    exchange.token(created.token());
+                    exchange.json(created.created() ? 201 : 200, ApiV1Json.pool(created.pool()));
+                });
     }
 
     private void updatePool(Exchange exchange) {
         JsonFields body = exchange.body();
         Requests.PoolChange change = RequestParser.poolUpdate(exchange.path("id"), body);
-        exchange.respond(pools.update(change, exchange.idempotency(body), exchange.deadlineNanos()), changed -> {
-            exchange.token(changed.token());
-            exchange.json(200, ApiV1Json.pool(changed.pool()));
-        });
+        exchange.respond(
+                pools.within(exchange.scope()).update(change, exchange.idempotency(body), exchange.deadlineNanos()),
+                changed -> {
+                    exchange.token(changed.token());
+                    exchange.json(200, ApiV1Json.pool(changed.pool()));
+                });
     }
 
     private void getPool(Exchange exchange) {
         exchange.respond(
-                poolReader.get(exchange.path("id"), exchange.freshness(), exchange.deadlineNanos()),
+                poolReader
+                        .within(exchange.scope())
+                        .get(exchange.path("id"), exchange.freshness(), exchange.deadlineNanos()),
                 result ->
                         exchange.json(200, ApiV1Json.pool(result.pools().get(0)).setAll(exchange.asOf(result.asOf()))));
     }
 
     private void deletePool(Exchange exchange) {
-        exchange.respond(pools.delete(exchange.path("id"), exchange.idempotency(), exchange.deadlineNanos()), token -> {
-            exchange.token(token);
-            exchange.empty(204);
-        });
+        exchange.respond(
+                pools.within(exchange.scope())
+                        .delete(exchange.path("id"), exchange.idempotency(), exchange.deadlineNanos()),
+                token -> {
+                    exchange.token(token);
+                    exchange.empty(204);
+                });
     }
 
     private void listReservations(Exchange exchange) {
         exchange.respond(
-                poolReader.reservations(exchange.path("id"), exchange.freshness(), exchange.deadlineNanos()),
+                poolReader
+                        .within(exchange.scope())
+                        .reservations(exchange.path("id"), exchange.freshness(), exchange.deadlineNanos()),
                 result -> {
                     ObjectNode unused = exchange.asOf(result.asOf());
                     exchange.json(200, ProtoJson.of(PoolMapper.reservations(result.reservations(), result.asOf())));
@@ -143,16 +158,24 @@ public final class ApiV1Routes {
     private void reserve(Exchange exchange) {
         JsonFields body = exchange.body();
         Requests.Reserve request = RequestParser.reserve(exchange.path("id"), body);
-        exchange.respond(pools.reserve(request, exchange.idempotency(body), exchange.deadlineNanos()), reserved -> {
-            exchange.token(reserved.token());
-            exchange.json(reserved.changed() ? 201 : 200, ProtoJson.of(PoolMapper.reservation(reserved.reservation())));
-        });
+        exchange.respond(
+                pools.within(exchange.scope()).reserve(request, exchange.idempotency(body), exchange.deadlineNanos()),
+                reserved -> {
+                    exchange.token(reserved.token());
+                    exchange.json(
+                            reserved.changed() ? 201 : 200,
+                            ProtoJson.of(PoolMapper.reservation(reserved.reservation())));
+                });
     }
 
     private void unreserve(Exchange exchange) {
         exchange.respond(
-                pools.unreserve(
-                        exchange.path("id"), exchange.path("ip"), exchange.idempotency(), exchange.deadlineNanos()),
+                pools.within(exchange.scope())
+                        .unreserve(
+                                exchange.path("id"),
+                                exchange.path("ip"),
+                                exchange.idempotency(),
+                                exchange.deadlineNanos()),
                 done -> {
                     exchange.token(done.token());
                     exchange.empty(204);
@@ -165,11 +188,12 @@ public final class ApiV1Routes {
         AllocateRequest request = RequestParser.allocate(exchange, exchange.body(), "ttl", "prefix");
         long deadline = exchange.deadlineNanos();
         CompletableFuture<Runnable> response = allocations
+                .within(exchange.scope())
                 .allocate(request, deadline)
                 .<Runnable>thenApply(granted -> () -> sendAllocation(exchange, granted))
                 .exceptionallyCompose(thrown -> {
                     Problem problem = Problems.of(thrown);
-                    return conflicts
+                    return new AllocateConflicts(lookups.within(exchange.scope()))
                             .status(request, problem, deadline)
                             .thenApply(status -> () -> exchange.fail(status, problem));
                 });
@@ -178,26 +202,27 @@ public final class ApiV1Routes {
 
     private void sendAllocation(Exchange exchange, AllocationService.Granted granted) {
         exchange.token(granted.token());
-        exchange.json(granted.created() ? 201 : 200, ApiV1Json.allocation(granted.view(), pools::leader));
+        exchange.json(granted.created() ? 201 : 200, ApiV1Json.allocation(granted.view(), leaders));
     }
 
     private void offer(Exchange exchange) {
         AllocateRequest request = RequestParser.allocate(exchange, exchange.body(), "ttl", "prefix");
         exchange.respond(
-                allocations.offer(request, exchange.deadlineNanos()), granted -> sendAllocation(exchange, granted));
+                allocations.within(exchange.scope()).offer(request, exchange.deadlineNanos()),
+                granted -> sendAllocation(exchange, granted));
     }
 
     private void confirm(Exchange exchange) {
         ConfirmRequest request = RequestParser.confirm(exchange, exchange.path("subscriber"), exchange.body(), "ttl");
-        exchange.respond(allocations.confirm(request, exchange.deadlineNanos()), confirmed -> {
+        exchange.respond(allocations.within(exchange.scope()).confirm(request, exchange.deadlineNanos()), confirmed -> {
             exchange.token(confirmed.token());
-            exchange.json(200, ApiV1Json.allocation(confirmed.view(), pools::leader));
+            exchange.json(200, ApiV1Json.allocation(confirmed.view(), leaders));
         });
     }
 
     private void decline(Exchange exchange) {
         ReleaseRequest request = RequestParser.release(exchange, exchange.path("subscriber"), exchange.body());
-        exchange.respond(allocations.decline(request, exchange.deadlineNanos()), declined -> {
+        exchange.respond(allocations.within(exchange.scope()).decline(request, exchange.deadlineNanos()), declined -> {
             exchange.token(declined.token());
             exchange.empty(204);
         });
@@ -213,18 +238,20 @@ public final class ApiV1Routes {
         exchange.respond(
                 started != null
                         ? started
-                        : lookups.bySubscriber(
-                                exchange.path("subscriber"),
-                                exchange.query("pool_id"),
-                                exchange.freshness(),
-                                exchange.deadlineNanos()),
+                        : lookups.within(exchange.scope())
+                                .bySubscriber(
+                                        exchange.path("subscriber"),
+                                        exchange.query("pool_id"),
+                                        exchange.freshness(),
+                                        exchange.deadlineNanos()),
                 found -> sendLookupResult(exchange, found, all));
     }
 
     private void getByAddress(Exchange exchange) {
         String space = exchange.queryOrEmpty("space");
         exchange.respond(
-                lookups.byAddress(exchange.path("ip"), space, exchange.freshness(), exchange.deadlineNanos()),
+                lookups.within(exchange.scope())
+                        .byAddress(exchange.path("ip"), space, exchange.freshness(), exchange.deadlineNanos()),
                 found -> sendLookupResult(exchange, found, false));
     }
 
@@ -234,13 +261,11 @@ public final class ApiV1Routes {
             exchange.fail(Problem.of(Reason.NO_SUCH_ALLOCATION, "No allocation matches the request."), asOf);
         } else if (all) {
             exchange.json(
-                    200,
-                    ApiV1Json.allocations(found.allocations(), pools::leader).setAll(asOf));
+                    200, ApiV1Json.allocations(found.allocations(), leaders).setAll(asOf));
         } else {
             exchange.json(
                     200,
-                    ApiV1Json.allocation(found.allocations().get(0), pools::leader)
-                            .setAll(asOf));
+                    ApiV1Json.allocation(found.allocations().get(0), leaders).setAll(asOf));
         }
     }
 
@@ -250,12 +275,14 @@ public final class ApiV1Routes {
         long deadline = exchange.deadlineNanos();
         exchange.respond(
                 singleRelease != null
-                        ? allocations.release(singleRelease, deadline)
-                        : allocations.releaseAll(
-                                exchange.path("subscriber"),
-                                exchange.query("pool_id"),
-                                exchange.idempotency(),
-                                deadline),
+                        ? allocations.within(exchange.scope()).release(singleRelease, deadline)
+                        : allocations
+                                .within(exchange.scope())
+                                .releaseAll(
+                                        exchange.path("subscriber"),
+                                        exchange.query("pool_id"),
+                                        exchange.idempotency(),
+                                        deadline),
                 released -> {
                     exchange.token(released.token());
                     exchange.empty(204);
@@ -267,12 +294,14 @@ public final class ApiV1Routes {
         JsonFields body = exchange.optionalBody();
         long ttl = body.integer("ttl");
         exchange.respond(
-                allocations.renewAll(
-                        exchange.path("subscriber"),
-                        exchange.query("pool_id"),
-                        ttl,
-                        exchange.idempotency(body),
-                        exchange.deadlineNanos()),
+                allocations
+                        .within(exchange.scope())
+                        .renewAll(
+                                exchange.path("subscriber"),
+                                exchange.query("pool_id"),
+                                ttl,
+                                exchange.idempotency(body),
+                                exchange.deadlineNanos()),
                 renewed -> {
                     if (renewed.isEmpty()) {
                         exchange.fail(Problem.of(
@@ -280,7 +309,7 @@ public final class ApiV1Routes {
                         return;
                     }
                     exchange.token(renewed.size() == 1 ? renewed.get(0).token() : null);
-                    exchange.json(200, ApiV1Json.allocation(renewed.get(0).view(), pools::leader));
+                    exchange.json(200, ApiV1Json.allocation(renewed.get(0).view(), leaders));
                 });
     }
 

@@ -8,6 +8,7 @@ import io.nexus.api.mapping.CatalogueJson;
 import io.nexus.api.mapping.CatalogueMapper;
 import io.nexus.api.mapping.ProtoJson;
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.IspService;
 import io.nexus.api.service.pool.PoolGroupService;
@@ -31,8 +32,8 @@ public final class CatalogueRoutes {
 
     private static final Set<String> READ_ONLY_ISP_FIELDS = Set.of("id", "revision", "as_of");
 
-    private final PoolGroupService groups;
-    private final IspService isps;
+    private final Scoped<PoolGroupService> groups;
+    private final Scoped<IspService> isps;
 
     public CatalogueRoutes(CatalogueServices services) {
         this.groups = services.groups();
@@ -54,12 +55,13 @@ public final class CatalogueRoutes {
     /* --------------- pool groups --------------- */
 
     private void listGroups(Exchange exchange) {
-        exchange.respond(groups.list(exchange.freshness(), exchange.deadlineNanos()), result -> {
-            ObjectNode json = JsonNodeFactory.instance.objectNode();
-            ArrayNode list = json.putArray("groups");
-            result.groups().forEach(group -> list.add(CatalogueJson.group(group)));
-            exchange.json(200, json.put("count", list.size()).setAll(exchange.asOf(result.asOf())));
-        });
+        exchange.respond(
+                groups.within(exchange.scope()).list(exchange.freshness(), exchange.deadlineNanos()), result -> {
+                    ObjectNode json = JsonNodeFactory.instance.objectNode();
+                    ArrayNode list = json.putArray("groups");
+                    result.groups().forEach(group -> list.add(CatalogueJson.group(group)));
+                    exchange.json(200, json.put("count", list.size()).setAll(exchange.asOf(result.asOf())));
+                });
     }
 
     private void createGroup(Exchange exchange) {
@@ -69,16 +71,19 @@ public final class CatalogueRoutes {
         Idempotency idempotency = exchange.idempotency(body);
         body.rejectUnknownFields(READ_ONLY_GROUP_FIELDS);
         exchange.respond(
-                groups.create(id, pools, idempotency, exchange.deadlineNanos()),
+                groups.within(exchange.scope()).create(id, pools, idempotency, exchange.deadlineNanos()),
                 created -> sendGroup(exchange, created.changed() ? 201 : 200, created));
     }
 
     private void getGroup(Exchange exchange) {
-        exchange.respond(groups.get(exchange.path("id"), exchange.freshness(), exchange.deadlineNanos()), result -> {
-            GroupView group = result.groups().get(0);
-            exchange.etag(group.entry().revision());
-            exchange.json(200, CatalogueJson.group(group).setAll(exchange.asOf(result.asOf())));
-        });
+        exchange.respond(
+                groups.within(exchange.scope())
+                        .get(exchange.path("id"), exchange.freshness(), exchange.deadlineNanos()),
+                result -> {
+                    GroupView group = result.groups().get(0);
+                    exchange.etag(group.entry().revision());
+                    exchange.json(200, CatalogueJson.group(group).setAll(exchange.asOf(result.asOf())));
+                });
     }
 
     private void putGroup(Exchange exchange) {
@@ -92,12 +97,13 @@ public final class CatalogueRoutes {
         Idempotency idempotency = exchange.idempotency(body);
         body.rejectUnknownFields(READ_ONLY_GROUP_FIELDS);
         exchange.respond(
-                groups.update(
-                        exchange.path("id"),
-                        pools,
-                        revision == null ? ANY_REVISION : revision,
-                        idempotency,
-                        exchange.deadlineNanos()),
+                groups.within(exchange.scope())
+                        .update(
+                                exchange.path("id"),
+                                pools,
+                                revision == null ? ANY_REVISION : revision,
+                                idempotency,
+                                exchange.deadlineNanos()),
                 changed -> sendGroup(exchange, 200, changed));
     }
 
@@ -109,7 +115,9 @@ public final class CatalogueRoutes {
                     .exception();
         }
         exchange.respond(
-                groups.delete(exchange.path("id"), exchange.idempotency(), exchange.deadlineNanos()), token -> {
+                groups.within(exchange.scope())
+                        .delete(exchange.path("id"), exchange.idempotency(), exchange.deadlineNanos()),
+                token -> {
                     exchange.token(token);
                     exchange.empty(204);
                 });
@@ -124,7 +132,7 @@ public final class CatalogueRoutes {
     /* --------------- ISPs --------------- */
 
     private void listIsps(Exchange exchange) {
-        exchange.respond(isps.list(exchange.freshness(), exchange.deadlineNanos()), listed -> {
+        exchange.respond(isps.within(exchange.scope()).list(exchange.freshness(), exchange.deadlineNanos()), listed -> {
             ObjectNode json = JsonNodeFactory.instance.objectNode();
             ArrayNode list = json.putArray("isps");
             listed.entries().forEach(isp -> list.add(ProtoJson.of(CatalogueMapper.isp(isp))));
@@ -133,11 +141,13 @@ public final class CatalogueRoutes {
     }
 
     private void getIsp(Exchange exchange) {
-        exchange.respond(isps.get(exchange.path("id"), exchange.freshness(), exchange.deadlineNanos()), read -> {
-            ObjectNode json = ispWithEtag(exchange, read.entry());
-            json.setAll(exchange.asOf(List.of(read.asOf())));
-            exchange.json(200, json);
-        });
+        exchange.respond(
+                isps.within(exchange.scope()).get(exchange.path("id"), exchange.freshness(), exchange.deadlineNanos()),
+                read -> {
+                    ObjectNode json = ispWithEtag(exchange, read.entry());
+                    json.setAll(exchange.asOf(List.of(read.asOf())));
+                    exchange.json(200, json);
+                });
     }
 
     private void putIsp(Exchange exchange) {
@@ -154,7 +164,9 @@ public final class CatalogueRoutes {
         Idempotency idempotency = exchange.idempotency(body);
         body.rejectUnknownFields(READ_ONLY_ISP_FIELDS);
         exchange.respond(
-                isps.put(request, expectedRevision(exchange), idempotency, exchange.deadlineNanos()), written -> {
+                isps.within(exchange.scope())
+                        .put(request, expectedRevision(exchange), idempotency, exchange.deadlineNanos()),
+                written -> {
                     exchange.token(written.token());
                     exchange.json(written.created() ? 201 : 200, ispWithEtag(exchange, written.entry()));
                 });
@@ -162,11 +174,12 @@ public final class CatalogueRoutes {
 
     private void deleteIsp(Exchange exchange) {
         exchange.respond(
-                isps.delete(
-                        exchange.path("id"),
-                        expectedRevision(exchange),
-                        exchange.idempotency(),
-                        exchange.deadlineNanos()),
+                isps.within(exchange.scope())
+                        .delete(
+                                exchange.path("id"),
+                                expectedRevision(exchange),
+                                exchange.idempotency(),
+                                exchange.deadlineNanos()),
                 token -> {
                     exchange.token(token);
                     exchange.empty(204);

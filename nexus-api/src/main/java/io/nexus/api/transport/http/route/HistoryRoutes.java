@@ -8,6 +8,7 @@ import io.nexus.api.mapping.HistoryMapper;
 import io.nexus.api.mapping.HistoryTable;
 import io.nexus.api.mapping.ProtoJson;
 import io.nexus.api.service.Requests;
+import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.allocation.DryRunService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.v1.ExplainRequest;
@@ -27,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 public final class HistoryRoutes {
     private static final Map<String, String> FIELD_NAMES = Map.of("from_ms", "from", "to_ms", "to");
 
-    private final LookupService lookups;
-    private final DryRunService dryRuns;
+    private final Scoped<LookupService> lookups;
+    private final Scoped<DryRunService> dryRuns;
 
     public HistoryRoutes(LookupService lookups, DryRunService dryRuns) {
         this.lookups = lookups;
@@ -55,17 +56,19 @@ public final class HistoryRoutes {
         }
         exchange.respond(
                 !subscriber.isEmpty()
-                        ? lookups.explainSubscriber(subscriber, exchange.deadlineNanos())
-                        : lookups.explainAddress(ip, space, exchange.deadlineNanos()),
+                        ? lookups.within(exchange.scope()).explainSubscriber(subscriber, exchange.deadlineNanos())
+                        : lookups.within(exchange.scope()).explainAddress(ip, space, exchange.deadlineNanos()),
                 explained -> exchange.json(200, ProtoJson.of(HistoryMapper.response(explained))));
     }
 
     private void dryRun(Exchange exchange) {
         ExplainRequest request = RequestParser.dryRun(exchange);
         exchange.respond(
-                dryRuns.predict(request, exchange.deadlineNanos())
+                dryRuns.within(exchange.scope())
+                        .predict(request, exchange.deadlineNanos())
                         .thenCombine(
-                                lookups.explainSubscriber(request.getSubscriberId(), exchange.deadlineNanos()),
+                                lookups.within(exchange.scope())
+                                        .explainSubscriber(request.getSubscriberId(), exchange.deadlineNanos()),
                                 (dryRun, explained) -> explained.withDryRuns(dryRun)),
                 explained -> exchange.json(200, ProtoJson.of(HistoryMapper.response(explained))));
     }
@@ -83,18 +86,23 @@ public final class HistoryRoutes {
         long fromMillis = at != null ? at : from != null ? from : 0;
         long toMillis = at != null ? fromMillis + 1 : to != null ? to : Long.MAX_VALUE;
         Requests.HistoryRequest query = new Requests.HistoryRequest(exchange.path("ip"), space, fromMillis, toMillis);
-        exchange.respond(lookups.history(query, exchange.freshness(), exchange.deadlineNanos()), found -> {
-            WhoHadResponse history = HistoryMapper.response(found);
-            exchange.asOf(found.asOf());
-            if (csv) {
-                HistoryTable table = reservations ? HistoryTable.reservations(history) : HistoryTable.holders(history);
-                exchange.header("X-Nexus-Truncated", Boolean.toString(history.getTruncated()));
-                exchange.text(
-                        200, AllocationCsv.CONTENT_TYPE, table.lines().collect(Collectors.joining("\r\n", "", "\r\n")));
-            } else {
-                exchange.json(200, json(history));
-            }
-        });
+        exchange.respond(
+                lookups.within(exchange.scope()).history(query, exchange.freshness(), exchange.deadlineNanos()),
+                found -> {
+                    WhoHadResponse history = HistoryMapper.response(found);
+                    exchange.asOf(found.asOf());
+                    if (csv) {
+                        HistoryTable table =
+                                reservations ? HistoryTable.reservations(history) : HistoryTable.holders(history);
+                        exchange.header("X-Nexus-Truncated", Boolean.toString(history.getTruncated()));
+                        exchange.text(
+                                200,
+                                AllocationCsv.CONTENT_TYPE,
+                                table.lines().collect(Collectors.joining("\r\n", "", "\r\n")));
+                    } else {
+                        exchange.json(200, json(history));
+                    }
+                });
     }
 
     private static @Nullable Long time(Exchange exchange, String name) {

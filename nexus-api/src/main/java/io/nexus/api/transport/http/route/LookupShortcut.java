@@ -1,11 +1,13 @@
 package io.nexus.api.transport.http.route;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.nexus.api.access.AccessControl.Admission;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.LastValueCache;
 import io.nexus.api.service.Requests.Freshness;
+import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.lookup.LookupService.LookupView;
 import io.nexus.api.service.pool.PoolService;
@@ -43,7 +45,7 @@ public final class LookupShortcut extends Handler.Wrapper {
     /** Caches the encoded position, which lookups within the same millisecond share. */
     private final LastValueCache<List<ReadPosition>, String> positions = new LastValueCache<>(ReadPosition::position);
 
-    private final LookupService lookups;
+    private final Scoped<LookupService> lookups;
     private final PoolService pools;
     private final HttpAccess access;
     private final Duration timeout;
@@ -61,12 +63,16 @@ public final class LookupShortcut extends Handler.Wrapper {
     @Override
     public boolean handle(Request request, Response response, Callback callback) throws Exception {
         String subscriber = subscriber(request);
-        if (subscriber == null || access.admit(request, OPERATION).refusal() != null) {
+        if (subscriber == null) {
+            return super.handle(request, response, callback);
+        }
+        Admission admission = access.admit(request, OPERATION);
+        if (admission.refusal() != null) {
             return super.handle(request, response, callback);
         }
         long startNanos = System.nanoTime();
-        CompletableFuture<LookupView> lookup =
-                lookups.bySubscriber(subscriber, null, ANY_FRESHNESS, startNanos + timeout.toNanos());
+        CompletableFuture<LookupView> lookup = lookups.within(admission.scope())
+                .bySubscriber(subscriber, null, ANY_FRESHNESS, startNanos + timeout.toNanos());
         boolean isImmediate = lookup.isDone() && !lookup.isCompletedExceptionally();
         if (!isImmediate || lookup.join().allocations().isEmpty()) {
             request.setAttribute(LOOKUP_ATTRIBUTE, lookup);

@@ -9,6 +9,7 @@ import io.nexus.api.mapping.ProtoJson;
 import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.mapping.QueryMapper;
 import io.nexus.api.service.AllocationView;
+import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.query.AllocationFilter;
@@ -41,8 +42,8 @@ public final class QueryRoutes {
     private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})([smhd]?)");
     private static final Map<String, String> FIELD_NAMES = Map.of("expiring_within_seconds", "within");
 
-    private final AllocationQueryService queries;
-    private final BngReleaseService bngReleases;
+    private final Scoped<AllocationQueryService> queries;
+    private final Scoped<BngReleaseService> bngReleases;
     private final PoolService pools;
 
     public QueryRoutes(AllocationQueryService queries, BngReleaseService bngReleases, PoolService pools) {
@@ -103,12 +104,13 @@ public final class QueryRoutes {
         } else {
             long size = exchange.integer("page_size");
             exchange.respond(
-                    queries.list(
-                            filter,
-                            new AllocationQueryService.PageRequest(
-                                    (int) Math.max(-1, Math.min(size, Integer.MAX_VALUE)), pageToken),
-                            exchange.freshness(),
-                            exchange.deadlineNanos()),
+                    queries.within(exchange.scope())
+                            .list(
+                                    filter,
+                                    new AllocationQueryService.PageRequest(
+                                            (int) Math.max(-1, Math.min(size, Integer.MAX_VALUE)), pageToken),
+                                    exchange.freshness(),
+                                    exchange.deadlineNanos()),
                     listing -> {
                         exchange.asOf(listing.asOf());
                         exchange.json(200, page(listing));
@@ -144,7 +146,8 @@ public final class QueryRoutes {
 
     private AllocationStream openStream(Exchange exchange, AllocationFilter filter, String pageToken) {
         try {
-            return queries.stream(filter, pageToken, exchange.freshness(), exchange.deadlineNanos())
+            return queries.within(exchange.scope()).stream(
+                            filter, pageToken, exchange.freshness(), exchange.deadlineNanos())
                     .join();
         } catch (CompletionException e) {
             throw Problems.of(e).exception();
@@ -184,12 +187,14 @@ public final class QueryRoutes {
         String requestId = body.nonEmptyText("request_id");
         body.rejectUnknownFields(Set.of());
         exchange.respond(
-                bngReleases.release(
-                        exchange.path("gateway"),
-                        poolId,
-                        requestId,
-                        exchange.retryAgeMillis(),
-                        exchange.deadlineNanos()),
+                bngReleases
+                        .within(exchange.scope())
+                        .release(
+                                exchange.path("gateway"),
+                                poolId,
+                                requestId,
+                                exchange.retryAgeMillis(),
+                                exchange.deadlineNanos()),
                 released -> exchange.json(200, ProtoJson.of(QueryMapper.response(released))));
     }
 }

@@ -1,6 +1,7 @@
 package io.nexus.api.transport.http.route;
 
 import io.nexus.api.error.Problem;
+import io.nexus.api.service.access.Scoped;
 import io.nexus.api.transport.http.json.RadiusJson;
 import io.nexus.api.transport.radius.LoginOptions;
 import io.nexus.api.transport.radius.RadiusAccess;
@@ -17,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * FreeRADIUS configuration can expand from any attribute, may override the subscriber and the BNG and select the pools.
  */
 public final class RadiusRoutes {
-    private final RadiusAccess access;
-    private final RadiusAccounting accounting;
+    private final Scoped<RadiusAccess> access;
+    private final Scoped<RadiusAccounting> accounting;
 
     public RadiusRoutes(RadiusAccess access, RadiusAccounting accounting) {
         this.access = access;
@@ -38,13 +39,15 @@ public final class RadiusRoutes {
                 !Boolean.FALSE.equals(choice(exchange, "class", "true", "false")),
                 choice(exchange, "second_line", "reject", "allow"),
                 choice(exchange, "partial_login", "admit", "reject"));
-        exchange.respond(access.accept(packet(exchange, 0), options, exchange.deadlineNanos()), attributes -> {
-            if (attributes.isEmpty() && options.acceptsUnmanaged()) {
-                exchange.empty(204);
-            } else {
-                exchange.json(200, RadiusJson.reply(attributes));
-            }
-        });
+        exchange.respond(
+                access.within(exchange.scope()).accept(packet(exchange, 0), options, exchange.deadlineNanos()),
+                attributes -> {
+                    if (attributes.isEmpty() && options.acceptsUnmanaged()) {
+                        exchange.empty(204);
+                    } else {
+                        exchange.json(200, RadiusJson.reply(attributes));
+                    }
+                });
     }
 
     /** True for the first value, false for the second, null if the parameter is absent or empty. */
@@ -62,7 +65,9 @@ public final class RadiusRoutes {
     private void accounting(Exchange exchange) {
         RadiusPacket packet = packet(exchange, exchange.integer("received_at"));
         exchange.respond(
-                accounting.report(packet, exchange.queryOrEmpty("space"), exchange.deadlineNanos()),
+                accounting
+                        .within(exchange.scope())
+                        .report(packet, exchange.queryOrEmpty("space"), exchange.deadlineNanos()),
                 done -> exchange.empty(204));
     }
 

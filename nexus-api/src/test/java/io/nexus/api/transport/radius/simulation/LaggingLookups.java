@@ -2,6 +2,7 @@ package io.nexus.api.transport.radius.simulation;
 
 import io.nexus.api.service.HistoryQuery;
 import io.nexus.api.service.ReadConsistency;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.history.HistoryResult;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.lookup.Lookups;
@@ -30,6 +31,11 @@ final class LaggingLookups implements Lookups {
         this.run = run;
         this.replica = replica;
         this.leaders = leaders;
+    }
+
+    @Override
+    public Lookups within(Scope scope) {
+        return new LaggingLookups(run, replica.within(scope), leaders.within(scope));
     }
 
     private CompletableFuture<LookupResult> look(

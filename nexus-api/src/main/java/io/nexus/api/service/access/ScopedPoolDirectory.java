@@ -1,0 +1,68 @@
+package io.nexus.api.service.access;
+
+import io.nexus.api.service.directory.AllocationRateTracker;
+import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.service.directory.PoolForecast;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Prefix;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A view of the pool directory in which the pools outside a scope do not exist. Thread-safe; never blocks. */
+record ScopedPoolDirectory(PoolDirectory directory, Scope scope) implements PoolDirectory {
+    @Override
+    public @Nullable PoolEntry byId(String poolId) {
+        return visible(directory.byId(poolId));
+    }
+
+    @Override
+    public @Nullable PoolEntry byInstance(int instance) {
+        return visible(directory.byInstance(instance));
+    }
+
+    @Override
+    public @Nullable PoolEntry containing(String space, Prefix prefix) {
+        return visible(directory.containing(space, prefix));
+    }
+
+    @Override
+    public @Nullable PoolEntry openIn(int segment, String space, Prefix prefix) {
+        return visible(directory.openIn(segment, space, prefix));
+    }
+
+    @Override
+    public List<PoolEntry> everOverlapping(String space, Prefix prefix) {
+        return directory.everOverlapping(space, prefix).stream()
+                .filter(scope::allowsPool)
+                .toList();
+    }
+
+    @Override
+    public List<PoolEntry> all() {
+        return directory.all().stream().filter(scope::allowsPool).toList();
+    }
+
+    @Override
+    public @Nullable PoolUsage usage(int instance) {
+        return directory.usage(instance);
+    }
+
+    @Override
+    public boolean isRestoring(@Nullable PoolEntry pool) {
+        return directory.isRestoring(pool) && (pool != null || all().stream().anyMatch(directory::isRestoring));
+    }
+
+    @Override
+    public PoolForecast forecast(int instance) {
+        return directory.forecast(instance);
+    }
+
+    @Override
+    public AllocationRateTracker allocationRates() {
+        return directory.allocationRates();
+    }
+
+    private @Nullable PoolEntry visible(@Nullable PoolEntry pool) {
+        return pool != null && scope.allowsPool(pool) ? pool : null;
+    }
+}

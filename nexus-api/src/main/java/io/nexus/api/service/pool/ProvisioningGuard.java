@@ -1,0 +1,57 @@
+package io.nexus.api.service.pool;
+
+import io.nexus.api.common.concurrent.Futures;
+import io.nexus.api.error.Problem;
+import io.nexus.api.error.Problems;
+import io.nexus.api.service.Requests;
+import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.read.ReplicaFreshness;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Keeps a limited provisioner from widening its scope, or that of another credential, by a change to the catalogue.
+ * Thread-safe; never blocks.
+ */
+final class ProvisioningGuard {
+    private static final Requests.Freshness LINEARIZABLE = new Requests.Freshness("", 0, true);
+
+    private final Scope scope;
+    private final ReplicaFreshness freshness;
+
+    ProvisioningGuard(Scope scope, ReplicaFreshness freshness) {
+        this.scope = scope;
+        this.freshness = freshness;
+    }
+
+    /**
+     * Runs a change. For a limited caller, the local catalogue catches up first, so that the checks do not count a pool that
+     * has left the scope. The rejections that may name another tenant's pool, pool group or ISP get a neutral message.
+     */
+    <T> CompletableFuture<T> run(long deadlineNanos, Supplier<CompletableFuture<T>> change) {
+        if (scope.isUnlimited()) {
+            return Futures.guarded(change);
+        }
+        return Futures.guarded(() -> freshness.awaitCatalogue(LINEARIZABLE, deadlineNanos))
+                .thenCompose(caughtUp -> change.get())
+                .exceptionally(thrown -> {
+                    throw redacted(Problems.of(thrown)).exception();
+                });
+    }
+
+    private static Problem redacted(Problem problem) {
+        String message = switch (problem.reason()) {
+            case POOL_OVERLAPS -> "The addresses overlap another pool of the address space. Choose other addresses.";
+            case POOL_EXISTS -> "The id belongs to a pool or pool group with other settings. Choose another id.";
+            case POOL_IN_USE ->
+                "The pool or pool group is in use. Release its allocations, and remove it from every pool group and ISP.";
+            case REALM_TAKEN -> "The realm belongs to another ISP.";
+            case INVALID_FIELD ->
+                "radius_attribute".equals(problem.field()) && problem.message().contains("group")
+                        ? "The pools of a pool group must agree on the RADIUS attribute. Remove the pool from its groups first."
+                        : problem.message();
+            default -> problem.message();
+        };
+        return new Problem(problem.reason(), message, problem.field(), problem.retryAfter());
+    }
+}

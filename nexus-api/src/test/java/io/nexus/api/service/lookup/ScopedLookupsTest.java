@@ -1,0 +1,78 @@
+package io.nexus.api.service.lookup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.api.service.HistoryQuery;
+import io.nexus.api.service.ReadConsistency;
+import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.read.LookupResult;
+import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Credential.Limits;
+import io.nexus.statemachine.model.Reason;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Node c leads no segment, and has only the changes that a test copies to it. The caller's scope is pool v4. */
+final class ScopedLookupsTest extends LookupFixture {
+    private static final String DASHES = "02-AA-00-00-00-01";
+    private static final String COLONS = "02:aa:00:00:00:01";
+
+    private Lookups limitedTo(String pool) {
+        Limits limits = new Limits(List.of(pool), List.of(), List.of());
+        return c.lookups.within(Scope.of(limits, c.directory, c.directory.catalogueDirectory()));
+    }
+
+    private List<String> poolsOf(String subscriber) {
+        LookupResult found = join(limitedTo("v4").bySubscriber(subscriber, null, ReadConsistency.LOCAL, soon()));
+        return found.allocations().stream().map(Allocation::poolId).toList();
+    }
+
+    @Test
+    void aForeignLocalHitDoesNotHideAnAllocationThatOnlyTheLeaderHas() {
+        c.copy(two.allocate(V6, "jane"));
+        assertThat(poolsOf("jane")).isEmpty();
+
+        one.allocate(V4, "jane");
+
+        assertThat(poolsOf("jane")).containsExactly("v4");
+    }
+
+    @Test
+    void aMissNeedsTheLeaderDespiteAForeignLocalHit() {
+        c.copy(two.allocate(V6, "jane"));
+        a.kill();
+
+        assertProblem(
+                limitedTo("v4").bySubscriber("jane", null, ReadConsistency.LOCAL, inHalfASecond()),
+                Reason.OWNER_UNREACHABLE);
+        assertThat(limitedTo("v4").bySubscriberCached("jane", List.of("v4", "v6")))
+                .isEmpty();
+    }
+
+    @Test
+    void aForeignExactMatchOnTheLeaderDoesNotHideAnotherSpelling() {
+        one.allocate(V4, DASHES);
+        a.copy(two.allocate(V6, COLONS));
+        lab.owners.put(2, "a");
+
+        assertThat(poolsOf(COLONS)).containsExactly("v4");
+    }
+
+    @Test
+    void aForeignAddressHasNoHolderAndNoHistory() {
+        c.copy(one.allocate(V4, "jane"));
+        HistoryQuery query = new HistoryQuery("default", one.given().prefix(), 0, Long.MAX_VALUE);
+        lab.owners.put(0, "a");
+
+        assertThat(join(limitedTo("v6").byAddress("default", query.address(), ReadConsistency.LOCAL, soon()))
+                        .allocations())
+                .isEmpty();
+        assertThat(join(limitedTo("v6").history(query, ReadConsistency.LOCAL, soon()))
+                        .entries())
+                .isEmpty();
+        assertThat(join(limitedTo("v6").explain("jane", soon())).units()).isEmpty();
+        assertThat(join(limitedTo("v4").history(query, ReadConsistency.LOCAL, soon()))
+                        .entries())
+                .hasSize(1);
+    }
+}

@@ -1,0 +1,294 @@
+package io.nexus.api.transport.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.api.transport.http.HttpFixture.Answer;
+import io.nexus.statemachine.model.Credential.Limits;
+import io.nexus.statemachine.model.Role;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Two tenants share subscriber ids, BNG names and, in different address spaces, addresses. */
+final class TenantIsolationHttpTest {
+    private static final String ACCOUNTING = "/api/v1/radius/accounting";
+
+    private final HttpFixture http = new HttpFixture();
+    private final Caller admin = new Caller(null);
+    private final Caller red = caller("red", Role.BNG, List.of(), List.of("red"), List.of());
+    private final Caller blue = caller("blue", Role.BNG, List.of(), List.of(), List.of("blue-isp"));
+
+    @BeforeEach
+    void createTenants() {
+        for (String tenant : List.of("red", "blue")) {
+            http.pool(tenant + "-1", "10.0.0.0/24", "\"space\":\"" + tenant + "\"");
+            admin.expect(201, "POST", "/api/v1/groups", "{'id':'%1$s-group','pools':['%1$s-1']}".formatted(tenant));
+            admin.expect(
+                    201,
+                    "PUT",
+                    "/api/v1/isps/" + tenant + "-isp",
+                    "{'realm':'%1$s.example','pools':['%1$s-group']}".formatted(tenant));
+        }
+    }
+
+    @AfterEach
+    void close() {
+        http.close();
+    }
+
+    @Test
+    void aForeignIdIsRefusedLikeOneThatDoesNotExist() {
+        Caller provisioner = caller("provisioner", Role.PROVISIONER, List.of(), List.of("red"), List.of());
+        Caller historian = caller("historian", Role.READER, List.of(), List.of("red"), List.of());
+        String body = "{'subscriber_id':'jane','pool_id':'ID'}";
+        for (String path : List.of(
+                "/allocate",
+                "/offer",
+                "/confirm",
+                "/decline",
+                "/release",
+                "/renew",
+                "/api/v1/allocations",
+                "/api/v1/offers")) {
+            assertRefused(red, "POST", path, body);
+        }
+        for (String path : List.of(
+                "/lookup?subscriber_id=jane&pool_id=ID",
+                "/api/v1/allocations/jane?pool_id=ID",
+                "/api/v1/allocations?pool_id=ID",
+                "/api/v1/allocations/expiring?within=1h&pool_id=ID",
+                "/api/v1/pools/ID/allocations?format=csv",
+                "/api/v1/pools/ID/reservations",
+                "/api/v1/pools/ID",
+                "/api/v1/pools/ID?owner=true",
+                "/api/v1/groups/ID",
+                "/api/v1/groups/ID?owner=true",
+                "/api/v1/isps/ID")) {
+            assertRefused(red, "GET", path, null);
+        }
+        assertRefused(red, "DELETE", "/api/v1/allocations/jane?pool_id=ID", null);
+        assertRefused(red, "POST", "/api/v1/allocations/jane/renew?pool_id=ID", "{}");
+        assertRefused(red, "POST", "/api/v1/gateways/bng/release", "{'pool_id':'ID'}");
+        assertRefused(red, "POST", "/api/v1/radius/access?pool_id=red-1,ID", packet("jane", ""));
+        assertRefused(historian, "GET", "/api/v1/explain?subscriber_id=jane&pool_id=ID", null);
+        assertRefused(provisioner, "PATCH", "/api/v1/pools/ID", "{'draining':true}");
+        assertRefused(provisioner, "DELETE", "/api/v1/pools/ID", null);
+        assertRefused(provisioner, "POST", "/api/v1/pools", "{'id':'ID','cidr':'10.9.0.0/24','space':'blue'}");
+        assertRefused(provisioner, "POST", "/api/v1/pools/ID/reservations", "{'ip':'10.0.0.9','subscriber_id':'jane'}");
+        assertRefused(provisioner, "DELETE", "/api/v1/pools/ID/reservations/10.0.0.9", null);
+        assertRefused(provisioner, "POST", "/api/v1/groups", "{'id':'mine','pools':['ID']}");
+        assertRefused(provisioner, "PUT", "/api/v1/groups/red-group", "{'pools':['ID']}");
+        assertRefused(provisioner, "PUT", "/api/v1/groups/ID", "{'pools':['red-1']}");
+        assertRefused(provisioner, "DELETE", "/api/v1/groups/ID", null);
+        assertRefused(provisioner, "PUT", "/api/v1/isps/ID", "{'pools':['red-1']}");
+        assertRefused(provisioner, "DELETE", "/api/v1/isps/ID", null);
+
+        assertThat(admin.get("/api/v1/allocations").text("count")).isEqualTo("0");
+    }
+
+    private static void assertRefused(Caller caller, String method, String path, String body) {
+        List<String> errors = new ArrayList<>();
+        for (String id : List.of("blue-1", "blue-group", "blue-isp", "missing")) {
+            Answer answer =
+                    caller.expect(403, method, path.replace("ID", id), body == null ? null : body.replace("ID", id));
+            errors.add(answer.body().replace(id, "ID"));
+        }
+        assertThat(errors).as(path).containsOnly(errors.get(0)).allMatch(error -> error.contains("outside the scope"));
+    }
+
+    @Test
+    void readsShowOnlyTheCallersPools() {
+        String ip = blue.allocate("jane", "blue-group").text("ip");
+        Caller historian = caller("historian", Role.READER, List.of("red-1"), List.of(), List.of());
+        red.expect(404, "GET", "/api/v1/allocations/jane", null);
+        red.expect(404, "GET", "/api/v1/allocations/by-ip/" + ip + "?space=blue", null);
+        assertThat(historian.get("/api/v1/history/" + ip + "?space=blue").text("count"))
+                .isEqualTo("0");
+        assertThat(historian.get("/api/v1/explain?space=blue&ip=" + ip).body()).doesNotContain("jane");
+
+        String ownIp = red.allocate("jane", "red-1").text("ip");
+        for (String path : List.of(
+                "/api/v1/allocations/jane",
+                "/api/v1/allocations/jane?all=true",
+                "/lookup?subscriber_id=jane",
+                "/api/v1/allocations",
+                "/api/v1/allocations?format=csv",
+                "/api/v1/allocations?format=jsonl",
+                "/api/v1/allocations/expiring?within=1d",
+                "/api/v1/pools",
+                "/api/v1/groups")) {
+            assertThat(red.get(path).body()).as(path).contains("red-1").doesNotContain("blue");
+            assertThat(blue.get(path).body()).as(path).contains("blue-1").doesNotContain("red-");
+        }
+        assertThat(red.get("/api/v1/allocations?page_size=1").text("count")).isEqualTo("1");
+        assertThat(red.get("/api/v1/isps").text("count")).isEqualTo("0");
+        assertThat(blue.get("/api/v1/isps").body()).contains("blue-isp").doesNotContain("red-");
+        assertThat(historian.get("/api/v1/history/" + ownIp + "?space=red").text("count"))
+                .isEqualTo("1");
+        assertThat(historian.get("/api/v1/explain?subscriber_id=jane").body())
+                .contains("red-1")
+                .doesNotContain("blue");
+    }
+
+    @Test
+    void bulkWritesLeaveForeignAllocationsAloneEvenWithEqualRequestIds() {
+        blue.allocate("jane", "blue-1");
+        red.expect(404, "POST", "/api/v1/allocations/jane/renew", "{}");
+        red.expect(404, "DELETE", "/api/v1/allocations/jane?all=true&request_id=r1", null);
+        red.allocate("jane", "red-1");
+        red.expect(200, "POST", "/api/v1/gateways/bng/release", "{}");
+        red.expect(404, "GET", "/api/v1/allocations/jane", null);
+        blue.get("/api/v1/allocations/jane");
+
+        blue.expect(204, "DELETE", "/api/v1/allocations/jane?all=true&request_id=r1", null);
+
+        admin.expect(404, "GET", "/api/v1/allocations/jane", null);
+    }
+
+    @Test
+    void aForeignAllocationAffectsNeitherSpellingNorConflictStatus() {
+        blue.allocate("02-AA-00-00-00-01", "blue-1");
+        blue.allocate("jane", "blue-1");
+        red.allocate("02:aa:00:00:00:01", "red-1");
+        assertThat(red.get("/api/v1/allocations").body()).contains("02:aa:00").doesNotContain("02-AA");
+
+        admin.expect(200, "PATCH", "/api/v1/pools/red-1", "{'draining':true}");
+        String request = "{'subscriber_id':'jane','pool_id':'red-1'}";
+        admin.expect(422, "POST", "/api/v1/allocations", request);
+        red.expect(409, "POST", "/api/v1/allocations", request);
+    }
+
+    @Test
+    void theScopeFollowsTheLeaderWhileTheLocalDirectoryLags() {
+        http.pool("moved", "10.2.0.0/24", "\"space\":\"red\"");
+        http.cluster.directory.lag(true);
+        http.pool("new", "10.1.0.0/24", "\"space\":\"red\"");
+        admin.expect(204, "DELETE", "/api/v1/pools/moved", null);
+        http.pool("moved", "10.2.0.0/24", "\"space\":\"blue\"");
+
+        red.allocate("jane", "new");
+        red.expect(403, "POST", "/allocate", "{'subscriber_id':'jane','pool_id':'moved'}");
+    }
+
+    @Test
+    void aProvisionerCannotWidenAnyScope() {
+        Caller bySpace = caller("by-space", Role.PROVISIONER, List.of(), List.of("red"), List.of());
+        Caller byIsp = caller("by-isp", Role.PROVISIONER, List.of(), List.of(), List.of("blue-isp"));
+        Caller byPool = caller("by-pool", Role.PROVISIONER, List.of("blue-1", "planned"), List.of(), List.of());
+
+        bySpace.expect(201, "POST", "/api/v1/pools", "{'id':'red-2','cidr':'10.1.0.0/24','space':'red'}");
+        bySpace.expect(200, "PUT", "/api/v1/groups/red-group", "{'pools':['red-1','red-2']}");
+        bySpace.expect(403, "POST", "/api/v1/pools", "{'id':'blue-1','cidr':'10.2.0.0/24','space':'red'}");
+        bySpace.expect(403, "POST", "/api/v1/pools", "{'id':'planned','cidr':'10.2.0.0/24','space':'red'}");
+        bySpace.expect(403, "POST", "/api/v1/groups", "{'id':'planned','pools':['red-1']}");
+        assertThat(bySpace.send("DELETE", "/api/v1/groups/red-group", null).body())
+                .contains("POOL_IN_USE")
+                .doesNotContain("red-isp");
+
+        byIsp.expect(
+                200, "PUT", "/api/v1/isps/blue-isp", "{'name':'Blue','realm':'blue.example','pools':['blue-group']}");
+        byIsp.expect(403, "PUT", "/api/v1/isps/blue-isp", "{'realm':'other.example','pools':['blue-group']}");
+        byIsp.expect(403, "PUT", "/api/v1/isps/blue-isp", "{'realm':'blue.example','pools':['blue-group','red-1']}");
+        byIsp.expect(403, "POST", "/api/v1/pools", "{'id':'blue-2','cidr':'10.1.0.0/24','space':'blue'}");
+
+        byPool.expect(201, "POST", "/api/v1/groups", "{'id':'mine','pools':['blue-1']}");
+        byPool.expect(204, "DELETE", "/api/v1/groups/mine", null);
+        byPool.expect(403, "PUT", "/api/v1/groups/blue-group", "{'pools':['blue-1']}");
+        assertThat(byPool.send("POST", "/api/v1/pools", "{'id':'planned','cidr':'10.0.0.0/25','space':'red'}")
+                        .body())
+                .contains("POOL_OVERLAPS")
+                .doesNotContain("red-1", "/24");
+    }
+
+    @Test
+    void aLoginThatLeadsElsewhereLeavesNothingBehind() {
+        red.expect(403, "POST", "/api/v1/radius/access", packet("jane@blue.example", ""));
+        red.expect(403, "POST", "/api/v1/radius/access", packet("jane@unknown.example", ""));
+        red.expect(403, "POST", "/api/v1/radius/access?pool_id=red-1", packet("jane@blue.example", ""));
+        http.pool("wholesale", "10.5.0.0/24", "\"space\":\"blue\"");
+        blue.expect(
+                403,
+                "POST",
+                "/api/v1/radius/access",
+                packet("jane@blue.example", ",'reply:Framed-IP-Address':'10.5.0.9'"));
+
+        assertThat(admin.get("/api/v1/allocations").text("count")).isEqualTo("0");
+        assertThat(admin.get("/api/v1/sessions").body()).doesNotContain("jane");
+        red.expect(200, "POST", "/api/v1/radius/access", packet("jane@red.example", ""));
+    }
+
+    @Test
+    void accountingReachesOnlyTheCallersSessions() {
+        Answer accept = admin.expect(200, "POST", "/api/v1/radius/access?pool_id=blue-1", packet("jane", ""));
+        String session = ",'Class':'%s','Framed-IP-Address':'%s'"
+                .formatted(RadiusLine.reply(accept, "Class"), RadiusLine.reply(accept, "Framed-IP-Address"));
+        admin.expect(204, "POST", ACCOUNTING + "?space=blue", report("Start", session));
+        String record = admin.get("/api/v1/subscribers/jane/session").text("version");
+        red.expect(200, "POST", "/api/v1/radius/access?pool_id=red-1", packet("jane", ""));
+        red.expect(204, "POST", ACCOUNTING, report("Start", ""));
+        http.cluster.passSeconds(60);
+
+        red.expect(
+                204,
+                "POST",
+                ACCOUNTING + "?space=blue",
+                packet("joe", ",'Acct-Status-Type':'Start','Framed-IP-Address':'10.0.0.77'"));
+        red.expect(204, "POST", ACCOUNTING, report("Accounting-On", ""));
+        red.expect(404, "GET", "/api/v1/allocations/jane", null);
+        red.expect(204, "POST", ACCOUNTING + "?space=blue", report("Stop", session));
+
+        assertThat(blue.get("/api/v1/allocations").text("count")).isEqualTo("1");
+        assertThat(admin.get("/api/v1/subscribers/jane/session").text("version"))
+                .isNotEmpty()
+                .isEqualTo(record);
+        blue.expect(204, "POST", ACCOUNTING + "?space=blue", report("Stop", session));
+        blue.expect(404, "GET", "/api/v1/allocations/jane", null);
+    }
+
+    private static String packet(String user, String more) {
+        return "{'User-Name':'" + user + "','NAS-Identifier':'bng','NAS-Port':'1','Acct-Session-Id':'S1'" + more + "}";
+    }
+
+    private static String report(String type, String more) {
+        return packet("jane", ",'Acct-Status-Type':'" + type + "'" + more);
+    }
+
+    private Caller caller(String name, Role role, List<String> pools, List<String> spaces, List<String> isps) {
+        return new Caller(http.cluster.access.key(name, role, new Limits(pools, spaces, isps)));
+    }
+
+    /** Sends requests with one key, or with none. Bodies use single quotes. */
+    private final class Caller {
+        private final String[] headers;
+
+        Caller(String key) {
+            headers = key == null ? new String[0] : new String[] {"Accept", "*/*", "Authorization", "Bearer " + key};
+        }
+
+        Answer send(String method, String path, String body) {
+            return http.send(method, path, body == null ? null : body.replace('\'', '"'), headers);
+        }
+
+        Answer expect(int status, String method, String path, String body) {
+            Answer answer = send(method, path, body);
+            assertThat(answer.status())
+                    .as("%s %s %s: %s", method, path, body, answer.body())
+                    .isEqualTo(status);
+            return answer;
+        }
+
+        Answer get(String path) {
+            return expect(200, "GET", path, null);
+        }
+
+        Answer allocate(String subscriber, String pool) {
+            return expect(
+                    201,
+                    "POST",
+                    "/api/v1/allocations",
+                    "{'subscriber_id':'%s','pool_id':'%s','gateway_id':'bng','ttl':3600}".formatted(subscriber, pool));
+        }
+    }
+}
