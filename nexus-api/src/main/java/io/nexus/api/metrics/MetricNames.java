@@ -58,6 +58,7 @@ public final class MetricNames {
     public static final String WATCH_LAG = "nexus_watch_lag_steps";
     public static final String TLS_EXPIRY = "nexus_tls_certificate_expiry_timestamp_seconds";
     public static final String TLS_HANDSHAKE_FAILURES = "nexus_tls_handshake_failures_total";
+    public static final String PEER_REFUSALS = "nexus_peer_refusals_total";
     public static final String METRICS_CAPPED = "nexus_metrics_capped_total";
     public static final String JVM_MEMORY_USED = "jvm_memory_used_bytes";
     public static final String JVM_MEMORY_COMMITTED = "jvm_memory_committed_bytes";
@@ -124,6 +125,7 @@ public final class MetricNames {
             gauge(WATCH_LAG, "Change sets not yet delivered to the slowest watcher"),
             gauge(TLS_EXPIRY, "Earliest expiry in the file, as Unix time: node, api, ca or client_ca", "certificate"),
             counter(TLS_HANDSHAKE_FAILURES, "Failed or timed-out TLS handshakes of incoming connections", "port"),
+            counter(PEER_REFUSALS, "Calls refused because the certificate identifies no member or another one", "port"),
             counter(METRICS_CAPPED, "Metrics counted under _other because of the label limit"),
             gauge(JVM_MEMORY_USED, "Used JVM memory", "area"),
             gauge(JVM_MEMORY_COMMITTED, "Committed JVM memory", "area"),

@@ -1,6 +1,8 @@
 package io.nexus.api.node;
 
 import io.grpc.BindableService;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
 import io.nexus.api.access.AccessControl;
 import io.nexus.api.admin.audit.Verifications;
 import io.nexus.api.admin.backup.BackupEndpoint;
@@ -9,7 +11,10 @@ import io.nexus.api.admin.backup.PoolRestorer;
 import io.nexus.api.admin.backup.RecordRestorer;
 import io.nexus.api.admin.backup.RestoreEndpoint;
 import io.nexus.api.cluster.bootstrap.FeatureLevelProbe;
+import io.nexus.api.cluster.bootstrap.JoinAuthorizer;
+import io.nexus.api.cluster.bootstrap.PeerAuthorizer;
 import io.nexus.api.common.concurrent.ShutdownSequence;
+import io.nexus.api.peer.tls.PeerTls;
 import io.nexus.api.service.CatalogueCalls;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Readiness;
@@ -38,9 +43,11 @@ import io.nexus.api.service.status.ClusterGauges;
 import io.nexus.api.service.status.ClusterService;
 import io.nexus.api.service.status.MembershipService;
 import io.nexus.api.service.status.UpgradeService;
+import io.nexus.api.transport.grpc.AccessInterceptor;
 import io.nexus.api.transport.grpc.AllocationEndpoint;
 import io.nexus.api.transport.grpc.ClusterEndpoint;
 import io.nexus.api.transport.grpc.CredentialEndpoint;
+import io.nexus.api.transport.grpc.DeadlineInterceptor;
 import io.nexus.api.transport.grpc.GatewayEndpoint;
 import io.nexus.api.transport.grpc.GroupEndpoint;
 import io.nexus.api.transport.grpc.GrpcServer;
@@ -55,6 +62,7 @@ import io.nexus.api.transport.grpc.UpgradeEndpoint;
 import io.nexus.api.transport.grpc.WatchEndpoint;
 import io.nexus.api.transport.http.HttpServer;
 import io.nexus.api.transport.http.json.JsonValues;
+import io.nexus.api.v1.ClusterServiceGrpc;
 import io.nexus.api.watch.Watches;
 import io.nexus.api.watch.keyspace.AllocationsSubtree;
 import io.nexus.api.watch.keyspace.CatalogueSubtrees;
@@ -82,6 +90,8 @@ final class Endpoints implements AutoCloseable {
     private final GrpcServer grpc;
     private final HttpServer http;
     private final Watches watches;
+    private final ClusterEndpoint clusterEndpoint;
+    private final DeadlineInterceptor deadlines;
     private final StreamEndpoint streams;
     private static final int GROUP_THREADS = 2;
 
@@ -175,12 +185,17 @@ final class Endpoints implements AutoCloseable {
                 new CatalogueCalls(gate.router(), ids),
                 freshness,
                 new ReplicationConfirmation(gate.cluster(), base.store(), gate::peerReport));
+        clusterEndpoint = new ClusterEndpoint(cluster, members);
+        deadlines = new DeadlineInterceptor(settings.defaultDeadline(), settings.maxDeadline(), base.meters());
+        PeerTls peerTls = base.peerTls();
         List<BindableService> services = List.of(
                 streams,
                 new AllocationEndpoint(allocations, lookups),
                 new HistoryEndpoint(lookups, allocations.dryRuns()),
                 new PoolEndpoint(pools, lookups),
-                new ClusterEndpoint(cluster, members),
+                peerTls == null
+                        ? clusterEndpoint
+                        : () -> ServerInterceptors.intercept(clusterEndpoint, new JoinAuthorizer(peerTls, "grpc")),
                 new UpgradeEndpoint(new UpgradeService(
                         gate.cluster(),
                         new FeatureLevelProbe(base.identity(), gate::peers)::probe,
@@ -231,6 +246,17 @@ final class Endpoints implements AutoCloseable {
         subtrees.addAll(CatalogueSubtrees.of(base.pools().catalogueDirectory()));
         subtrees.addAll(base.extraSubtrees());
         return subtrees;
+    }
+
+    /** Returns the Join call alone, for the peer port. A new node uses it if the gRPC port has another CA. */
+    BindableService joinService(PeerTls tls, AccessControl access) {
+        ServerServiceDefinition join = ServerServiceDefinition.builder(ClusterServiceGrpc.SERVICE_NAME)
+                .addMethod(clusterEndpoint
+                        .bindService()
+                        .getMethod(ClusterServiceGrpc.getJoinMethod().getFullMethodName()))
+                .build();
+        return () -> ServerInterceptors.intercept(
+                join, deadlines, new JoinAuthorizer(tls, PeerAuthorizer.PORT), new AccessInterceptor(access));
     }
 
     void start() throws IOException {

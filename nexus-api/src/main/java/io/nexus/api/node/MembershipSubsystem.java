@@ -15,6 +15,7 @@ import io.nexus.api.cluster.address.PeerChannels;
 import io.nexus.api.cluster.bootstrap.BootstrapService;
 import io.nexus.api.cluster.bootstrap.ClusterPeerEndpoint;
 import io.nexus.api.cluster.bootstrap.NodeReplacementHandler;
+import io.nexus.api.cluster.bootstrap.TopologyCatchUp;
 import io.nexus.api.cluster.bootstrap.TopologyPoller;
 import io.nexus.api.cluster.clock.LeaseClock;
 import io.nexus.api.cluster.heartbeat.DiskMarkTransport;
@@ -31,14 +32,16 @@ import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.cluster.placement.ReplicaReconciler;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.RaftGroupControl;
+import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.NodeEntry;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,6 +67,8 @@ public final class MembershipSubsystem implements AutoCloseable {
     private final QuorumLeadershipCheck leadershipCheck;
     private final HeartbeatSender heartbeats;
     private final TopologyPoller topologyPoller;
+    private final Optional<TopologyCatchUp> topologyCatchUp;
+    private final PeerChannels channels;
     private final ReplicaReconciler reconciler;
     private final AddressRecorder addresses;
     private final ObservedCluster view;
@@ -103,6 +108,7 @@ public final class MembershipSubsystem implements AutoCloseable {
             ClusterComponents base, LocalState self, Dependencies dependencies, HeartbeatSettings settings) {
         this.threads = base.threads;
         this.topology = base.topology;
+        this.channels = base.channels;
         this.marks = base.bootstrap.marks();
         this.failureDetector = new FailureDetector(
                 settings,
@@ -139,6 +145,8 @@ public final class MembershipSubsystem implements AutoCloseable {
                         leadershipCheck, failureDetector, freshness, dependencies.leaderListener, dependencies.clock));
         this.topologyPoller = new TopologyPoller(
                 self, base.topology, failureDetector, base.bootstrap.transport(), base.bootstrap.announced());
+        this.topologyCatchUp = base.bootstrap.topologyCatchUp(
+                base.topology, base.channels, () -> freshness.stalenessMillis(ClusterPlan.META_SEGMENT));
         this.reconciler = new ReplicaReconciler(
                 self,
                 base.identity,
@@ -167,6 +175,8 @@ public final class MembershipSubsystem implements AutoCloseable {
         return reconciler.createInitialGroups(threads.diskExecutor()).thenRun(() -> {
             if (!closed) {
                 threads.disk().every(POLL_INTERVAL_MILLIS, this::poll);
+                topologyCatchUp.ifPresent(catchUp -> threads.disk()
+                        .everyAfterDelay(Duration.ofMillis(TopologyCatchUp.INTERVAL_MILLIS), catchUp::poll));
             }
         });
     }
@@ -192,6 +202,7 @@ public final class MembershipSubsystem implements AutoCloseable {
 
     private void poll() {
         if (!closed) {
+            channels.reconnectOutdated();
             topologyPoller.poll();
             reconciler.reconcile();
             addresses.poll();
@@ -214,6 +225,9 @@ public final class MembershipSubsystem implements AutoCloseable {
     public List<String> problems() {
         List<String> all = new ArrayList<>(reconciler.problems());
         addresses.problem().ifPresent(all::add);
+        if (!hasCaughtUp()) {
+            all.addAll(failureDetector.tlsFailures());
+        }
         if (!topology.isRecorded()) {
             all.add("the cluster bootstrap is not committed yet; it needs a majority of the initial nodes");
         }
@@ -222,8 +236,17 @@ public final class MembershipSubsystem implements AutoCloseable {
 
     /** Returns messages for the operator about conditions that do not affect readiness. */
     public List<String> warnings() {
-        return Stream.concat(reconciler.warnings().stream(), addresses.warning().stream())
-                .toList();
+        List<String> all = new ArrayList<>(reconciler.warnings());
+        addresses.warning().ifPresent(all::add);
+        if (hasCaughtUp()) {
+            all.addAll(failureDetector.tlsFailures());
+        }
+        return all;
+    }
+
+    /** Once the node has caught up, a peer that it cannot call no longer affects its readiness. */
+    private boolean hasCaughtUp() {
+        return view.stalenessMillis(ClusterPlan.META_SEGMENT) >= 0;
     }
 
     /**

@@ -25,6 +25,8 @@ import io.nexus.api.consensus.FatalHandler;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.metrics.ProcessMetrics;
+import io.nexus.api.peer.tls.PeerTls;
+import io.nexus.api.peer.tls.RefusalLog;
 import io.nexus.api.raft.log.PersistedTerms;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
 import io.nexus.api.raft.transport.RaftPort;
@@ -42,6 +44,7 @@ import io.nexus.api.watch.Watches;
 import io.nexus.api.watch.keyspace.RecordSubtrees;
 import io.nexus.api.watch.keyspace.Subtree;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.rows.NexusIndexRule;
 import io.nexus.statemachine.storage.NodeStore;
 import io.nexus.statemachine.storage.RocksNodeStore;
@@ -49,8 +52,10 @@ import io.nexus.statemachine.storage.RocksRecordStore;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -84,6 +89,7 @@ public final class NexusNode implements AutoCloseable {
 
     private @Nullable NodeReadiness readiness;
     private volatile @Nullable NodeTls tls;
+    private volatile Supplier<List<String>> peerTlsWarnings = List::of;
     private volatile @Nullable RecordScrubber recordScrubber;
     private volatile @Nullable Endpoints endpoints;
     private volatile @Nullable RunningNode running;
@@ -123,6 +129,7 @@ public final class NexusNode implements AutoCloseable {
         ProcessMetrics.register(meters);
         TlsSettings tlsSettings = setup.config().security().tls();
         tls = tlsSettings == null ? null : components.register(NodeTls.open(tlsSettings, meters));
+        OwnCertificateCheck.requireFit(setup.config(), setup.machineName());
         DataDirectory directory = setup.directory();
         NodeIdentity identity = components.register(directory.open(setup.immutableSettings(), setup.addresses()));
         HostPort raft = setup.raftListen();
@@ -132,6 +139,9 @@ public final class NexusNode implements AutoCloseable {
                 new NexusIndexRule(),
                 setup.storeOptions(),
                 failure -> fatal.fatal("The store could not be synced to disk.", failure)));
+        AuditLog auditLog = components.register(AuditLog.open(
+                setup.config().security().auditLog(), setup.addresses().name(), InstantSource.system(), meters));
+        PeerTls peerTls = openPeerTls(identity, store, auditLog);
         StorePoolDirectory pools = new StorePoolDirectory(store, setup.maxSegments());
         pools.start();
         StartupGate gate = new StartupGate(
@@ -149,7 +159,7 @@ public final class NexusNode implements AutoCloseable {
         ClusterThreads threads = components.register(new ClusterThreads());
         DiskMarks marks = DiskMarks.open(directory.marks(), identity.nodeId());
         BootstrapService bootstrap =
-                components.register(new BootstrapService(identity, setup.bootstrapConfig(), threads, marks));
+                components.register(new BootstrapService(identity, setup.bootstrapConfig(), threads, marks, peerTls));
         bootstrap.joinIfInstructed(setup.config().hashring().replication(), new JoinInstructionFile(directory.root()));
         bootstrap.checkForRollback(() -> PersistedTerms.read(directory.raft()));
         bootstrap.mustStop().thenAccept(this::failStartup);
@@ -174,9 +184,8 @@ public final class NexusNode implements AutoCloseable {
                 threads,
                 meters,
                 components.register(new RecoveryEndpoint(new RecoveryFiles(directory.recovery()))),
-                tls);
-        AuditLog auditLog = components.register(AuditLog.open(
-                setup.config().security().auditLog(), setup.addresses().name(), InstantSource.system(), meters));
+                tls,
+                peerTls);
         AccessControl access = new AccessControl(
                 setup.config().security(),
                 new AccessControl.Dependencies(
@@ -201,10 +210,17 @@ public final class NexusNode implements AutoCloseable {
                         .toList());
         readiness = ready;
         PeerServer peerServer = components.register(new PeerServer(
-                setup.peerListen(), identity, List.of(bootstrap.service(), bootstrap.addressService()), peerCalls));
+                setup.peerListen(),
+                identity,
+                List.of(bootstrap.service(), bootstrap.addressService()),
+                peerCalls,
+                bootstrap.authorizer()));
         peerServer.start();
         Endpoints servers = new Endpoints(base, gate, ready, access, version);
         endpoints = servers;
+        if (peerTls != null) {
+            peerServer.add(servers.joinService(peerTls, access));
+        }
         servers.start();
         LOG.atInfo()
                 .addKeyValue("node", identity.nodeId())
@@ -218,6 +234,24 @@ public final class NexusNode implements AutoCloseable {
                 .whenCompleteAsync(
                         (topology, failure) -> startInCluster(base, gate, peerServer, topology, failure),
                         startupExecutor);
+    }
+
+    /** Loads changed TLS files without waiting for the next poll. */
+    void reloadTls() {
+        Objects.requireNonNull(tls).reload();
+    }
+
+    /** Returns null if this node has no certificate. */
+    private @Nullable PeerTls openPeerTls(NodeIdentity identity, NodeStore store, AuditLog auditLog) {
+        NodeTls certificates = tls;
+        if (certificates == null) {
+            return null;
+        }
+        NodeEntry self = setup.self(identity.nodeId());
+        RefusalLog refusals = new RefusalLog(meters, PeerTlsSetup.auditTo(auditLog), System::nanoTime);
+        PeerTls peerTls = PeerTlsSetup.open(certificates, refusals, identity, store, self);
+        peerTlsWarnings = () -> PeerTlsSetup.warnings(peerTls, self);
+        return peerTls;
     }
 
     private Records openRecords(DataDirectory directory, NodeIdentity identity, InstantSource time) {
@@ -295,7 +329,8 @@ public final class NexusNode implements AutoCloseable {
         return Stream.<List<String>>of(
                         node == null ? List.of() : node.warnings(),
                         scrubber == null ? List.of() : scrubber.warnings(),
-                        certificates == null ? List.of() : certificates.warnings())
+                        certificates == null ? List.of() : certificates.warnings(),
+                        peerTlsWarnings.get())
                 .flatMap(List::stream)
                 .toList();
     }

@@ -6,6 +6,7 @@ import io.nexus.api.cluster.ClusterThreads;
 import io.nexus.api.cluster.bootstrap.BootstrapService;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.metrics.Meters;
+import io.nexus.api.peer.tls.PeerTls;
 import io.nexus.api.replication.records.Records;
 import io.nexus.api.service.access.CredentialDirectory;
 import io.nexus.api.service.directory.StorePoolDirectory;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param extraSubtrees key space subtrees in addition to the built-in ones
  * @param tls null if the node has no certificate
+ * @param peerTls null if {@code tls} is
  */
 record NodeBase(
         NodeSetup setup,
@@ -38,4 +40,5 @@ record NodeBase(
         ClusterThreads threads,
         Meters meters,
         RecoveryEndpoint recovery,
-        @Nullable NodeTls tls) {}
+        @Nullable NodeTls tls,
+        @Nullable PeerTls peerTls) {}

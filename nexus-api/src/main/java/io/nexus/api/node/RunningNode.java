@@ -24,6 +24,7 @@ import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.config.HostPort;
 import io.nexus.api.consensus.FatalHandler;
 import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.peer.tls.PeerTls;
 import io.nexus.api.raft.RaftSetup;
 import io.nexus.api.raft.group.RecoveryGroupAccess;
 import io.nexus.api.replication.FeedListener;
@@ -108,7 +109,7 @@ final class RunningNode implements AutoCloseable {
                 base.threads().diskExecutor());
         incarnations = new Incarnations(
                 base.store().segment(META_SEGMENT), base.recovery().files());
-        channels = new PeerChannels(self, topology);
+        channels = new PeerChannels(self, topology, base.peerTls());
         clock = new ClockGuard(
                 InstantSource.system(), System::nanoTime, base.setup().clock());
         leaseClock =
@@ -234,6 +235,10 @@ final class RunningNode implements AutoCloseable {
         feedEndpoint.start();
         recordEndpoint.start();
         incarnationReconciler.beforeGroupsStart();
+        PeerTls peerTls = base.peerTls();
+        if (peerTls != null) {
+            PeerTlsSetup.follow(peerTls, topology, base.threads().diskExecutor());
+        }
         raft.start();
         feed.start();
         for (int segment = 0; segment < topology.current().groupCount(); segment++) {
@@ -353,7 +358,8 @@ final class RunningNode implements AutoCloseable {
                 listen.isWildcard() ? "0.0.0.0" : listen.host(),
                 listen.port(),
                 Map.of(),
-                incarnations::number);
+                incarnations::number,
+                base.peerTls());
     }
 
     private RaftSubsystem.Dependencies raftDependencies() {

@@ -1,6 +1,8 @@
 package io.nexus.api.peer;
 
 import io.grpc.Status;
+import io.nexus.api.peer.tls.TlsFailures;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 
@@ -13,6 +15,10 @@ public final class RpcFailureText {
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         if (cause instanceof TimeoutException) {
             return "timeout";
+        }
+        Optional<String> tlsFailure = TlsFailures.describe(cause);
+        if (tlsFailure.isPresent()) {
+            return tlsFailure.get();
         }
         Status status = Status.fromThrowable(cause);
         String detail = status.getDescription();

@@ -1,9 +1,11 @@
 package io.nexus.api.raft;
 
+import io.nexus.api.peer.tls.PeerTls;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.IntUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The identity, storage directory and listen address of this node's Ratis server.
@@ -12,6 +14,7 @@ import java.util.function.IntUnaryOperator;
  * @param host the address to listen on, or {@code 0.0.0.0} for all; peers dial the address in the topology
  * @param overrides Ratis properties that replace those of {@code RatisSettings}; for tests
  * @param incarnations returns the newest incarnation of a segment that this node knows; must not block
+ * @param tls null if this node has no certificate
  */
 public record RaftSetup(
         String nodeId,
@@ -20,7 +23,8 @@ public record RaftSetup(
         String host,
         int port,
         Map<String, String> overrides,
-        IntUnaryOperator incarnations) {
+        IntUnaryOperator incarnations,
+        @Nullable PeerTls tls) {
     public RaftSetup {
         overrides = Map.copyOf(overrides);
     }

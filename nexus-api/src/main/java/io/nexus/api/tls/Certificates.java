@@ -11,14 +11,14 @@ import java.util.Comparator;
 import java.util.List;
 
 /** Checks and describes single X.509 certificates. */
-final class Certificates {
+public final class Certificates {
     private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
     private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
 
     private Certificates() {}
 
     /** Returns whether the certificate explicitly lists both serverAuth and clientAuth. */
-    static boolean isNodeCertificate(X509Certificate certificate) {
+    public static boolean isNodeCertificate(X509Certificate certificate) {
         try {
             List<String> usages = certificate.getExtendedKeyUsage();
             return usages != null && usages.contains(SERVER_AUTH) && usages.contains(CLIENT_AUTH);
@@ -79,7 +79,7 @@ final class Certificates {
         }
     }
 
-    static String describe(X509Certificate certificate) {
+    public static String describe(X509Certificate certificate) {
         String subject = certificate.getSubjectX500Principal().getName();
         return "the certificate "
                 + (subject.isEmpty()

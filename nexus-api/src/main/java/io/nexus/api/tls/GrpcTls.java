@@ -7,6 +7,8 @@ import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.ProtocolNegotiationEvent;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFutureListener;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
@@ -19,6 +21,7 @@ import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import java.net.SocketAddress;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
@@ -37,6 +40,9 @@ public final class GrpcTls {
     /** The first byte of every TLS connection (RFC 8446, section 5.1). HTTP/2 starts with the letter P. */
     public static final byte HANDSHAKE_RECORD = 22;
 
+    /** A fatal protocol_version alert (RFC 8446, section 6). */
+    private static final byte[] ALERT = {21, 3, 3, 0, 2, 2, 70};
+
     private GrpcTls() {}
 
     /**
@@ -47,6 +53,7 @@ public final class GrpcTls {
      */
     public static void apply(
             NettyServerBuilder builder,
+            List<String> protocols,
             X509ExtendedKeyManager keys,
             X509ExtendedTrustManager trust,
             ClientAuth clientAuth,
@@ -55,8 +62,8 @@ public final class GrpcTls {
         SslContext context;
         try {
             context = GrpcSslContexts.configure(SslContextBuilder.forServer(keys))
-                    .protocols(NodeTls.PROTOCOLS)
                     .trustManager(trust)
+                    .protocols(protocols)
                     .clientAuth(clientAuth)
                     .build();
         } catch (SSLException e) {
@@ -67,13 +74,18 @@ public final class GrpcTls {
                         InternalProtocolNegotiators.serverTls(context),
                         acceptsPlaintext ? InternalProtocolNegotiators.serverPlaintext() : null,
                         trust,
+                        clientAuth == ClientAuth.REQUIRE,
                         failures));
     }
 
+    /**
+     * @param alertsPlaintext whether a refused plaintext connection receives a TLS alert, from which another node can tell the cause. A gRPC client would report it as INTERNAL instead of UNAVAILABLE, so the client port sends none.
+     */
     private record DetectingNegotiator(
             ProtocolNegotiator tls,
             @Nullable ProtocolNegotiator plaintext,
             X509ExtendedTrustManager trust,
+            boolean alertsPlaintext,
             HandshakeFailures failures)
             implements ProtocolNegotiator {
         @Override
@@ -100,6 +112,7 @@ public final class GrpcTls {
         private final DetectingNegotiator negotiator;
         private final GrpcHttp2ConnectionHandler grpc;
         private @Nullable Object startEvent;
+        private boolean refused;
 
         FirstByteHandler(DetectingNegotiator negotiator, GrpcHttp2ConnectionHandler grpc) {
             this.negotiator = negotiator;
@@ -118,13 +131,19 @@ public final class GrpcTls {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             ByteBuf bytes = (ByteBuf) message;
+            if (refused) {
+                bytes.release();
+                return;
+            }
             SocketAddress source = context.channel().remoteAddress();
             boolean isTls = bytes.getByte(bytes.readerIndex()) == HANDSHAKE_RECORD;
             ProtocolNegotiator chosen = isTls ? negotiator.tls() : negotiator.plaintext();
             if (chosen == null) {
                 bytes.release();
                 negotiator.failures().record(source, HandshakeFailures.PLAINTEXT);
-                var unused = context.close();
+                ByteBuf reply = negotiator.alertsPlaintext() ? Unpooled.wrappedBuffer(ALERT) : Unpooled.EMPTY_BUFFER;
+                var unused = context.writeAndFlush(reply).addListener(ChannelFutureListener.CLOSE);
+                refused = true;
                 return;
             }
             context.pipeline().addAfter(context.name(), null, chosen.newHandler(grpc));

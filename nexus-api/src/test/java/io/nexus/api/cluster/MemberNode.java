@@ -87,13 +87,14 @@ final class MemberNode {
         identity = new DataDirectory(directory).open(terms.settings(), terms.self());
         threads = new ClusterThreads();
         DiskMarks marks = DiskMarks.open(directory.resolve("marks"), identity.nodeId());
-        entrance = new BootstrapService(identity, terms, threads, marks, Duration.ofMillis(50));
+        entrance = new BootstrapService(identity, terms, threads, marks, null, Duration.ofMillis(50));
         int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
         server = new PeerServer(
                 new InetSocketAddress("127.0.0.1", port),
                 identity,
                 List.of(entrance.service()),
-                ForkJoinPool.commonPool());
+                ForkJoinPool.commonPool(),
+                null);
         try {
             server.start();
         } catch (IOException e) {
@@ -112,7 +113,7 @@ final class MemberNode {
         }
         TopologyTracker current = new TopologyTracker(identity, store.segment(0), threads.diskExecutor());
         layout = current;
-        PeerChannels opened = new PeerChannels(identity.nodeId(), current);
+        PeerChannels opened = new PeerChannels(identity.nodeId(), current, null);
         channels = opened;
         ClockGuard guard = new ClockGuard(
                 () -> Instant.now().plusMillis(clockOffMillis), System::nanoTime, ClockGuard.Settings.DEFAULT);

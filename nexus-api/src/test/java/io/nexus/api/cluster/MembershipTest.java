@@ -198,8 +198,9 @@ final class MembershipTest {
 
     @Test
     void peerPort_strangers_areRefused() {
-        ManagedChannel channel = new PeerDialer("00000000-0000-0000-0000-00000000abcd", "x")
-                .dial(nodes.get(0).address());
+        ManagedChannel channel = new PeerDialer("00000000-0000-0000-0000-00000000abcd", "x", null)
+                .dial(nodes.get(0).address())
+                .channel();
         try {
             HeartbeatRequest request = HeartbeatRequest.getDefaultInstance();
             Status refusal = null;

@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -37,7 +38,7 @@ public final class LocalNodes implements AutoCloseable {
 
     private final Path dir;
     private final int size;
-    private final Map<String, String> environment;
+    private final IntFunction<Map<String, String>> environment;
     private final int basePort;
     private final Map<Integer, NexusNode> running = new TreeMap<>();
     private final ConcurrentLinkedQueue<String> fatal = new ConcurrentLinkedQueue<>();
@@ -54,9 +55,14 @@ public final class LocalNodes implements AutoCloseable {
      * @param environment of all nodes, beside what they must have
      */
     public LocalNodes(int size, int most, Path dir, Map<String, String> environment) {
+        this(size, most, dir, node -> environment);
+    }
+
+    /** Like the other constructor, with an environment for each node, which is read at each of its starts. */
+    public LocalNodes(int size, int most, Path dir, IntFunction<Map<String, String>> environment) {
         this.dir = dir;
         this.size = size;
-        this.environment = Map.copyOf(environment);
+        this.environment = environment;
         this.basePort = freeBase(most * PORTS);
         IntStream.range(0, size).forEach(this::start);
         awaitReady();
@@ -118,6 +124,14 @@ public final class LocalNodes implements AutoCloseable {
 
     public String grpcAddress(int node) {
         return "127.0.0.1:" + grpcPort(node);
+    }
+
+    public String peerAddress(int node) {
+        return "127.0.0.1:" + (grpcPort(node) + 2);
+    }
+
+    public String raftAddress(int node) {
+        return "127.0.0.1:" + (grpcPort(node) + 3);
     }
 
     public List<String> grpcAddresses() {
@@ -187,7 +201,7 @@ public final class LocalNodes implements AutoCloseable {
     }
 
     private NodeConfig config(int node, List<Integer> peers) {
-        Map<String, String> environment = new HashMap<>(this.environment);
+        Map<String, String> environment = new HashMap<>(this.environment.apply(node));
         environment.put("NEXUS_PEER_ID", "node-" + node);
         environment.put("NEXUS_DATA_DIR", dir.resolve("node-" + node).toString());
         environment.putIfAbsent("NEXUS_SEGMENTS", "3");

@@ -69,7 +69,8 @@ public final class TestNode implements Peers, AutoCloseable {
                 "127.0.0.1",
                 port,
                 cluster.overrides(),
-                segment -> 1);
+                segment -> 1,
+                null);
         RaftSubsystem.Dependencies with = new RaftSubsystem.Dependencies(
                 this::machine,
                 step -> {},

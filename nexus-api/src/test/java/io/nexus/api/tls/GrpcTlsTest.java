@@ -66,6 +66,7 @@ final class GrpcTlsTest {
                 });
         GrpcTls.apply(
                 builder,
+                NodeTls.PROTOCOLS,
                 tls.apiKeyManager(),
                 tls.clientTrustManager(),
                 ClientAuth.OPTIONAL,

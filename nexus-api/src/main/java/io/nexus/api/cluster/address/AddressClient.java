@@ -8,6 +8,7 @@ import io.nexus.api.cluster.identity.DiskMarks;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.peer.PeerDialer;
 import io.nexus.api.peer.UnaryCall;
+import io.nexus.api.peer.tls.PeerTls;
 import io.nexus.api.peer.v1.AddressServiceGrpc;
 import io.nexus.api.peer.v1.AnnounceReply;
 import io.nexus.api.peer.v1.AnnounceRequest;
@@ -18,14 +19,20 @@ import io.nexus.statemachine.model.NodeEntry;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the calls of an address change. Each call has its own channel, because the calls are rare and many go to
  * addresses that no longer exist. Thread-safe, never blocks.
  *
  * @param self this node with its configured addresses
+ * @param tls null if this node has no certificate
  */
-public record AddressClient(NodeIdentity identity, NodeEntry self, DiskMarks marks) {
+public record AddressClient(
+        NodeIdentity identity,
+        NodeEntry self,
+        DiskMarks marks,
+        @Nullable PeerTls tls) {
     private static final long HELLO_TIMEOUT_SECONDS = 2;
     /** Includes the receiver's Hello to the announced address. */
     private static final long ANNOUNCE_TIMEOUT_SECONDS = 5;
@@ -57,7 +64,9 @@ public record AddressClient(NodeIdentity identity, NodeEntry self, DiskMarks mar
     }
 
     private <T> CompletableFuture<T> call(String address, BiConsumer<Channel, StreamObserver<T>> start) {
-        ManagedChannel channel = new PeerDialer(identity.requirePlan().clusterId(), self.nodeId()).dial(address);
+        ManagedChannel channel = new PeerDialer(identity.requirePlan().clusterId(), self.nodeId(), tls)
+                .dial(address)
+                .channel();
         return UnaryCall.<T>of(observer -> start.accept(channel, observer))
                 .whenComplete((reply, failure) -> channel.shutdownNow());
     }

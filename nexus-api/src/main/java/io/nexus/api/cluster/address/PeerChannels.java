@@ -4,8 +4,10 @@ import io.grpc.Channel;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.nexus.api.cluster.TopologyTracker;
+import io.nexus.api.peer.PeerChannel;
 import io.nexus.api.peer.PeerDialer;
 import io.nexus.api.peer.Peers;
+import io.nexus.api.peer.tls.PeerTls;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.NodeEntry;
 import java.util.HashMap;
@@ -28,9 +30,9 @@ public final class PeerChannels implements Peers, AutoCloseable {
     private AnnouncedAddresses announced = new AnnouncedAddresses();
     private boolean closed;
 
-    public PeerChannels(String selfId, TopologyTracker topology) {
+    public PeerChannels(String selfId, TopologyTracker topology, @Nullable PeerTls tls) {
         this.selfId = selfId;
-        this.dialer = new PeerDialer(topology.current().clusterId(), selfId);
+        this.dialer = new PeerDialer(topology.current().clusterId(), selfId, tls);
         this.topology = topology;
         topology.addListener(plan -> updateChannels());
         updateChannels();
@@ -56,13 +58,13 @@ public final class PeerChannels implements Peers, AutoCloseable {
     @Override
     public @Nullable Channel live(String nodeId) {
         ChannelPair pair = pairs.get(nodeId);
-        return pair == null ? null : pair.live;
+        return pair == null ? null : pair.live.channel();
     }
 
     @Override
     public @Nullable Channel bulk(String nodeId) {
         ChannelPair pair = pairs.get(nodeId);
-        return pair == null ? null : pair.bulk;
+        return pair == null ? null : pair.bulk.channel();
     }
 
     /**
@@ -77,6 +79,13 @@ public final class PeerChannels implements Peers, AutoCloseable {
                     channel.resetConnectBackoff();
                 }
             });
+        }
+    }
+
+    /** Replaces the TLS channels that were verified with a certificate or membership that no longer applies. */
+    public void reconnectOutdated() {
+        if (pairs.values().stream().anyMatch(ChannelPair::isOutdated)) {
+            updateChannels();
         }
     }
 
@@ -100,8 +109,8 @@ public final class PeerChannels implements Peers, AutoCloseable {
         Map<String, ChannelPair> next = new HashMap<>();
         for (NodeEntry entry : peers) {
             ChannelPair known = pairs.get(entry.nodeId());
-            boolean keep = known != null && known.address.equals(entry.peerAddr());
-            next.put(entry.nodeId(), keep ? known : new ChannelPair(entry.peerAddr(), dialer));
+            boolean keep = known != null && known.address.equals(entry.peerAddr()) && !known.isOutdated();
+            next.put(entry.nodeId(), keep ? known : new ChannelPair(entry, dialer));
         }
         Map<String, ChannelPair> before = pairs;
         pairs = Map.copyOf(next);
@@ -115,23 +124,27 @@ public final class PeerChannels implements Peers, AutoCloseable {
 
     private static final class ChannelPair {
         private final String address;
-        private final ManagedChannel live;
-        private final ManagedChannel bulk;
+        private final PeerChannel live;
+        private final PeerChannel bulk;
 
-        ChannelPair(String address, PeerDialer dialer) {
-            this.address = address;
-            this.live = dialer.dial(address);
-            this.bulk = dialer.dialBulk(address);
+        ChannelPair(NodeEntry node, PeerDialer dialer) {
+            this.address = node.peerAddr();
+            this.live = dialer.dialMember(node.nodeId(), address);
+            this.bulk = dialer.dialBulk(node.nodeId(), address);
+        }
+
+        boolean isOutdated() {
+            return live.isOutdated() || bulk.isOutdated();
         }
 
         void forEach(Consumer<ManagedChannel> action) {
-            action.accept(live);
-            action.accept(bulk);
+            action.accept(live.channel());
+            action.accept(bulk.channel());
         }
 
         void close() {
-            live.shutdownNow();
-            bulk.shutdownNow();
+            live.close();
+            bulk.close();
         }
     }
 }

@@ -217,7 +217,7 @@ public final class BootstrapProtocol implements AutoCloseable {
                         return;
                     }
                     Throwable cause = failure == null ? new IllegalStateException("no reply") : failure;
-                    JoinClient.permanentFailure(cause)
+                    client.permanentFailure(cause)
                             .ifPresentOrElse(
                                     refusal -> committed.completeExceptionally(new JoinRefusedException(refusal)),
                                     () -> retryLater(List.of("the request to join the cluster at " + client.address()
@@ -318,7 +318,9 @@ public final class BootstrapProtocol implements AutoCloseable {
         callAll(List.of(address), to -> transport.replace(to, request), results -> {
             CallResult<ReplaceReply> result = results.get(address);
             ReplaceReply reply = result == null ? null : result.reply();
-            String refusal = reply == null ? "(no reply)" : adoptTopology(stored, reply);
+            String refusal = reply != null
+                    ? adoptTopology(stored, reply)
+                    : "(no reply" + (result == null ? "" : ": " + result.failure()) + ")";
             if (refusal.isEmpty()) {
                 runRound();
             } else {

@@ -2,6 +2,8 @@ package io.nexus.api.cluster.bootstrap;
 
 import io.grpc.BindableService;
 import io.nexus.api.cluster.ClusterThreads;
+import io.nexus.api.cluster.PeerAddresses;
+import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.cluster.address.AddressChangeGate;
 import io.nexus.api.cluster.address.AddressClient;
 import io.nexus.api.cluster.address.AddressEndpoint;
@@ -13,12 +15,17 @@ import io.nexus.api.cluster.identity.DiskMarks;
 import io.nexus.api.cluster.identity.JoinInstructionFile;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.peer.PeerDialer;
+import io.nexus.api.peer.Peers;
+import io.nexus.api.peer.tls.PeerTls;
 import io.nexus.statemachine.model.ClusterPlan;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Wires together everything that a node needs before it is in a cluster: the {@link BootstrapProtocol}, the checks for
@@ -37,12 +44,21 @@ public final class BootstrapService implements AutoCloseable {
     private final AddressClient addressClient;
     private final AddressEndpoint addressEndpoint;
     private final AddressChangeGate addressGate;
+    private final PeerAddresses configuredPeers;
+    private final @Nullable PeerTls tls;
+    private final @Nullable PeerAuthorizer authorizer;
 
     /**
      * @param marks the marks of this node's disk
+     * @param tls null if this node has no certificate
      */
-    public BootstrapService(NodeIdentity identity, BootstrapConfig config, ClusterThreads threads, DiskMarks marks) {
-        this(identity, config, threads, marks, RETRY_INTERVAL);
+    public BootstrapService(
+            NodeIdentity identity,
+            BootstrapConfig config,
+            ClusterThreads threads,
+            DiskMarks marks,
+            @Nullable PeerTls tls) {
+        this(identity, config, threads, marks, tls, RETRY_INTERVAL);
     }
 
     /**
@@ -55,17 +71,25 @@ public final class BootstrapService implements AutoCloseable {
     public void joinIfInstructed(int replicationFactor, JoinInstructionFile file) {
         file.read()
                 .ifPresent(instruction -> protocol.joinWith(
-                        new JoinClient(instruction, replicationFactor, transport::join, file::delete)));
+                        new JoinClient(instruction, replicationFactor, transport::join, file::delete, tls != null)));
     }
 
     public BootstrapService(
-            NodeIdentity identity, BootstrapConfig config, ClusterThreads threads, DiskMarks marks, Duration interval) {
+            NodeIdentity identity,
+            BootstrapConfig config,
+            ClusterThreads threads,
+            DiskMarks marks,
+            @Nullable PeerTls tls,
+            Duration interval) {
+        this.tls = tls;
+        this.configuredPeers = config.peers();
+        this.authorizer = tls == null ? null : new PeerAuthorizer(tls, identity, configuredPeers);
         this.marks = marks;
         this.rolledBackPeers = new RolledBackPeers();
-        this.transport = new GrpcBootstrapTransport(new PeerDialer("", identity.nodeId()));
+        this.transport = new GrpcBootstrapTransport(new PeerDialer("", identity.nodeId(), tls));
         this.protocol = new BootstrapProtocol(identity, config, transport, threads.disk(), interval);
         this.endpoint = new ClusterPeerEndpoint(protocol.responder(), marks);
-        this.addressClient = new AddressClient(identity, config.self().entry(identity.nodeId()), marks);
+        this.addressClient = new AddressClient(identity, config.self().entry(identity.nodeId()), marks, tls);
         this.addressEndpoint = new AddressEndpoint(identity, marks, announced, addressClient);
         this.addressGate = new AddressChangeGate(
                 addressClient,
@@ -91,6 +115,24 @@ public final class BootstrapService implements AutoCloseable {
      */
     public CompletableFuture<DataDirectoryException> mustStop() {
         return endpoint.mustStop();
+    }
+
+    /** Returns the check for the peer port, or null if this node has no certificate. */
+    public @Nullable PeerAuthorizer authorizer() {
+        return authorizer;
+    }
+
+    /** Returns the task that fetches missed membership changes, or empty if this node has no certificate. */
+    public Optional<TopologyCatchUp> topologyCatchUp(
+            TopologyTracker topology, Peers peers, LongSupplier metaStalenessMillis) {
+        return tls == null
+                ? Optional.empty()
+                : Optional.of(new TopologyCatchUp(
+                        topology,
+                        peers,
+                        new PeerDialer("", peers.selfId(), tls),
+                        configuredPeers,
+                        metaStalenessMillis));
     }
 
     public BindableService service() {

@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.peer.PeerDialer;
 import io.nexus.api.peer.v1.ClusterPeerServiceGrpc;
+import io.nexus.api.v1.ClusterServiceGrpc;
 import io.nexus.statemachine.model.ClusterPlan;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,9 @@ final class ClusterIdInterceptor implements ServerInterceptor {
     private static final Set<String> BOOTSTRAP_METHODS = Set.of(
             ClusterPeerServiceGrpc.getHelloMethod().getFullMethodName(),
             ClusterPeerServiceGrpc.getFoundMethod().getFullMethodName(),
-            ClusterPeerServiceGrpc.getReplaceMethod().getFullMethodName());
+            ClusterPeerServiceGrpc.getReplaceMethod().getFullMethodName(),
+            ClusterServiceGrpc.getJoinMethod().getFullMethodName());
+    static final Status NOT_JOINED = Status.UNAVAILABLE.withDescription("this node has not joined a cluster yet");
 
     private final NodeIdentity identity;
 
@@ -31,9 +34,7 @@ final class ClusterIdInterceptor implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        Status refusal = BOOTSTRAP_METHODS.contains(call.getMethodDescriptor().getFullMethodName())
-                ? null
-                : refusal(headers.get(PeerDialer.CLUSTER));
+        Status refusal = isBootstrapCall(call) ? null : refusal(headers.get(PeerDialer.CLUSTER));
         if (refusal == null) {
             return next.startCall(call, headers);
         }
@@ -41,10 +42,14 @@ final class ClusterIdInterceptor implements ServerInterceptor {
         return new ServerCall.Listener<>() {};
     }
 
+    static boolean isBootstrapCall(ServerCall<?, ?> call) {
+        return BOOTSTRAP_METHODS.contains(call.getMethodDescriptor().getFullMethodName());
+    }
+
     private @Nullable Status refusal(@Nullable String callerClusterId) {
         ClusterPlan plan = identity.plan();
         if (plan == null) {
-            return Status.UNAVAILABLE.withDescription("this node has not joined a cluster yet");
+            return NOT_JOINED;
         }
         return plan.clusterId().equals(callerClusterId)
                 ? null

@@ -2,6 +2,7 @@ package io.nexus.api.cluster.bootstrap;
 
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import io.nexus.api.peer.PeerChannel;
 import io.nexus.api.peer.PeerDialer;
 import io.nexus.api.peer.UnaryCall;
 import io.nexus.api.peer.v1.ClusterPeerServiceGrpc;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** Makes bootstrap calls over gRPC. It keeps one channel per called address until it is closed. */
 final class GrpcBootstrapTransport implements BootstrapTransport, AutoCloseable {
@@ -29,7 +31,7 @@ final class GrpcBootstrapTransport implements BootstrapTransport, AutoCloseable 
     private static final Duration REPLACE_TIMEOUT = Duration.ofSeconds(10);
 
     private final PeerDialer dialer;
-    private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private final Map<String, PeerChannel> channels = new ConcurrentHashMap<>();
 
     GrpcBootstrapTransport(PeerDialer dialer) {
         this.dialer = dialer;
@@ -50,25 +52,29 @@ final class GrpcBootstrapTransport implements BootstrapTransport, AutoCloseable 
         return UnaryCall.of(observer -> stub(address, REPLACE_TIMEOUT).replace(request, observer));
     }
 
-    /** Sends a join request to a node's public gRPC port. */
+    /** Sends a join request to a node's gRPC port or, with TLS, its peer port. */
     CompletableFuture<JoinResponse> join(String grpcAddress, JoinRequest request) {
-        return UnaryCall.of(observer -> ClusterServiceGrpc.newStub(channel(grpcAddress))
+        return UnaryCall.of(observer -> ClusterServiceGrpc.newStub(channel(grpcAddress, dialer::dialForJoin))
                 .withDeadlineAfter(JOIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join(request, observer));
     }
 
     @Override
     public void close() {
-        channels.values().forEach(ManagedChannel::shutdownNow);
+        channels.values().forEach(PeerChannel::close);
     }
 
     private ClusterPeerServiceStub stub(String address, Duration timeout) {
-        return ClusterPeerServiceGrpc.newStub(channel(address))
+        return ClusterPeerServiceGrpc.newStub(channel(address, dialer::dial))
                 .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private ManagedChannel channel(String address) {
-        ManagedChannel channel = channels.computeIfAbsent(address, dialer::dial);
+    private ManagedChannel channel(String address, Function<String, PeerChannel> dial) {
+        PeerChannel known = channels.get(address);
+        if (known != null && known.isOutdated() && channels.remove(address, known)) {
+            known.close();
+        }
+        ManagedChannel channel = channels.computeIfAbsent(address, dial).channel();
         if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
             channel.resetConnectBackoff();
         }

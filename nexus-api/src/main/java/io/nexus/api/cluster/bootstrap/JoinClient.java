@@ -1,9 +1,11 @@
 package io.nexus.api.cluster.bootstrap;
 
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.nexus.api.cluster.identity.ImmutableSettings;
 import io.nexus.api.cluster.identity.JoinInstruction;
 import io.nexus.api.peer.RpcFailureText;
+import io.nexus.api.peer.tls.TlsFailures;
 import io.nexus.api.v1.JoinRequest;
 import io.nexus.api.v1.JoinResponse;
 import io.nexus.statemachine.model.FeatureLevel;
@@ -32,6 +34,7 @@ final class JoinClient {
     private final int replicationFactor;
     private final BiFunction<String, JoinRequest, CompletableFuture<JoinResponse>> transport;
     private final Runnable onJoined;
+    private final boolean hasCertificate;
     private List<String> peers = List.of();
 
     /**
@@ -43,7 +46,9 @@ final class JoinClient {
             JoinInstruction instruction,
             int replicationFactor,
             BiFunction<String, JoinRequest, CompletableFuture<JoinResponse>> transport,
-            Runnable onJoined) {
+            Runnable onJoined,
+            boolean hasCertificate) {
+        this.hasCertificate = hasCertificate;
         this.instruction = instruction;
         this.replicationFactor = replicationFactor;
         this.transport = transport;
@@ -88,12 +93,27 @@ final class JoinClient {
         onJoined.run();
     }
 
-    /** Returns the error text if the failure is permanent; empty if a retry may succeed. */
-    static Optional<String> permanentFailure(Throwable failure) {
+    /** Returns the error text if the failure is permanent; empty if a retry may succeed. May block briefly. */
+    Optional<String> permanentFailure(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Optional<String> rejectedHandshake = TlsFailures.describe(cause);
+        if (rejectedHandshake.isPresent()) {
+            return Optional.of(rejectedHandshake.get() + ". See \"Join with TLS\" in docs/operations/membership.md");
+        }
+        if (!hasCertificate && wasClosedWithoutReply(cause) && TlsProbe.speaksTls(address())) {
+            return Optional.of("the node at " + address()
+                    + " requires TLS, and this node has no certificate. Create its" + " files with `nexus init`");
+        }
         return PERMANENT_FAILURES.contains(Status.fromThrowable(cause).getCode())
                 ? Optional.of(RpcFailureText.text(failure))
                 : Optional.empty();
+    }
+
+    private static boolean wasClosedWithoutReply(Throwable failure) {
+        Status status = Status.fromThrowable(failure);
+        Metadata trailers = Status.trailersFromThrowable(failure);
+        return status.getCode() == Status.Code.UNAVAILABLE
+                && (trailers == null || trailers.keys().isEmpty());
     }
 }

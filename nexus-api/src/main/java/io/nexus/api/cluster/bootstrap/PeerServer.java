@@ -41,9 +41,14 @@ public final class PeerServer implements AutoCloseable {
      *
      * @param listen the address to bind; port 0 selects a free port
      * @param executor runs the services that may block; this object does not close it
+     * @param authorizer null if this node has no certificate
      */
     public PeerServer(
-            InetSocketAddress listen, NodeIdentity identity, List<BindableService> services, Executor executor) {
+            InetSocketAddress listen,
+            NodeIdentity identity,
+            List<BindableService> services,
+            Executor executor,
+            @Nullable PeerAuthorizer authorizer) {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(listen)
                 .executor(executor)
                 .callExecutor(new EventLoopDispatch())
@@ -54,6 +59,9 @@ public final class PeerServer implements AutoCloseable {
                 .keepAliveTimeout(MIN_KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES);
+        if (authorizer != null) {
+            authorizer.install(builder);
+        }
         services.forEach(builder::addService);
         builder.fallbackHandlerRegistry(addedServices);
         this.server = builder.build();

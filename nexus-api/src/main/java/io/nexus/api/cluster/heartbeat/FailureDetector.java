@@ -4,6 +4,7 @@ import io.nexus.api.cluster.ClusterView.Liveness;
 import io.nexus.api.cluster.ClusterView.State;
 import io.nexus.api.cluster.PeerReport;
 import io.nexus.api.cluster.PeerReports;
+import io.nexus.api.peer.tls.TlsFailures;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -130,6 +131,15 @@ public final class FailureDetector implements PeerReports {
         return peers.values().stream()
                 .map(PeerState::failure)
                 .filter(failure -> !failure.isEmpty())
+                .toList();
+    }
+
+    /** Describes each peer whose latest heartbeat failed because of a certificate or a TLS setting. */
+    public List<String> tlsFailures() {
+        return peers.entrySet().stream()
+                .filter(peer -> TlsFailures.isTlsFailure(peer.getValue().failure))
+                .map(peer -> "cannot call node " + names.apply(peer.getKey()) + ": " + peer.getValue().failure)
+                .sorted()
                 .toList();
     }
 

@@ -57,9 +57,12 @@ public final class HeartbeatResponder {
             return "this node belongs to cluster " + plan.clusterId() + ", not to " + request.getClusterId();
         }
         boolean known = plan.nodes().stream().anyMatch(entry -> entry.nodeId().equals(request.getFrom()));
-        return known
-                ? null
-                : "node " + request.getFrom() + NOT_A_MEMBER + plan.version() + ": was it replaced or removed?";
+        return known ? null : notAMember(request.getFrom(), plan);
+    }
+
+    /** Returns the refusal of a node that the topology does not contain. */
+    public static String notAMember(String nodeId, ClusterPlan plan) {
+        return "node " + nodeId + NOT_A_MEMBER + plan.version() + ": was it replaced or removed?";
     }
 
     /**

@@ -12,6 +12,8 @@ import io.nexus.api.cluster.heartbeat.HeartbeatResponder;
 import io.nexus.api.cluster.identity.BootstrapStage;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.peer.RpcFailureText;
+import io.nexus.api.peer.tls.GuardedCall;
+import io.nexus.api.peer.tls.Members;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.RaftGroupControl;
@@ -48,6 +50,9 @@ import org.slf4j.LoggerFactory;
  * called from any thread.
  */
 public final class ReplicaReconciler {
+    /** Starts the readiness problem of a former member, which `nexus leave` looks for. */
+    public static final String NO_LONGER_A_MEMBER = "this node is no longer a cluster member";
+
     private static final Logger log = LoggerFactory.getLogger(ReplicaReconciler.class);
     private static final long MAX_TOPOLOGY_STALENESS_MILLIS = 5_000;
     private static final long SUBMIT_TIMEOUT_SECONDS = 5;
@@ -169,7 +174,7 @@ public final class ReplicaReconciler {
     }
 
     private static String notAMemberProblem(String evidence) {
-        return "this node is no longer a cluster member (" + evidence
+        return NO_LONGER_A_MEMBER + " (" + evidence
                 + "): it left, was removed, or was replaced at its address. Stop it, and empty its data"
                 + " directory before it joins again";
     }
@@ -181,7 +186,8 @@ public final class ReplicaReconciler {
      */
     private List<String> removalReportedByPeers(ClusterPlan plan) {
         return heartbeats.failureDetector.failures().stream()
-                .filter(failure -> HeartbeatResponder.excludingTopologyVersion(failure) > plan.version())
+                .filter(failure -> HeartbeatResponder.excludingTopologyVersion(failure) > plan.version()
+                        || (failure.startsWith(GuardedCall.REFUSED) && failure.endsWith(Members.REMOVED)))
                 .limit(1)
                 .map(ReplicaReconciler::notAMemberProblem)
                 .toList();

@@ -1,6 +1,7 @@
 package io.nexus.api.raft.group;
 
 import io.nexus.api.peer.Peers;
+import io.nexus.api.peer.tls.PeerTls;
 import io.nexus.api.raft.HostedGroup;
 import io.nexus.api.raft.LeaderHints;
 import io.nexus.api.raft.RaftGroupControl;
@@ -13,6 +14,7 @@ import io.nexus.api.raft.transport.RaftPort;
 import io.nexus.api.raft.transport.RaftTransport;
 import io.nexus.api.raft.workaround.RaftAddressResolver;
 import io.nexus.api.raft.workaround.RaftLogRepair;
+import io.nexus.api.raft.workaround.RaftTlsDialer;
 import io.nexus.api.raft.workaround.RatisServerCloser;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.ratis.GroupHooks;
@@ -64,6 +66,7 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
     private final Map<Integer, HostedGroup> hosted = new ConcurrentSkipListMap<>();
     private final RaftTransport transport;
     private final RaftAddressResolver addresses;
+    private final @Nullable RaftTlsDialer tlsDialer;
     private final Consumer<HostedGroup> onOpened;
     private final Consumer<HostedGroup> onClosed;
     private volatile @Nullable RaftServer server;
@@ -90,8 +93,10 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
             Consumer<HostedGroup> onClosed,
             Consumer<String> onConnectionClosed) {
         this.setup = setup;
-        this.transport = new RaftTransport(setup.nodeId(), this::lastSyncedIndex, onConnectionClosed);
-        this.addresses = new RaftAddressResolver(peers);
+        PeerTls tls = setup.tls();
+        this.transport = new RaftTransport(setup.nodeId(), this::lastSyncedIndex, onConnectionClosed, tls);
+        this.tlsDialer = tls != null && tls.dialsTls() ? new RaftTlsDialer(tls) : null;
+        this.addresses = new RaftAddressResolver(peers, tlsDialer);
         this.directory = new RaftGroupDirectory(setup.directory(), setup.clusterId());
         this.machines = machines;
         this.hooks = hooks;
@@ -114,6 +119,9 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
         RaftPort.requireFree(setup.host(), setup.port());
         Parameters parameters = new Parameters();
         transport.customize(parameters);
+        if (tlsDialer != null) {
+            tlsDialer.putInto(parameters);
+        }
         RaftServer starting = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(setup.nodeId()))
                 .setStateMachineRegistry(this::createStateMachine)

@@ -3,7 +3,9 @@ package io.nexus.api.raft.transport;
 import io.nexus.api.raft.workaround.CommitIndexNotifier;
 import io.nexus.api.raft.workaround.ForcedElectionLimiter;
 import io.nexus.api.raft.workaround.PromptAppender;
+import io.nexus.api.raft.workaround.RaftTlsDialer;
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.rpc.RpcFactory;
@@ -12,6 +14,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The gRPC transport of Ratis, extended with {@link PromptAppender} and {@link ForcedElectionLimiter}. It is public
@@ -30,15 +33,26 @@ public final class RaftRpcType implements RpcType {
 
     private static final class Factory extends GrpcFactory {
         private final CommitIndexNotifier commitNotifier;
+        private final GrpcServices.Customizer customizer;
+        private final @Nullable RaftTlsDialer tlsDialer;
 
         Factory(Parameters parameters) {
             super(parameters);
             this.commitNotifier = CommitIndexNotifier.of(parameters);
+            this.customizer = GrpcConfigKeys.Server.servicesCustomizer(parameters);
+            this.tlsDialer = RaftTlsDialer.of(parameters);
         }
 
         @Override
         public GrpcServices newRaftServerRpc(RaftServer server) {
-            return ForcedElectionLimiter.wrap(super.newRaftServerRpc(server), server.getProperties());
+            GrpcServices transport = tlsDialer == null
+                    ? super.newRaftServerRpc(server)
+                    : tlsDialer
+                            .transportBuilder()
+                            .setServer(server)
+                            .setCustomizer(customizer)
+                            .build();
+            return ForcedElectionLimiter.wrap(transport, server.getProperties());
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.nexus.api.raft.transport;
 
 import io.nexus.api.common.concurrent.Threads;
+import io.nexus.api.peer.tls.PeerTls;
 import io.nexus.api.raft.workaround.CommitIndexNotifier;
 import io.nexus.api.raft.workaround.DurableReplies;
 import io.nexus.api.raft.workaround.RaftSocketOptions;
@@ -19,10 +20,12 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Customizes the gRPC server of Ratis. It replaces the unbounded thread pool with two threads, and installs
- * {@link RecipientCheck}, {@link DurableReplies} and {@link RaftConnectionMonitor}. It also blocks the client and admin
+ * {@link RecipientCheck}, {@link DurableReplies} and {@link RaftConnectionMonitor}, and with a certificate also TLS and
+ * {@link RaftSenderCheck}. It also blocks the client and admin
  * services of Ratis: Nexus calls those inside the JVM, so on the port they would only be an attack surface.
  */
 public final class RaftTransport implements GrpcServices.Customizer, AutoCloseable {
@@ -31,6 +34,7 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
 
     private final RecipientCheck recipientCheck;
     private final DurableReplies replies;
+    private final @Nullable PeerTls tls;
     private final CommitIndexNotifier commitNotifier = new CommitIndexNotifier();
     private final RaftConnectionMonitor connections;
     private final ExecutorService executor = Threads.daemons("raft-grpc").fixedPool(THREADS);
@@ -42,9 +46,14 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
      * @param lastSyncedIndex returns the index of a Raft group's last log entry on disk, or -1 if the group is not
      *     running
      * @param onConnectionClosed receives the node id of a peer whose connection has closed; must not block
+     * @param tls null if this node has no certificate
      */
     public RaftTransport(
-            String nodeId, ToLongFunction<RaftGroupId> lastSyncedIndex, Consumer<String> onConnectionClosed) {
+            String nodeId,
+            ToLongFunction<RaftGroupId> lastSyncedIndex,
+            Consumer<String> onConnectionClosed,
+            @Nullable PeerTls tls) {
+        this.tls = tls;
         this.recipientCheck = new RecipientCheck(nodeId);
         this.replies = new DurableReplies(lastSyncedIndex);
         this.connections = new RaftConnectionMonitor(onConnectionClosed);
@@ -59,12 +68,17 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
     @Override
     public NettyServerBuilder customize(NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) {
         // gRPC runs the interceptors in reverse order of registration.
-        return builder.executor(executor)
+        builder.executor(executor)
                 .addTransportFilter(connections)
                 .intercept(connections)
                 .intercept(recipientCheck)
-                .intercept(replies)
-                .intercept(new RaftProtocolOnly());
+                .intercept(replies);
+        if (tls != null) {
+            RaftSenderCheck senderCheck = new RaftSenderCheck(tls);
+            RaftTlsNegotiator.install(builder, tls);
+            builder.addTransportFilter(senderCheck).intercept(senderCheck);
+        }
+        return builder.intercept(new RaftProtocolOnly());
     }
 
     @Override

@@ -15,6 +15,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.PeerProxyMap;
 import org.apache.ratis.util.function.CheckedFunction;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,12 +33,15 @@ public final class RaftAddressResolver implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     private final Peers peers;
+    private final @Nullable RaftTlsDialer tlsDialer;
     private final Map<RaftPeerId, RaftPeer> dialed = new ConcurrentHashMap<>();
     /** Closing a connection blocks for seconds, so this work shares no thread. */
     private final ScheduledExecutorService timer =
             Threads.daemons("raft-addresses").scheduler();
 
-    public RaftAddressResolver(Peers peers) {
+    /** @param tlsDialer null if this node dials plaintext */
+    public RaftAddressResolver(Peers peers, @Nullable RaftTlsDialer tlsDialer) {
+        this.tlsDialer = tlsDialer;
         this.peers = peers;
     }
 
@@ -63,7 +67,7 @@ public final class RaftAddressResolver implements AutoCloseable {
             CheckedFunction<RaftPeer, Object, IOException> resolving = peer -> {
                 RaftPeer current = resolve(peer, peers);
                 dialed.put(peer.getId(), current);
-                return connect.apply(current);
+                return tlsDialer == null ? connect.apply(current) : tlsDialer.connect(current, connect);
             };
             field.set(connections, resolving);
         } catch (ReflectiveOperationException e) {
@@ -81,6 +85,11 @@ public final class RaftAddressResolver implements AutoCloseable {
                         .addKeyValue("node", id)
                         .addKeyValue("address", address)
                         .log("Reconnecting to a Raft peer at its new address");
+                connections.resetProxy(id);
+            } else if (tlsDialer != null && tlsDialer.closeIfOutdated(id)) {
+                LOG.atInfo()
+                        .addKeyValue("node", id)
+                        .log("Closed the connections to a Raft peer, because a certificate or its membership changed");
                 connections.resetProxy(id);
             }
         });

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * Applies {@link AccessControl} to every gRPC call. A refused call never reaches its service. A server stream ends at
  * its next message after its credential has expired or was revoked.
  */
-final class AccessInterceptor implements ServerInterceptor {
+public final class AccessInterceptor implements ServerInterceptor {
     private static final Context.Key<Admission> ADMISSION = Context.key("nexus-admission");
 
     private static final List<Metadata.Key<String>> HEADER_KEYS = Stream.of(CredentialHeader.values())
@@ -49,7 +49,7 @@ final class AccessInterceptor implements ServerInterceptor {
 
     private final AccessControl access;
 
-    AccessInterceptor(AccessControl access) {
+    public AccessInterceptor(AccessControl access) {
         this.access = access;
     }
 

@@ -123,6 +123,7 @@ public final class GrpcServer implements AutoCloseable {
         if (tls != null) {
             GrpcTls.apply(
                     builder,
+                    NodeTls.PROTOCOLS,
                     tls.apiKeyManager(),
                     tls.clientTrustManager(),
                     ClientAuth.OPTIONAL,

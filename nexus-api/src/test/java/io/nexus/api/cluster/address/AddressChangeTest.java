@@ -273,16 +273,17 @@ final class AddressChangeTest {
                     Files.createDirectories(root.resolve(directory)).resolve("marks"), self.nodeId());
             BootstrapConfig terms =
                     new BootstrapConfig(addresses, PeerAddresses.of(peers, advertised), TestTerms.SETTINGS, 3);
-            entrance = new BootstrapService(identity, terms, threads, marks, Duration.ofMillis(50));
+            entrance = new BootstrapService(identity, terms, threads, marks, null, Duration.ofMillis(50));
             layout = new TopologyTracker(identity, new FakeStore().segment(0), Runnable::run);
-            channels = new PeerChannels(self.nodeId(), layout);
+            channels = new PeerChannels(self.nodeId(), layout, null);
             channels.overrideWith(entrance.announced());
             int port = Integer.parseInt(listen.substring(listen.lastIndexOf(':') + 1));
             server = new PeerServer(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
                     identity,
                     List.of(entrance.service(), entrance.addressService()),
-                    ForkJoinPool.commonPool());
+                    ForkJoinPool.commonPool(),
+                    null);
             server.start();
             running.add(this);
         }

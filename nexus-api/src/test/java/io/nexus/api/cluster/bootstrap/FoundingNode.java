@@ -137,7 +137,7 @@ public final class FoundingNode implements AutoCloseable {
             PeerAddresses peers = PeerAddresses.of(list, address);
             BootstrapConfig terms = TestTerms.of(peers, settings);
             identity = new DataDirectory(directory).open(settings, terms.self());
-            grpc = new GrpcBootstrapTransport(new PeerDialer("", identity.nodeId()));
+            grpc = new GrpcBootstrapTransport(new PeerDialer("", identity.nodeId(), null));
             founding = new BootstrapProtocol(identity, terms, this, threads.disk(), Duration.ofMillis(30));
             int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
             server = new PeerServer(
@@ -145,7 +145,8 @@ public final class FoundingNode implements AutoCloseable {
                     identity,
                     List.of(new ClusterPeerEndpoint(
                             founding.responder(), DiskMarks.open(directory.resolve("marks"), identity.nodeId()))),
-                    ForkJoinPool.commonPool());
+                    ForkJoinPool.commonPool(),
+                    null);
             try {
                 server.start();
             } catch (IOException e) {

@@ -169,7 +169,8 @@ class DurableRepliesTest {
             int port = freePort();
             RaftPeer self = peer("follower", port);
             AtomicReference<RaftServer> started = new AtomicReference<>();
-            transport = new RaftTransport("follower", group -> synced.applyAsLong(started.get(), group), ended -> {});
+            transport =
+                    new RaftTransport("follower", group -> synced.applyAsLong(started.get(), group), ended -> {}, null);
             Parameters parameters = new Parameters();
             transport.customize(parameters);
             server = RaftServer.newBuilder()

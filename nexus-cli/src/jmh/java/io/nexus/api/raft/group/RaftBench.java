@@ -113,7 +113,8 @@ public class RaftBench {
     private RaftServer server(RaftPeer peer) throws IOException {
         String address = peer.getAddress();
         int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
-        RaftTransport transport = new RaftTransport(peer.getId().toString(), group -> Long.MAX_VALUE, member -> {});
+        RaftTransport transport =
+                new RaftTransport(peer.getId().toString(), group -> Long.MAX_VALUE, member -> {}, null);
         Parameters parameters = new Parameters();
         transport.customize(parameters);
         transports.add(transport);

@@ -52,7 +52,7 @@ public final class LeaveCommand implements Callable<Integer> {
                         .build())));
         if (!undo
                 && !new MembershipWait(server)
-                        .until(waitSeconds, status -> !MembershipWait.isMember(status, change.getNodeId()))) {
+                        .until(waitSeconds, status -> MembershipWait.hasLeft(status, change.getNodeId()))) {
             throw new CommandException(
                     ExitCode.UNAVAILABLE,
                     "Node " + change.getName()

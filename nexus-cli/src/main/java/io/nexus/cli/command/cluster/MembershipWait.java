@@ -1,6 +1,7 @@
 package io.nexus.cli.command.cluster;
 
 import io.nexus.api.client.NexusClientException;
+import io.nexus.api.cluster.placement.ReplicaReconciler;
 import io.nexus.api.v1.MoveStatus;
 import io.nexus.api.v1.NodeStatus;
 import io.nexus.api.v1.StatusResponse;
@@ -100,6 +101,14 @@ public final class MembershipWait {
                 .filter(segment -> segment.getSegment() == 0 || status.getNodesCount() == 1)
                 .map(segment -> segment.getSegment() == 0 ? "the meta group" : "segment " + segment.getSegment())
                 .toList();
+    }
+
+    /** With TLS, the other nodes may refuse the departed node before it receives the topology that lacks it. */
+    static boolean hasLeft(StatusResponse status, String nodeId) {
+        return !isMember(status, nodeId)
+                || (status.getNodeId().equals(nodeId)
+                        && status.getNotReadyBecauseList().stream()
+                                .anyMatch(reason -> reason.startsWith(ReplicaReconciler.NO_LONGER_A_MEMBER)));
     }
 
     static boolean isMember(StatusResponse status, String nodeId) {

@@ -6,6 +6,7 @@ import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.config.ConfigLoader;
 import io.nexus.api.config.NodeConfig;
 import io.nexus.api.node.NexusNode;
+import io.nexus.api.node.OwnCertificateCheck;
 import io.nexus.api.tls.NodeTls;
 import io.nexus.api.tls.TlsFileException;
 import io.nexus.api.tls.TlsSettings;
@@ -64,18 +65,20 @@ public final class ServeCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         if (checkOnly) {
             PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
-            checkTlsFiles(configuration(file, out::println).security().tls());
+            checkTlsFiles(configuration(file, out::println));
             return ExitCode.OK.code();
         }
         return serve(configuration(file));
     }
 
-    private static void checkTlsFiles(@Nullable TlsSettings tls) {
+    private static void checkTlsFiles(NodeConfig config) {
+        TlsSettings tls = config.security().tls();
         if (tls == null) {
             return;
         }
         try {
             NodeTls.check(tls).forEach(LOG::warn);
+            OwnCertificateCheck.requireFit(config, hostName());
         } catch (TlsFileException e) {
             throw startupFailure(e);
         }

@@ -1,0 +1,89 @@
+package io.nexus.api.node;
+
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
+import io.nexus.api.access.AuditEvent;
+import io.nexus.api.access.AuditLog;
+import io.nexus.api.cluster.TopologyTracker;
+import io.nexus.api.cluster.identity.NodeIdentity;
+import io.nexus.api.peer.tls.Members;
+import io.nexus.api.peer.tls.PeerTls;
+import io.nexus.api.peer.tls.RefusalListener;
+import io.nexus.api.peer.tls.RefusalLog;
+import io.nexus.api.tls.NodeTls;
+import io.nexus.statemachine.model.ClusterChanges;
+import io.nexus.statemachine.model.NodeEntry;
+import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.storage.NodeStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/** Connects the TLS of the peer and Raft ports to the node's membership and status. */
+final class PeerTlsSetup {
+    private PeerTlsSetup() {}
+
+    /**
+     * Creates the TLS of a node that has not started its Raft groups yet.
+     *
+     * @param self this node with its configured name and addresses
+     * @throws io.nexus.api.tls.TlsFileException if the other nodes would not accept this node's certificate
+     */
+    static PeerTls open(
+            NodeTls certificates, RefusalLog refusals, NodeIdentity identity, NodeStore store, NodeEntry self) {
+        PeerTls tls = new PeerTls(certificates, refusals, storedMembers(identity, store));
+        OwnCertificateCheck.check(tls, self).ifPresent(problem -> {
+            throw problem;
+        });
+        return tls;
+    }
+
+    /** Reads the store too, because {@code node.json} does not say which of its nodes were removed. */
+    private static Supplier<Members> storedMembers(NodeIdentity identity, NodeStore store) {
+        if (!identity.stage().isCommitted()) {
+            return () -> new Members(identity.plan(), ClusterChanges.NONE);
+        }
+        TopologyTracker stored = new TopologyTracker(identity, store.segment(META_SEGMENT), publication -> {});
+        stored.refresh();
+        return () -> members(stored);
+    }
+
+    /** Makes the checks follow the topology. Blocks until the tracker has read the store. */
+    static void follow(PeerTls tls, TopologyTracker topology, Executor disk) {
+        CompletableFuture.runAsync(topology::refresh, disk).join();
+        tls.follow(() -> members(topology));
+    }
+
+    private static Members members(TopologyTracker topology) {
+        TopologyTracker.Snapshot snapshot = topology.snapshot();
+        return new Members(snapshot.plan(), snapshot.changes());
+    }
+
+    static RefusalListener auditTo(AuditLog log) {
+        return (port, subject, source, reason) -> log.record(
+                true,
+                () -> new AuditEvent(
+                        subject.isEmpty() ? "anonymous" : subject,
+                        "",
+                        source,
+                        "act as a node",
+                        Reason.PERMISSION_DENIED.name(),
+                        reason,
+                        Map.of("port", port)));
+    }
+
+    static List<String> warnings(PeerTls tls, NodeEntry self) {
+        List<String> warnings = new ArrayList<>();
+        if (tls.acceptsPlaintext()) {
+            warnings.add("The peer and Raft ports accept plaintext, so anyone who reaches them can act as a node. "
+                    + (tls.dialsTls()
+                            ? "Once every node has security.peer_tls: dial, set it to require."
+                            : "Once every node has security.peer_tls: accept, set it to dial."));
+        }
+        OwnCertificateCheck.check(tls, self).ifPresent(problem -> warnings.add(String.valueOf(problem.getMessage())));
+        return warnings;
+    }
+}

@@ -1,0 +1,102 @@
+package io.nexus.api.raft.workaround;
+
+import io.nexus.api.peer.tls.PeerTls;
+import io.nexus.api.peer.tls.ServerVerifier;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.OpenSslSessionContext;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
+import org.apache.ratis.util.function.CheckedFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes Ratis dial each peer with TLS and accept only that member's certificate. Ratis 3.3.0 has one TLS context for
+ * all peers, but reads it from its builder whenever it creates a peer's channels. This class sets the peer's own
+ * context just before. {@link RaftAddressResolver} calls it. Thread-safe.
+ */
+public final class RaftTlsDialer {
+    private final PeerTls tls;
+    private final GrpcServicesImpl.Builder builder = GrpcServicesImpl.newBuilder();
+    private final Map<RaftPeerId, Dialed> dialed = new ConcurrentHashMap<>();
+
+    private record Dialed(ServerVerifier verifier, List<ManagedChannel> channels) {}
+
+    public RaftTlsDialer(PeerTls tls) {
+        this.tls = tls;
+    }
+
+    public void putInto(Parameters parameters) {
+        parameters.put(RaftTlsDialer.class.getName(), this, RaftTlsDialer.class);
+    }
+
+    /** Returns null if the node dials plaintext. */
+    public static @Nullable RaftTlsDialer of(Parameters parameters) {
+        return parameters.get(RaftTlsDialer.class.getName(), RaftTlsDialer.class);
+    }
+
+    /** Returns the builder from which the Ratis transport must be built. */
+    public GrpcServicesImpl.Builder transportBuilder() {
+        return builder;
+    }
+
+    /** Creates the Ratis client of a peer. Does not wait for a connection. */
+    synchronized Object connect(RaftPeer peer, CheckedFunction<RaftPeer, Object, IOException> createClient)
+            throws IOException {
+        ServerVerifier verifier = tls.verifyMember(peer.getId().toString(), peer.getAddress());
+        SslContext context = GrpcSslContexts.forClient()
+                .protocols(PeerTls.PROTOCOL)
+                .keyManager(tls.certificates().peerKeyManager())
+                .trustManager(verifier)
+                .sessionTimeout(1)
+                .build();
+        // A resumed session would skip the verifier.
+        if (context.sessionContext() instanceof OpenSslSessionContext sessions) {
+            sessions.setSessionCacheEnabled(false);
+        }
+        builder.setServerSslContextForClient(context);
+        Object client = createClient.apply(peer);
+        dialed.put(peer.getId(), new Dialed(verifier, channels(client)));
+        return client;
+    }
+
+    /**
+     * Closes the peer's channels if they are {@link ServerVerifier#isOutdated outdated}. Ratis would let a stream of
+     * log entries run for several more seconds.
+     *
+     * @return whether the caller must now reset the peer's client
+     */
+    boolean closeIfOutdated(RaftPeerId peer) {
+        Dialed current = dialed.get(peer);
+        if (current == null || !current.verifier.isOutdated()) {
+            return false;
+        }
+        dialed.remove(peer, current);
+        current.channels.forEach(ManagedChannel::shutdownNow);
+        return true;
+    }
+
+    private static List<ManagedChannel> channels(Object client) throws IOException {
+        List<ManagedChannel> channels = new ArrayList<>();
+        try {
+            for (Field field : client.getClass().getDeclaredFields()) {
+                field.setAccessible(true);
+                if (field.get(client) instanceof ManagedChannel channel) {
+                    channels.add(channel);
+                }
+            }
+        } catch (IllegalAccessException e) {
+            throw new IOException("Cannot read the channels of a Ratis client", e);
+        }
+        return channels;
+    }
+}
