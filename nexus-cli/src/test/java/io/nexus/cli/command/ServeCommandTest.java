@@ -1,6 +1,7 @@
 package io.nexus.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.api.cluster.identity.DataDirectoryException;
 import io.nexus.cli.command.cluster.ServeCommand;
@@ -8,9 +9,15 @@ import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.statemachine.storage.StorageFailure;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 final class ServeCommandTest {
     @Test
@@ -29,6 +36,24 @@ final class ServeCommandTest {
     void refused_anythingElse_keepsItsTrace() {
         IllegalStateException bug = new IllegalStateException("a bug");
         assertThat(ServeCommand.startupFailure(bug)).isSameAs(bug);
+    }
+
+    @Test
+    void checkConfig_readsTheTlsFiles(@TempDir Path directory) throws IOException {
+        Path missing = directory.resolve("missing.pem");
+        Path config = Files.writeString(
+                directory.resolve("nexus.yaml"),
+                "security: {tls_cert: %1$s, tls_key: %1$s, tls_ca: %1$s}".formatted(missing));
+        ServeCommand command = new ServeCommand();
+        new CommandLine(command)
+                .setOut(new PrintWriter(new StringWriter()))
+                .parseArgs("--check-config", "-c", config.toString());
+
+        assertThatThrownBy(command::call)
+                .hasMessageContaining(missing + " does not exist")
+                .isInstanceOfSatisfying(
+                        CommandException.class,
+                        error -> assertThat(error.code()).isEqualTo(ExitCode.USAGE));
     }
 
     private static ExitCode code(Exception failure) {
