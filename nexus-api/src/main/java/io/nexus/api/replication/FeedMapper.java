@@ -12,6 +12,8 @@ import io.nexus.crdt.Position;
 import io.nexus.crdt.PositionCodec;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.RowCodec;
+import io.nexus.crdt.Step;
+import io.nexus.crdt.StepCodec;
 import io.nexus.crdt.Verdict;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -76,19 +78,37 @@ public final class FeedMapper {
     /**
      * Decodes the rows of a chunk.
      *
-     * @throws CorruptBytes if the checksum does not match
+     * @throws CorruptBytes if the checksum does not match, or if a row is invalid or a deletion
      */
     public static List<RowChange> rows(CatchUpChunk chunk) {
-        return RowCodec.decode(verifiedBytes(chunk.getRows(), chunk.getCrc32C()));
+        List<RowChange> rows = RowCodec.decode(verifiedBytes(chunk.getRows(), chunk.getCrc32C()));
+        if (rows.stream().anyMatch(row -> row.value() == null)) {
+            throw new CorruptBytes("The segment snapshot contains a deleted row.");
+        }
+        return FeedValidator.checked(rows);
+    }
+
+    /**
+     * Decodes a change set of the given stream.
+     *
+     * @throws CorruptBytes if it is invalid or belongs to another stream
+     */
+    public static Step changeSet(int stream, ByteString bytes) {
+        Step step = StepCodec.decode(bytes.toByteArray());
+        if (FeedValidator.checked(step.after()).stream() != stream) {
+            throw new CorruptBytes("A change set of stream " + step.stream() + " arrived in stream " + stream + ".");
+        }
+        FeedValidator.checked(step.changes());
+        return step;
     }
 
     /**
      * Decodes the position in the last chunk.
      *
-     * @throws CorruptBytes if the checksum does not match
+     * @throws CorruptBytes if the checksum does not match or the position is out of range
      */
     public static Position position(CatchUpChunk last) {
-        return PositionCodec.decode(verifiedBytes(last.getPosition(), last.getCrc32C()));
+        return FeedValidator.checked(PositionCodec.decode(verifiedBytes(last.getPosition(), last.getCrc32C())));
     }
 
     /**

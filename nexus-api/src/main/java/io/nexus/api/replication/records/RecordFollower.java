@@ -5,6 +5,7 @@ import io.nexus.api.peer.InboundStream;
 import io.nexus.api.peer.v1.RecordFollow;
 import io.nexus.api.peer.v1.RecordFrame;
 import io.nexus.api.peer.v1.RecordSyncServiceGrpc;
+import io.nexus.crdt.CorruptBytes;
 import io.nexus.crdt.records.Origin;
 import io.nexus.crdt.records.RevisionCodec;
 import io.nexus.crdt.records.Statement;
@@ -32,6 +33,8 @@ final class RecordFollower {
     /** Called on the writer thread. */
     interface Events {
         void onFrame(RecordFollower from, RecordFrame frame);
+
+        void onCorruptFrame(RecordFollower from, CorruptBytes cause);
 
         /** The call has ended. {@code cause} is null if the peer completed it normally. */
         void onEnded(RecordFollower from, @Nullable Throwable cause);
@@ -99,7 +102,12 @@ final class RecordFollower {
     }
 
     private void onFrame(RecordFrame frame) {
-        origin = RevisionCodec.decodeOrigin(frame.getOrigin().toByteArray());
+        try {
+            origin = RevisionCodec.decodeOrigin(frame.getOrigin().toByteArray());
+        } catch (CorruptBytes e) {
+            events.onCorruptFrame(this, e);
+            return;
+        }
         probeInFlight &= !frame.getAnswers();
         events.onFrame(this, frame);
     }

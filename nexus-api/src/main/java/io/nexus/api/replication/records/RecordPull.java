@@ -7,9 +7,12 @@ import io.nexus.api.peer.v1.RecordChunk;
 import io.nexus.api.peer.v1.RecordSyncServiceGrpc;
 import io.nexus.crdt.CorruptBytes;
 import io.nexus.crdt.records.CatchUp;
+import io.nexus.crdt.records.RecordState;
 import io.nexus.crdt.records.Revision;
+import io.nexus.crdt.records.Statement;
 import java.util.List;
 import java.util.Locale;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -109,7 +112,12 @@ final class RecordPull {
             CatchUp.Kind sent = RecordSyncMapper.kind(chunk.getKind());
             kind = sent;
             metrics.catchUp(sent.name().toLowerCase(Locale.ROOT));
-            running = records.replica().catchUp(sent, RecordSyncMapper.state(chunk.getState()));
+            RecordState source = RecordSyncMapper.state(chunk.getState());
+            if (records.replica().wasSetBack(new Statement(UUID.fromString(peer), source))) {
+                // The transfer will advance this node's own sequence number, which would leave a gap in its writes.
+                records.renewIncarnation();
+            }
+            running = records.replica().catchUp(sent, source);
             catchUp = running;
         }
         List<Revision> revisions = RecordSyncMapper.revisions(chunk);

@@ -245,17 +245,26 @@ public final class RecordSync implements AutoCloseable, RecordFollower.Events {
                 updateFreshness();
             }
         } catch (CorruptBytes e) {
-            LOG.atWarn()
-                    .addKeyValue("peer", from.peer())
-                    .addKeyValue("cause", e.getMessage())
-                    .log("Received corrupt records");
-            drop(from, "the peer sent corrupt data", RETRY_DELAY_NANOS);
+            onCorruptFrame(from, e);
         }
+    }
+
+    @Override
+    public void onCorruptFrame(RecordFollower from, CorruptBytes cause) {
+        LOG.atWarn()
+                .addKeyValue("peer", from.peer())
+                .addKeyValue("cause", cause.getMessage())
+                .log("Received corrupt records");
+        drop(from, "the peer sent corrupt data", RETRY_DELAY_NANOS);
     }
 
     private void applyWrites(RecordFollower from, RecordFrame frame) {
         Origin origin = RevisionCodec.decodeOrigin(frame.getOrigin().toByteArray());
         List<Revision> writes = RecordSyncMapper.writes(frame);
+        if (origin.equals(records.replica().self())
+                || !writes.stream().allMatch(write -> write.dot().origin().equals(origin))) {
+            throw new CorruptBytes("The peer sent writes that are not its own.");
+        }
         metrics.received(writes.size());
         switch (records.replica().tail(origin, frame.getPrev(), writes, records.now())) {
             case APPLIED -> {}

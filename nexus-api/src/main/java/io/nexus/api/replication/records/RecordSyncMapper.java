@@ -20,6 +20,9 @@ import java.util.zip.CRC32C;
  * {@link CorruptBytes} on invalid input.
  */
 final class RecordSyncMapper {
+    /** Leaves room for later writes of the record, which count up from its causal length. */
+    private static final int CAUSAL_LENGTH_MAX = 1 << 30;
+
     private RecordSyncMapper() {}
 
     static ByteString bytes(VersionVector vector) {
@@ -56,7 +59,7 @@ final class RecordSyncMapper {
         for (ByteString write : frame.getWritesList()) {
             byte[] bytes = write.toByteArray();
             crc.update(bytes);
-            writes.add(RevisionCodec.decode(bytes));
+            writes.add(checked(RevisionCodec.decode(bytes)));
         }
         requireChecksum((int) crc.getValue() == frame.getCrc32C());
         return writes;
@@ -78,7 +81,16 @@ final class RecordSyncMapper {
         CRC32C crc = new CRC32C();
         crc.update(bytes);
         requireChecksum((int) crc.getValue() == chunk.getCrc32C());
-        return RevisionCodec.decodeAll(bytes);
+        List<Revision> revisions = RevisionCodec.decodeAll(bytes);
+        revisions.forEach(RecordSyncMapper::checked);
+        return revisions;
+    }
+
+    private static Revision checked(Revision revision) {
+        if (revision.length() > CAUSAL_LENGTH_MAX || revision.dot().seq() < 1) {
+            throw new CorruptBytes("A received revision has a causal length or sequence number out of range.");
+        }
+        return revision;
     }
 
     private static void requireChecksum(boolean intact) {

@@ -8,6 +8,7 @@ import io.nexus.api.peer.v1.RepairReply;
 import io.nexus.api.peer.v1.RepairRequest;
 import io.nexus.api.peer.v1.RowName;
 import io.nexus.api.replication.FeedMapper;
+import io.nexus.api.replication.FeedValidator;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.PositionCodec;
@@ -70,7 +71,8 @@ public final class RepairMapper {
      * @throws io.nexus.crdt.CorruptBytes if the checksum does not match
      */
     public static Position position(RepairReply offer) {
-        return PositionCodec.decode(FeedMapper.verifiedBytes(offer.getPosition(), offer.getCrc32C()));
+        return FeedValidator.checked(
+                PositionCodec.decode(FeedMapper.verifiedBytes(offer.getPosition(), offer.getCrc32C())));
     }
 
     public static RangePrint segmentFingerprint(RepairReply offer) {
@@ -92,7 +94,7 @@ public final class RepairMapper {
      * @throws io.nexus.crdt.CorruptBytes if the checksum does not match
      */
     public static List<RowChange> rows(RepairReply reply) {
-        return RowCodec.decode(FeedMapper.verifiedBytes(reply.getRows(), reply.getCrc32C()));
+        return FeedValidator.checked(RowCodec.decode(FeedMapper.verifiedBytes(reply.getRows(), reply.getCrc32C())));
     }
 
     private static RangeExpansion expansion(Expansion expansion) {

@@ -11,7 +11,6 @@ import io.nexus.crdt.Position;
 import io.nexus.crdt.RepairFailure;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.Step;
-import io.nexus.crdt.StepCodec;
 import io.nexus.crdt.StreamReceiver;
 import io.nexus.crdt.Upstream;
 import io.nexus.statemachine.model.Invariant.InvariantBroken;
@@ -90,7 +89,7 @@ final class FollowedStream implements SnapshotTransferSlot.Events, SegmentRepair
     private void applyBatch(String peer, TailBatch batch) {
         try {
             for (var bytes : batch.getStepsList()) {
-                handle(receiver.step(peer, StepCodec.decode(bytes.toByteArray())));
+                handle(receiver.step(peer, FeedMapper.changeSet(stream, bytes)));
             }
         } catch (CorruptBytes e) {
             reporter.corruptChangeSet(peer, e);

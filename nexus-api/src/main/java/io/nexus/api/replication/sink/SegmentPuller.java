@@ -134,6 +134,10 @@ public final class SegmentPuller implements SegmentSource {
         boolean rowsMatch = FeedMapper.requesterHasRows(request, peerPosition);
         Position localPosition = store.position();
         if (rowsMatch && localPosition != null && localPosition.index() < peerPosition.index()) {
+            if (peerPosition.term() < localPosition.term()
+                    || peerPosition.clockMillis() < localPosition.clockMillis()) {
+                throw new CorruptBytes("The position " + peerPosition + " cannot follow " + localPosition + ".");
+            }
             store.advance(peerPosition.term(), peerPosition.index(), peerPosition.clockMillis());
         }
         return rowsMatch;

@@ -166,8 +166,11 @@ final class SegmentRepair implements Runnable {
     /** Fetches the fork table of the peer's replica. */
     private Branches branches() throws IOException, InterruptedException {
         Next.Fetch row = new Next.Fetch(List.of(RowKeys.branches()));
-        byte[] value =
-                RepairMapper.rows(exchange(RepairMapper.request(row))).get(0).value();
+        List<RowChange> rows = RepairMapper.rows(exchange(RepairMapper.request(row)));
+        if (rows.size() != 1 || !RowKeys.isBranches(rows.get(0).key())) {
+            throw new CorruptBytes("The repair source did not send the requested fork table.");
+        }
+        byte[] value = rows.get(0).value();
         return value == null ? Branches.NONE : BranchesRow.decode(value);
     }
 

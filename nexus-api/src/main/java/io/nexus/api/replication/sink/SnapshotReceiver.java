@@ -9,6 +9,7 @@ import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.storage.SegmentStore;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -63,18 +64,10 @@ final class SnapshotReceiver implements AutoCloseable {
         return call;
     }
 
-    /**
-     * Writes the rows of a chunk into a new store generation.
-     *
-     * @throws IllegalArgumentException if a row is a deletion, which no valid snapshot contains
-     */
+    /** Writes the rows of a chunk, which {@code FeedMapper} has checked, into a new store generation. */
     static void putRows(SegmentStore.Install install, List<RowChange> rows) {
         for (RowChange row : rows) {
-            byte[] value = row.value();
-            if (value == null) {
-                throw new IllegalArgumentException("The segment snapshot contains a deleted row.");
-            }
-            install.put(row.key(), value);
+            install.put(row.key(), Objects.requireNonNull(row.value()));
         }
     }
 

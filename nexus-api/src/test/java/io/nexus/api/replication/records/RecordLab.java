@@ -1,5 +1,6 @@
 package io.nexus.api.replication.records;
 
+import io.grpc.BindableService;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
@@ -58,6 +59,17 @@ final class RecordLab {
         Node node = new Node(id(number));
         nodes.put(node.id, node);
         return node;
+    }
+
+    /** Adds a node whose calls go to another service, which the caller must shut down. */
+    Server impostor(int number, BindableService service) throws IOException, InterruptedException {
+        Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .addService(service)
+                .build()
+                .start();
+        start(number).stop();
+        ports.put(id(number), server.getPort());
+        return server;
     }
 
     Path disk(String id) {
