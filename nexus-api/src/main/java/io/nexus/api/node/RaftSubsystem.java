@@ -162,7 +162,6 @@ public final class RaftSubsystem implements AutoCloseable {
         voteGuard = new VoteGuard(new RaftGroupDirectory(setup.directory(), setup.clusterId()), groups::hosted);
         links = new ForwardLinks(dependencies.peers, clusterId, forwarder, tuning.forwarding(), metrics);
         pauseGuard = new PauseGuard(PauseGuard.Limits.DEFAULT, metrics);
-        forwardEndpoint = new ForwardEndpoint(clusterId, batchers, forwarder, pauseGuard, metrics);
         LeaderCommandRouter.Routes routes = new LeaderCommandRouter.Routes(
                 setup.nodeId(),
                 groups,
@@ -175,6 +174,7 @@ public final class RaftSubsystem implements AutoCloseable {
                 nodeId -> name(dependencies.peers, nodeId), segment -> onlyNode(dependencies.topology, segment));
         router = new LeaderCommandRouter(routes, problems, metrics, tuning.routing(), dependencies.random);
         router.clusterLevel(this::featureLevel);
+        forwardEndpoint = new ForwardEndpoint(clusterId, batchers, router, forwarder, pauseGuard, metrics);
         metrics.registerDedupWindows(groups::hosted, dependencies.timestamps);
         balancer = new LeaderBalancer(
                 groups, dependencies.topology, dependencies.alive, dependencies.mayLead, tuning.leadership(), metrics);

@@ -63,14 +63,21 @@ final class PoolState {
      * <p>This visits every taken unit, which takes about a second for a full /8.
      *
      * @param next a revision of the same instance, in which the units have the same indexes
+     * @throws IllegalArgumentException if the revision is invalid or lacks a taken unit; nothing has changed then
      */
     void update(PoolEntry next) {
-        plan = AddressPlan.of(next.spec()); // an invalid pool throws before any change
+        AddressPlan nextPlan = AddressPlan.of(next.spec());
+        List<RoaringBitmap> takenUnits = List.of(allocatedUnits, holds.units(), reserved);
+        if (takenUnits.stream()
+                .anyMatch(taken -> !taken.isEmpty() && (taken.last() & UNSIGNED) >= nextPlan.unitCount())) {
+            throw new IllegalArgumentException("The revision leaves out addresses that are in use");
+        }
+        plan = nextPlan;
         entry = next;
         units = UnitBitmap.of(plan);
         holds.withhold(plan);
         cursor = cursor < plan.unitCount() ? cursor : 0;
-        for (RoaringBitmap taken : List.of(allocatedUnits, holds.units(), reserved)) {
+        for (RoaringBitmap taken : takenUnits) {
             taken.forEach((int unit) -> occupy(unit & UNSIGNED));
         }
     }

@@ -27,7 +27,6 @@ import io.nexus.statemachine.rows.UnitRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -141,8 +140,11 @@ final class RestoreHandler {
     }
 
     private @Nullable Conflict restore(PoolState pool, RowChange row, boolean exact, boolean write) {
+        byte[] value = row.value();
+        if (value == null) {
+            return new Conflict(Why.UNUSABLE, "");
+        }
         try {
-            byte[] value = Objects.requireNonNull(row.value(), "a backup row has no value");
             long unit = RowKeys.unit(row.key());
             if (RowKeys.instance(row.key()) != pool.instance() || !pool.isInside(unit)) {
                 return new Conflict(Why.UNUSABLE, "");

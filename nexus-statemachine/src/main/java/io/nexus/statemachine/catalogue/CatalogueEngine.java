@@ -322,8 +322,12 @@ public final class CatalogueEngine implements Engine {
         }
         store(SingleReplicaPlacement.addMissingSegments(clusterState, command.pools()), pending);
         updater.removeSuperseded(command.pools(), pending);
+        // Revisions come first, as added pools may use addresses that a shrink freed.
         updater.applyMissedRevisions(
-                command.pools(), pending); // first, as added pools may use addresses that a shrink freed
+                command.pools().stream()
+                        .filter(entry -> clusterState.has(entry.segment()))
+                        .toList(),
+                pending);
         for (PoolEntry entry : command.pools()) {
             boolean canAdd = clusterState.has(entry.segment())
                     && pools.byInstance(entry.instance()) == null

@@ -203,7 +203,8 @@ public final class RowKeys {
     /** Returns the unit, 0 to 2^32-1, in an ALLOCATION, HISTORY, RESERVATION or PAST_RESERVATION key. */
     public static long unit(byte[] key) {
         byte kind = kind(key);
-        if (!isAllocation(key) && kind != HISTORY && kind != RESERVATION && kind != PAST_RESERVATION) {
+        boolean hasUnit = isAllocation(key) || kind == HISTORY || kind == RESERVATION || kind == PAST_RESERVATION;
+        if (!hasUnit || key.length < LONG_KEY_BYTES) {
             throw new IllegalArgumentException("not the key of an allocation");
         }
         return getInt(key, INSTANCE_KEY_BYTES) & UNIT_MAX;

@@ -23,6 +23,7 @@ public final class ForwardEndpoint extends ForwardServiceGrpc.ForwardServiceImpl
 
     private final String clusterId;
     private final SegmentBatchers batchers;
+    private final LeaderCommandRouter router;
     private final Executor worker;
     private final ConsensusMetrics metrics;
     private final PauseGuard pauseGuard;
@@ -30,16 +31,19 @@ public final class ForwardEndpoint extends ForwardServiceGrpc.ForwardServiceImpl
     /**
      * Creates the endpoint.
      *
+     * @param router decides which commands may enter a log
      * @param worker writes the responses; must run one task at a time
      */
     public ForwardEndpoint(
             String clusterId,
             SegmentBatchers batchers,
+            LeaderCommandRouter router,
             Executor worker,
             PauseGuard pauseGuard,
             ConsensusMetrics metrics) {
         this.clusterId = clusterId;
         this.batchers = batchers;
+        this.router = router;
         this.worker = worker;
         this.pauseGuard = pauseGuard;
         this.metrics = metrics;
@@ -76,7 +80,8 @@ public final class ForwardEndpoint extends ForwardServiceGrpc.ForwardServiceImpl
                 frame.getCommandsList()
                         .forEach(command -> ForwardedAttempt.refuse(command, SubmitFailure.NOT_READY, replies));
             } else {
-                frame.getCommandsList().forEach(command -> ForwardedAttempt.offer(command, now, batchers, replies));
+                frame.getCommandsList()
+                        .forEach(command -> ForwardedAttempt.offer(command, now, batchers, router, replies));
             }
             replies.requestMore();
         }

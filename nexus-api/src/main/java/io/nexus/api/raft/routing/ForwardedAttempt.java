@@ -1,6 +1,7 @@
 package io.nexus.api.raft.routing;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.nexus.api.error.Problem;
 import io.nexus.api.peer.v1.ForwardedCommand;
 import io.nexus.api.peer.v1.ForwardedOutcome;
 import io.nexus.api.raft.CommandResult;
@@ -35,7 +36,12 @@ final class ForwardedAttempt implements CommandAttempt.Callback {
         new ForwardedAttempt(command.getId(), replies).refuse(SubmitRefusal.of(failure));
     }
 
-    static void offer(ForwardedCommand command, long nowNanos, SegmentBatchers batchers, ForwardReplyWriter replies) {
+    static void offer(
+            ForwardedCommand command,
+            long nowNanos,
+            SegmentBatchers batchers,
+            LeaderCommandRouter router,
+            ForwardReplyWriter replies) {
         ForwardedAttempt callback = new ForwardedAttempt(command.getId(), replies);
         SegmentBatcher batcher = batchers.get(command.getSegment());
         if (batcher == null) {
@@ -54,6 +60,16 @@ final class ForwardedAttempt implements CommandAttempt.Callback {
                     .setCause(malformed)
                     .log("Failed to decode a forwarded command");
             callback.refuse(SubmitRefusal.of(SubmitFailure.CLOSED));
+            return;
+        }
+        Problem inadmissible = router.admissionProblem(attempt.envelope().command(), attempt.encoded().length);
+        if (inadmissible != null) {
+            LOG.atWarn()
+                    .addKeyValue("segment", command.getSegment())
+                    .addKeyValue("reason", inadmissible.reason())
+                    .log("Refused a forwarded command");
+            // The sender retries, which succeeds if it only learned of a new feature level before this node.
+            callback.refuse(SubmitRefusal.of(SubmitFailure.NOT_READY));
             return;
         }
         batcher.offer(attempt);

@@ -14,6 +14,7 @@ import io.nexus.api.raft.batch.SegmentBatchers;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
 import io.nexus.statemachine.codec.CommandCodec;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.CommandLimits;
 import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Reason;
@@ -116,13 +117,10 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
 
     @Override
     public CompletableFuture<CommandResult> submit(int segment, long commandId, Command command, long deadlineNanos) {
-        // An older replica would exit on such an entry, and again on each replay.
-        if (command.requiredFeatureLevel() > featureLevel()) {
-            return refuse(Problem.upgradeRequired("This request", command.requiredFeatureLevel(), featureLevel()));
-        }
         byte[] encoded = CommandCodec.encode(command);
-        if (encoded.length > limits.maxCommandBytes) {
-            return refuse(problems.tooLarge(encoded.length, limits.maxCommandBytes));
+        Problem inadmissible = admissionProblem(command, encoded.length);
+        if (inadmissible != null) {
+            return refuse(inadmissible);
         }
         long now = System.nanoTime();
         if (stopping) {
@@ -145,6 +143,22 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
         pending.add(routed);
         route(routed);
         return routed.future();
+    }
+
+    /**
+     * Returns the reason why the command must stay out of every log, or null. A replica that cannot apply an entry
+     * stops, and stops again on each replay. Thread-safe.
+     */
+    @Nullable
+    Problem admissionProblem(Command command, int encodedBytes) {
+        if (command.requiredFeatureLevel() > featureLevel()) {
+            return Problem.upgradeRequired("This request", command.requiredFeatureLevel(), featureLevel());
+        }
+        if (encodedBytes > limits.maxCommandBytes) {
+            return problems.tooLarge(encodedBytes, limits.maxCommandBytes);
+        }
+        String field = CommandLimits.fieldOutOfRange(command);
+        return field == null ? null : Problem.field(field, "is out of range");
     }
 
     private long responseDeadline(int segment, long deadlineNanos, long now) {

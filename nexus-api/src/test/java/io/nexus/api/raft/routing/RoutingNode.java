@@ -81,7 +81,7 @@ final class RoutingNode implements AutoCloseable, RaftGroupView, Peers {
                 ROUTING,
                 new Random(1));
         server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
-                .addService(new ForwardEndpoint(clusterId, batchers, forwarder, pauses, metrics))
+                .addService(new ForwardEndpoint(clusterId, batchers, router, forwarder, pauses, metrics))
                 .build();
     }
 
