@@ -44,21 +44,30 @@ final class ConfigFile {
 
     /** Returns the values that the file sets, without those that have an error. */
     Map<ConfigKey, Object> read() {
+        compose().filter(node -> !isNull(node)).ifPresent(this::readSections);
+        return values;
+    }
+
+    /** Returns the document, or nothing if the text is empty or is not YAML. */
+    private Optional<Node> compose() {
         LoadSettings settings = LoadSettings.builder()
                 .setLabel(file)
                 .setUseMarks(true)
                 .setAllowNonScalarKeys(true)
                 .build();
         try {
-            Optional<Node> root = new Compose(settings).composeString(text);
-            root.filter(node -> !isNull(node)).ifPresent(this::readSections);
+            return new Compose(settings).composeString(text);
         } catch (MarkedYamlEngineException e) {
             String problem = e.getProblem() == null ? e.getContext() : e.getProblem();
             errors.add(position(e.getProblemMark().or(e::getContextMark)) + " not valid YAML: " + problem);
         } catch (YamlEngineException e) {
             errors.add(file + ": not valid YAML: " + e.getMessage());
+        } catch (NumberFormatException e) {
+            errors.add(file + ": not valid YAML: a number in an escape or a directive is incomplete or too large");
+        } catch (StackOverflowError e) { // the parser is recursive and has no limit on the depth
+            errors.add(file + ": not valid YAML: lists or sections are nested too deeply");
         }
-        return values;
+        return Optional.empty();
     }
 
     private void readSections(Node root) {

@@ -47,7 +47,7 @@ final class ProfileParser {
             return new Compose(LoadSettings.builder().setUseMarks(true).build()).composeString(text);
         } catch (MarkedYamlEngineException e) {
             throw error(e.getProblemMark(), "not valid YAML: " + e.getProblem());
-        } catch (YamlEngineException | StackOverflowError e) {
+        } catch (YamlEngineException | NumberFormatException | StackOverflowError e) {
             throw error(Optional.empty(), "not valid YAML");
         }
     }
