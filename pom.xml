@@ -55,6 +55,8 @@
     <json-schema-validator.version>1.5.9</json-schema-validator.version>
     <!-- microbenchmarks, profile jmh only; GPL 2 with Classpath Exception, never shipped -->
     <jmh.version>1.37</jmh.version>
+    <!-- fuzz tests, profile fuzz only -->
+    <jazzer.version>0.30.0</jazzer.version>
     <exec-plugin.version>3.5.0</exec-plugin.version>
     <!-- build; the newest that run on JDK 17 and Maven 3.8 -->
     <errorprone.version>2.42.0</errorprone.version>
@@ -122,6 +124,7 @@
       <dependency><groupId>io.swagger.parser.v3</groupId><artifactId>swagger-parser-v3</artifactId><version>${swagger-parser.version}</version></dependency>
       <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><version>${json-schema-validator.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
+      <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><version>${jazzer.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -156,6 +156,57 @@
         </plugins>
       </build>
     </profile>
+    <!-- Fuzz tests, in src/fuzz: mvn -q -Pfuzz -DskipTests verify [-Dfuzz.seconds=60] [-Dfuzz.targets='Address|Pem'] -->
+    <profile>
+      <id>fuzz</id>
+      <properties>
+        <fuzz.seconds>60</fuzz.seconds>
+        <fuzz.targets>Fuzzer</fuzz.targets>
+      </properties>
+      <dependencies>
+        <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.nexus</groupId><artifactId>nexus-statemachine</artifactId><type>test-jar</type><scope>test</scope></dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <!-- Both roots, so that CI checks the benchmarks and the fuzz tests in one build. -->
+                  <compileSourceRoots>
+                    <root>${project.basedir}/${test.sources}</root>
+                    <root>${project.basedir}/src/fuzz/java</root>
+                  </compileSourceRoots>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>fuzz</id>
+                <phase>integration-test</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration>
+                  <executable>${project.basedir}/src/fuzz/run</executable>
+                  <classpathScope>test</classpathScope>
+                  <arguments>
+                    <classpath/>
+                    <argument>${fuzz.seconds}</argument>
+                    <argument>${fuzz.targets}</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Real processes under faults: mvn -Psystem verify -->
     <profile>
       <id>system</id>
