@@ -49,7 +49,11 @@ public record RecoveryRow(int incarnation, boolean settled, long adopted, long q
         if (version != VERSION) {
             throw in.malformed("recovery row has unknown version " + version);
         }
-        RecoveryRow row = new RecoveryRow((int) in.u32(), in.bool(), in.vint(), in.vint(), in.vint());
+        long incarnation = in.u32();
+        if (incarnation > Integer.MAX_VALUE) {
+            throw in.malformed("recovery row has incarnation " + incarnation + ", which is out of range");
+        }
+        RecoveryRow row = new RecoveryRow((int) incarnation, in.bool(), in.vint(), in.vint(), in.vint());
         in.end();
         return row;
     }
