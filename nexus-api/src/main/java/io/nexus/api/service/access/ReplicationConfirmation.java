@@ -39,8 +39,8 @@ public final class ReplicationConfirmation {
     }
 
     /**
-     * Returns the names of the nodes that have not confirmed the write. It does not wait for a node that is missing
-     * heartbeats, and leaves half of the caller's remaining time for the response.
+     * Returns the names of the nodes that have not confirmed the write. It does not wait for a node that is down,
+     * and leaves half of the caller's remaining time for the response.
      */
     public CompletableFuture<List<String>> unconfirmedNodes(Token write, long deadlineNanos) {
         long now = System.nanoTime();
@@ -53,7 +53,7 @@ public final class ReplicationConfirmation {
                 .filter(node -> !hasApplied(node.nodeId(), write))
                 .toList();
         boolean mayConfirm =
-                behind.stream().anyMatch(node -> cluster.liveness(node.nodeId()).state() == ClusterView.State.UP);
+                behind.stream().anyMatch(node -> cluster.liveness(node.nodeId()).state() != ClusterView.State.DOWN);
         return mayConfirm && System.nanoTime() - untilNanos < 0
                 ? CompletableFuture.runAsync(() -> {}, NEXT_POLL).thenCompose(elapsed -> poll(write, untilNanos))
                 : CompletableFuture.completedFuture(

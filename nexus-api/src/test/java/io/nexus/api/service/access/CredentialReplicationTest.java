@@ -1,0 +1,119 @@
+package io.nexus.api.service.access;
+
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.cluster.PeerReport;
+import io.nexus.api.local.LocalCluster;
+import io.nexus.crdt.Token;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.CredentialCommand.AdminGuard;
+import io.nexus.statemachine.command.CredentialCommand.CreateCredential;
+import io.nexus.statemachine.command.CredentialCommand.RevokeCredential;
+import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.Credential;
+import io.nexus.statemachine.model.Expiry;
+import io.nexus.statemachine.model.NodeEntry;
+import io.nexus.statemachine.model.Role;
+import io.nexus.statemachine.rows.NexusIndexRule;
+import io.nexus.statemachine.storage.InMemoryNodeStore;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Covers how a change reaches a node's {@link CredentialDirectory}, and how {@link ReplicationConfirmation} sees it. */
+final class CredentialReplicationTest {
+    private final LocalCluster cluster = new LocalCluster();
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    @Test
+    void directory_loadsFromTheStore_followsChangeSets_andReloadsAfterASnapshot() {
+        assertThat(new CredentialDirectory(new InMemoryNodeStore(new NexusIndexRule())).isLoaded())
+                .isFalse();
+        create("a");
+        CredentialDirectory directory = new CredentialDirectory(cluster.store);
+        assertThat(directory.isLoaded()).isTrue();
+        assertThat(directory.credentials()).extracting(Credential::name).containsExactly("a");
+
+        create("b");
+        directory.onInstalled(META_SEGMENT);
+        List<Credential> installed = directory.credentials();
+        assertThat(installed).extracting(Credential::name).containsExactly("a", "b");
+
+        cluster.router.steps(directory);
+        submit(new Command.IssueToken("unrelated", cluster.clockMillis.get() + 1_000));
+        assertThat(directory.credentials()).isSameAs(installed);
+        submit(new RevokeCredential("a", new AdminGuard(false, List.of())));
+        assertThat(directory.credentials()).extracting(Credential::isRevoked).containsExactly(true, false);
+    }
+
+    @Test
+    void confirmation_waitsForALaggingNode_andNamesOneThatIsDown() {
+        Token write = create("a");
+        AtomicInteger polls = new AtomicInteger();
+        ReplicationConfirmation confirmation = new ReplicationConfirmation(new ThreeNodes(), cluster.store, nodeId -> {
+            boolean hasApplied = nodeId.equals("lagging") && polls.incrementAndGet() > 1;
+            PeerReport.Replica replica =
+                    new PeerReport.Replica(write.incarnation(), write.seq() - (hasApplied ? 0 : 1), true, null, 1);
+            return new PeerReport(nodeId, 0, Set.of(), Map.of(), Map.of(META_SEGMENT, replica));
+        });
+        assertThat(confirmation.unconfirmedNodes(write, LocalCluster.deadline()).join())
+                .containsExactly("down");
+    }
+
+    @Test
+    void confirmation_endsBeforeTheCallersDeadline() {
+        ReplicationConfirmation confirmation =
+                new ReplicationConfirmation(new ThreeNodes(), cluster.store, nodeId -> null);
+        assertThat(confirmation.unconfirmedNodes(create("a"), System.nanoTime()))
+                .isCompletedWithValue(List.of("lagging", "down"));
+    }
+
+    private Token create(String name) {
+        Credential credential = new Credential(
+                name, Credential.Kind.CERTIFICATE, List.of(name), Role.BNG, Credential.Limits.NONE, 0, 0, 0, 0);
+        return submit(new CreateCredential(credential, Expiry.NEVER));
+    }
+
+    private Token submit(Command command) {
+        return cluster.router
+                .submit(META_SEGMENT, 1, command, LocalCluster.deadline())
+                .join()
+                .token();
+    }
+
+    private static final class ThreeNodes implements ClusterView {
+        @Override
+        public String selfId() {
+            return LocalCluster.NODE;
+        }
+
+        @Override
+        public ClusterPlan plan() {
+            ClusterPlan alone = LocalCluster.plan();
+            return alone.next(List.of(alone.nodes().get(0), node("lagging"), node("down")), alone.seats());
+        }
+
+        private static NodeEntry node(String name) {
+            return new NodeEntry(name, name, name + ":2", name + ":3", name + ":0", name + ":1");
+        }
+
+        @Override
+        public Liveness liveness(String nodeId) {
+            return new Liveness(nodeId.equals("down") ? State.DOWN : State.SUSPECT, 0);
+        }
+
+        @Override
+        public long stalenessMillis(int segment) {
+            return 0;
+        }
+    }
+}
