@@ -57,6 +57,13 @@ final class RetryCasesTest {
     }
 
     @Test
+    void credentialChange_needsLevel1() {
+        nexus.cluster.router.featureLevel(FeatureLevel.BASE);
+        String create = "name: 'k' role: 'bng' kind: 'certificate' common_name: 'k'";
+        assertThat(nexus.call("CreateCredential", create).reason()).isEqualTo("UPGRADE_REQUIRED");
+    }
+
+    @Test
     void confirmRetriedThroughAGroup_doesNotMoveTheSubscriberBack() {
         groupWithAFullHome();
         nexus.succeed("Offer", S_IN_G + "gateway_id: 'bng-1'");

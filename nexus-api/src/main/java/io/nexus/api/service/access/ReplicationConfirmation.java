@@ -2,7 +2,6 @@ package io.nexus.api.service.access;
 
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.PeerReport;
-import io.nexus.api.common.concurrent.Futures;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.NodeEntry;
@@ -40,11 +39,11 @@ public final class ReplicationConfirmation {
 
     /**
      * Returns the names of the nodes that have not confirmed the write. It does not wait for a node that is down,
-     * and leaves half of the caller's remaining time for the response.
+     * and leaves a quarter of the caller's remaining time for the response.
      */
     public CompletableFuture<List<String>> unconfirmedNodes(Token write, long deadlineNanos) {
         long now = System.nanoTime();
-        return poll(write, now + Math.min(TIMEOUT_NANOS, Futures.partialDeadline(deadlineNanos, 2) - now));
+        return poll(write, now + Math.min(TIMEOUT_NANOS, (deadlineNanos - now) / 4 * 3));
     }
 
     private CompletableFuture<List<String>> poll(Token write, long untilNanos) {
