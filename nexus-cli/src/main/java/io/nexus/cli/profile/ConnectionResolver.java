@@ -66,14 +66,23 @@ public final class ConnectionResolver {
                 security + (sources.isEmpty() ? "" : " (from " + String.join(" and ", sources) + ")"));
     }
 
+    /** Returns true if a command without options would read a profile, which may name another cluster. */
+    public static boolean hasProfile(Map<String, String> environment) {
+        return !environment.getOrDefault(PROFILE_ENV, "").isBlank() || Files.exists(defaultProfile(environment));
+    }
+
+    private static Path defaultProfile(Map<String, String> environment) {
+        String home = environment.getOrDefault("HOME", "");
+        return Path.of(home.isEmpty() ? System.getProperty("user.home") : home, ".config", "nexus", Profile.FILE_NAME);
+    }
+
     private void loadProfile(List<String> named) {
         String variable = variable(PROFILE_ENV);
         Path chosen = options.profile != null || variable.isEmpty() ? options.profile : Path.of(variable);
         if (chosen != null) {
             profileFile = Files.isDirectory(chosen) ? chosen.resolve(Profile.FILE_NAME) : chosen;
         } else {
-            String home = variable("HOME").isEmpty() ? System.getProperty("user.home") : variable("HOME");
-            profileFile = Path.of(home, ".config", "nexus", Profile.FILE_NAME);
+            profileFile = defaultProfile(environment);
             if (!Files.exists(profileFile)) {
                 return;
             }

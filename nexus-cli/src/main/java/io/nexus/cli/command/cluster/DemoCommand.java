@@ -8,6 +8,7 @@ import io.nexus.cli.local.DataDirectories;
 import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.output.Colors;
+import io.nexus.cli.profile.ConnectionResolver;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -137,11 +138,13 @@ public final class DemoCommand implements Callable<Integer> {
 
     private void printNextSteps(LocalCluster cluster, PrintWriter out) {
         NodeProcess first = cluster.nodes().get(0);
+        String options = server(first.grpcAddress())
+                + (ConnectionResolver.hasProfile(System.getenv()) ? " --profile /dev/null" : "");
         out.println();
         out.println("The cluster is still running. Try these:");
         hint(out, "http://" + first.httpAddress() + "/", "status page, in a browser");
-        hint(out, "scripts/nexus status" + server(first.grpcAddress()), "nodes and segments");
-        hint(out, "scripts/nexus pool list" + server(first.grpcAddress()), "pools and their utilization");
+        hint(out, "scripts/nexus status" + options, "nodes and segments");
+        hint(out, "scripts/nexus pool list" + options, "pools and their utilization");
         hint(out, "curl http://" + first.httpAddress() + "/cluster/status", "cluster status over HTTP");
         hint(out, "curl http://" + first.httpAddress() + "/metrics", "Prometheus metrics");
         for (NodeProcess node : cluster.nodes()) {
