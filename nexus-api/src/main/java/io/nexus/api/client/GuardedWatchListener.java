@@ -41,4 +41,9 @@ record GuardedWatchListener(WatchListener listener, Runnable onProgress) impleme
     public void interrupted(String reason) {
         BlockingNexus.runCallback(() -> listener.interrupted(reason));
     }
+
+    @Override
+    public void permissionDenied() {
+        BlockingNexus.runCallback(listener::permissionDenied);
+    }
 }

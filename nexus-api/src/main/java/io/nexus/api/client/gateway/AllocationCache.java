@@ -281,6 +281,11 @@ final class AllocationCache implements WatchListener {
         connected = false;
     }
 
+    @Override
+    public void permissionDenied() {
+        groups.onPermissionDenied();
+    }
+
     /* --------------- Entries and indexes --------------- */
 
     /**

@@ -29,6 +29,8 @@ final class PoolGroups {
     private final Map<String, Group> byId = new HashMap<>();
     private final Set<String> seenInSnapshot = new HashSet<>();
     private final Set<String> discoveredPools = new LinkedHashSet<>();
+    private boolean hadSnapshot;
+    private boolean watchesWholeScope;
     private volatile WatchRequest filter = ALL_POOLS_FILTER;
 
     /**
@@ -66,6 +68,7 @@ final class PoolGroups {
     }
 
     synchronized void snapshotEnds() {
+        hadSnapshot = true;
         byId.keySet().retainAll(seenInSnapshot);
         updateFilter();
     }
@@ -81,6 +84,15 @@ final class PoolGroups {
         updateFilter();
     }
 
+    /**
+     * Handles a refused watch. If the credential has worked before, a watched pool has left its scope. The gateway then
+     * watches all pools, which the node restricts to the scope, so that the remaining pools stay current.
+     */
+    synchronized void onPermissionDenied() {
+        watchesWholeScope = hadSnapshot || !discoveredPools.isEmpty();
+        updateFilter();
+    }
+
     private void updateFilter() {
         Set<String> pools = new LinkedHashSet<>();
         for (String id : configured) {
@@ -91,7 +103,7 @@ final class PoolGroups {
             }
         }
         pools.addAll(discoveredPools);
-        WatchRequest updated = configured.isEmpty() || pools.size() > MAX_WATCHED_POOLS
+        WatchRequest updated = configured.isEmpty() || watchesWholeScope || pools.size() > MAX_WATCHED_POOLS
                 ? ALL_POOLS_FILTER
                 : WatchRequest.newBuilder()
                         .addAllPools(pools)

@@ -136,7 +136,13 @@ public final class WatchFeed implements AutoCloseable {
                 retryAfter == null ? ACCESS_DENIED_DELAY_NANOS : Math.max(retryAfter.toNanos(), caller.backoffNanos(1));
         endStream(stream, refusal.message(), () -> {
             listener.interrupted(refusal.message());
-            caller.schedule(this::connect, ThreadLocalRandom.current().nextLong(nanos, 2 * nanos));
+            if (refusal.reason().equals("PERMISSION_DENIED")) {
+                listener.permissionDenied();
+            }
+            boolean filterChanged = !stream.streamFilter.equals(filter.get());
+            caller.schedule(
+                    this::connect,
+                    filterChanged ? 0 : ThreadLocalRandom.current().nextLong(nanos, 2 * nanos));
         });
     }
 

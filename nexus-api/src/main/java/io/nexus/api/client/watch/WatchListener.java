@@ -46,4 +46,10 @@ public interface WatchListener {
      * @param reason a description for people
      */
     void interrupted(String reason);
+
+    /**
+     * Follows {@link #interrupted} if the node refused the watch with PERMISSION_DENIED, for example because a watched
+     * pool has left the credential's scope. If this call changes the watch's filter, the watch restarts at once.
+     */
+    default void permissionDenied() {}
 }
