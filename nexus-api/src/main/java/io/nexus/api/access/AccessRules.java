@@ -47,7 +47,7 @@ public final class AccessRules {
         // Status of the cluster
         add(
                 rules,
-                needs(MONITOR),
+                needs(MONITOR).scoped(),
                 "nexus.v1.ClusterService/Status",
                 "nexus.v1.ClusterService/GetHashring",
                 "nexus.v1.UpgradeService/GetUpgradeStatus",
@@ -55,7 +55,8 @@ public final class AccessRules {
                 "GET /hashring",
                 "GET /api/v1/nodes",
                 "GET /api/v1/activity",
-                "GET /metrics");
+                "GET /api/v1/whoami");
+        add(rules, needs(MONITOR), "GET /metrics");
 
         // Pools and pool groups
         add(
@@ -166,7 +167,7 @@ public final class AccessRules {
         // Watches and the key space
         add(
                 rules,
-                needs(READ),
+                needs(READ).scoped(),
                 "nexus.v1.WatchService/Watch",
                 "nexus.v1.KeyspaceService/Get",
                 "nexus.v1.KeyspaceService/List",
@@ -176,31 +177,30 @@ public final class AccessRules {
         // Records
         add(
                 rules,
-                needs(READ),
+                needs(READ).scoped(),
                 "nexus.v1.RecordService/GetSubscriber",
                 "nexus.v1.RecordService/ListSubscribers",
                 "nexus.v1.RecordService/GetSession",
                 "nexus.v1.RecordService/ListSessions",
                 "nexus.v1.RecordService/GetDevice",
                 "nexus.v1.RecordService/ListDevices",
-                "nexus.v1.RecordService/ListConflicts",
                 "GET /api/v1/subscribers",
                 "GET /api/v1/subscribers/{id}",
                 "GET /api/v1/sessions",
                 "GET /api/v1/subscribers/{id}/session",
                 "GET /api/v1/devices",
-                "GET /api/v1/devices/{id}",
-                "GET /api/v1/conflicts");
+                "GET /api/v1/devices/{id}");
+        add(rules, needs(READ), "nexus.v1.RecordService/ListConflicts", "GET /api/v1/conflicts");
         add(
                 rules,
-                needs(ALLOCATE),
+                needs(ALLOCATE).scoped(),
                 "nexus.v1.RecordService/PutSession",
                 "nexus.v1.RecordService/DeleteSession",
                 "PUT /api/v1/subscribers/{id}/session",
                 "DELETE /api/v1/subscribers/{id}/session");
         add(
                 rules,
-                needs(PROVISION).andAudited(),
+                needs(PROVISION).scoped().andAudited(),
                 "nexus.v1.RecordService/PutSubscriber",
                 "nexus.v1.RecordService/DeleteSubscriber",
                 "nexus.v1.RecordService/PutDevice",

@@ -92,7 +92,7 @@ final class SegmentScan implements Scan {
         if (selectors.stream().anyMatch(selector -> selector.subtree() != null)) {
             CatalogueSubtrees.KINDS.forEach(kind -> ranges.add(all(CatalogueKeys.prefix(kind))));
         }
-        if (selectors.stream().anyMatch(SegmentScan::matchesAllAllocations)) {
+        if (filter.scope().isUnlimited() && selectors.stream().anyMatch(SegmentScan::matchesAllAllocations)) {
             ranges.add(all(RowKeys.allOf(RowKeys.ALLOCATION)));
             return;
         }
@@ -101,7 +101,9 @@ final class SegmentScan implements Scan {
             if (selector.allocations() && selector.subscriber() != null) {
                 addSubscriberKeys(rows, selector.subscriber(), prefixes);
             } else if (selector.allocations()) {
-                pools.values().forEach(pool -> addPoolKeys(selector, pool, prefixes));
+                pools.values().stream()
+                        .filter(filter.scope()::allowsPool)
+                        .forEach(pool -> addPoolKeys(selector, pool, prefixes));
             }
         }
         prefixes.stream()
@@ -196,7 +198,7 @@ final class SegmentScan implements Scan {
             row = WatchHub.allocation(pool, key, value);
         }
         if (row != null && filter.matches(row)) {
-            found.add(row);
+            found.add(filter.scope().redact(row));
         }
     }
 

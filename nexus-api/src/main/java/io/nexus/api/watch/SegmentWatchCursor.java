@@ -112,7 +112,7 @@ final class SegmentWatchCursor implements WatchCursor {
         for (WatchChange change : hub.decode(slot)) {
             WatchChange seen = change.seenBy(filter);
             if (seen != null) {
-                changes.add(seen);
+                changes.add(filter.scope().redact(seen));
             }
         }
     }

@@ -2,6 +2,7 @@ package io.nexus.api.watch;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.watch.keyspace.CatalogueSubtrees;
 import io.nexus.api.watch.keyspace.KeyPath;
 import io.nexus.statemachine.model.AddressText;
@@ -11,12 +12,13 @@ import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The filter of one watch. A value matches if any of the selectors matches it. */
-record WatchFilter(List<Selector> selectors) {
+/** The filter of one watch. A value matches if it is in the scope and any of the selectors matches it. */
+record WatchFilter(List<Selector> selectors, WatchScope scope) {
     static final int MAX_NAMES = 1_000;
     private static final String PREFIXES = "prefixes";
     /** The subtree with the subscribers' records. */
@@ -55,13 +57,25 @@ record WatchFilter(List<Selector> selectors) {
         for (String prefix : request.prefixes()) {
             selectors.addAll(selectors(KeyPath.parse(PREFIXES, prefix).elements(), prefix, subtrees));
         }
-        return new WatchFilter(selectors.isEmpty() ? List.of(Selector.EVERYTHING) : selectors);
+        return new WatchFilter(selectors.isEmpty() ? List.of(Selector.EVERYTHING) : selectors, WatchScope.ALL);
+    }
+
+    /** Restricts the filter to a caller's scope. Throws PERMISSION_DENIED if it names a pool outside the scope. */
+    WatchFilter within(Scope callerScope) {
+        List<String> pools =
+                selectors.stream().map(Selector::pool).filter(Objects::nonNull).toList();
+        WatchScope restricted = new WatchScope(callerScope, pools);
+        ProblemException refusal = restricted.refusal();
+        if (refusal != null) {
+            throw refusal;
+        }
+        return new WatchFilter(selectors, restricted);
     }
 
     boolean matches(Watched value) {
         for (Selector selector : selectors) {
             if (selector.matches(value)) {
-                return true;
+                return scope.allows(value);
             }
         }
         return false;
@@ -77,10 +91,10 @@ record WatchFilter(List<Selector> selectors) {
 
     /**
      * Returns a hash for resume tokens. It is the same for the same filter on every node, and rarely for another
-     * filter.
+     * filter or other contents of the scope.
      */
     int hash() {
-        return selectors.stream().map(Selector::toString).sorted().toList().hashCode();
+        return selectors.stream().map(Selector::toString).sorted().toList().hashCode() + scope.hash();
     }
 
     private static List<Selector> selectors(List<String> path, String text, Set<String> subtrees) {

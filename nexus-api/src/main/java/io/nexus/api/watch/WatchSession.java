@@ -1,6 +1,7 @@
 package io.nexus.api.watch;
 
 import io.nexus.api.error.Problem;
+import io.nexus.api.error.ProblemException;
 import io.nexus.api.watch.WatchCursor.ResyncRequiredException;
 import io.nexus.api.watch.WatchEvent.Cause;
 import io.nexus.statemachine.model.Reason;
@@ -137,7 +138,7 @@ final class WatchSession {
 
     private static ResyncRequiredException otherFilter() {
         return new ResyncRequiredException(
-                Cause.OTHER_FILTER, "The resume token belongs to a watch with another filter.");
+                Cause.OTHER_FILTER, "The resume token belongs to a watch with another filter or scope.");
     }
 
     private void snapshot() {
@@ -194,6 +195,14 @@ final class WatchSession {
 
     /** Sends or prepares the next event. Returns false if there is nothing to do now. */
     private boolean sendNext() throws ResyncRequiredException {
+        if (filter.scope().refresh()) {
+            ProblemException refusal = filter.scope().refusal();
+            if (refusal == null) {
+                throw new ResyncRequiredException(Cause.OTHER_FILTER, "The scope of this credential has changed.");
+            }
+            end(refusal.problem());
+            return false;
+        }
         if (!positioned && !scanning) {
             positioned = allPositioned();
             if (!positioned) {

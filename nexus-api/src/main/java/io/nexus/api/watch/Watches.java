@@ -4,6 +4,7 @@ import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.metrics.Meters;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.watch.keyspace.ChangeSource;
 import io.nexus.api.watch.keyspace.Subtree;
 import io.nexus.statemachine.model.Reason;
@@ -97,10 +98,15 @@ public final class Watches implements AutoCloseable {
      * Opens a watch. Events are sent on the serving thread, possibly before this method returns.
      *
      * @param transport "grpc" or "http"
-     * @throws ProblemException if a field is invalid, or this node cannot admit the watcher now
+     * @throws ProblemException if a field is invalid, a named pool is outside the scope, or this node cannot admit the watcher now
      */
-    public Watch open(Request request, WatchSink sink, String transport) {
-        Map<Subtree, ChangeSource> changeSources = changeSources(sources.subtrees);
+    public Watch open(Request request, Scope scope, WatchSink sink, String transport) {
+        Map<Subtree, ChangeSource> changeSources = changeSources(
+                scope.isUnlimited()
+                        ? sources.subtrees
+                        : sources.subtrees.stream()
+                                .map(subtree -> subtree.within(scope))
+                                .toList());
         WatchFilter filter = WatchFilter.of(
                 request, changeSources.keySet().stream().map(Subtree::name).collect(Collectors.toSet()));
         WatchToken token = request.resumeToken.isEmpty()
@@ -109,6 +115,7 @@ public final class Watches implements AutoCloseable {
                         .orElseThrow(() -> Problem.field("resume_token", "The value is not a resume token of a watch.")
                                 .exception());
         requireServing();
+        WatchFilter scopedFilter = filter.within(scope); // After requireServing, because the scope needs the catalogue.
         if (total.getAndUpdate(n -> Math.min(n + 1, maxWatchers)) >= maxWatchers) {
             metrics.refused();
             throw Problem.retry(
@@ -120,7 +127,7 @@ public final class Watches implements AutoCloseable {
         }
         counterOf(transport).incrementAndGet();
         WatchSession.Setup setup = new WatchSession.Setup(
-                filter,
+                scopedFilter,
                 request.snapshot,
                 transport,
                 sources.cluster.plan().clusterId().hashCode());

@@ -12,6 +12,14 @@ info:
     name: Apache 2.0
     identifier: Apache-2.0
 
+# The empty entry stands for a network grant, and for a node that does not require authentication.
+security:
+  - bearer: []
+  - apiKey: []
+  - clientCertificate: []
+  - deviceSignature: []
+  - {}
+
 tags:
   - {name: allocations, description: 'Allocate, renew, release and look up addresses.'}
   - {name: pools, description: Address pools and reservations.}
@@ -49,7 +57,10 @@ paths:
             application/x-ndjson: {schema: {type: string}}
             text/csv: {schema: {type: string}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/PoolNotFound'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/WriteLost'}
         '503': {$ref: '#/components/responses/ReadUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -71,6 +82,8 @@ paths:
           description: The address was allocated.
           content: {application/json: {schema: {$ref: '#/components/schemas/AllocationV1'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/PoolNotFound'}
         '409': {$ref: '#/components/responses/AllocationRejected'}
         '410': {$ref: '#/components/responses/RetryExpired'}
@@ -78,6 +91,7 @@ paths:
         '422':
           description: Replaces 409 when the pool rejects a subscriber that holds an address in another pool.
           content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/InternalError'}
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -99,7 +113,10 @@ paths:
           description: The allocation.
           content: {application/json: {schema: {$ref: '#/components/schemas/FoundAllocation'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/Error', description: The allocation does not exist (NO_SUCH_ALLOCATION).}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/WriteLost'}
         '503': {$ref: '#/components/responses/ReadUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -146,7 +163,10 @@ paths:
             application/x-ndjson: {schema: {type: string}}
             text/csv: {schema: {type: string}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/AllocationNotFound'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/WriteLost'}
         '503': {$ref: '#/components/responses/ReadUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -177,9 +197,12 @@ paths:
         '204':
           description: The allocations were released.
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/AllocationNotFound'}
         '409': {$ref: '#/components/responses/AllocationConflict'}
         '410': {$ref: '#/components/responses/RetryExpired'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/InternalError'}
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -200,10 +223,13 @@ paths:
           description: The confirmed allocation.
           content: {application/json: {schema: {$ref: '#/components/schemas/AllocationV1'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/AllocationNotFound'}
         '409': {$ref: '#/components/responses/AllocationConflict'}
         '410': {$ref: '#/components/responses/RetryExpired'}
         '413': {$ref: '#/components/responses/TooLarge'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/InternalError'}
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -223,10 +249,13 @@ paths:
         '204':
           description: The address is withheld for the pool's `decline_seconds`.
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/AllocationNotFound'}
         '409': {$ref: '#/components/responses/AllocationConflict'}
         '410': {$ref: '#/components/responses/RetryExpired'}
         '413': {$ref: '#/components/responses/TooLarge'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/InternalError'}
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -248,10 +277,13 @@ paths:
           description: The renewed allocation.
           content: {application/json: {schema: {$ref: '#/components/schemas/AllocationV1'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/AllocationNotFound'}
         '409': {$ref: '#/components/responses/AllocationConflict'}
         '410': {$ref: '#/components/responses/RetryExpired'}
         '413': {$ref: '#/components/responses/TooLarge'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/InternalError'}
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -287,7 +319,10 @@ paths:
           description: The addresses, their states and any dry-run results.
           content: {application/json: {schema: {$ref: '#/components/schemas/ExplainResponse'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/PoolNotFound'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '503':
           $ref: '#/components/responses/Error'
           description: >-
@@ -314,12 +349,15 @@ paths:
           description: The number of released allocations, in total and per pool.
           content: {application/json: {schema: {$ref: '#/components/schemas/ReleaseGatewayResponse'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/PoolNotFound'}
         '409':
           $ref: '#/components/responses/Error'
           description: The request conflicts with the current state (POOL_SEALED, REQUEST_ID_REUSED).
         '410': {$ref: '#/components/responses/RetryExpired'}
         '413': {$ref: '#/components/responses/TooLarge'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/InternalError'}
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -357,6 +395,9 @@ paths:
             application/json: {schema: {$ref: '#/components/schemas/WhoHad'}}
             text/csv: {schema: {type: string}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/WriteLost'}
         '503': {$ref: '#/components/responses/ReadUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -380,10 +421,13 @@ paths:
           description: The address was offered.
           content: {application/json: {schema: {$ref: '#/components/schemas/AllocationV1'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/PoolNotFound'}
         '409': {$ref: '#/components/responses/AllocationRejected'}
         '410': {$ref: '#/components/responses/RetryExpired'}
         '413': {$ref: '#/components/responses/TooLarge'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/InternalError'}
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -414,7 +458,10 @@ paths:
             application/x-ndjson: {schema: {type: string}}
             text/csv: {schema: {type: string}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/PoolNotFound'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/WriteLost'}
         '503': {$ref: '#/components/responses/ReadUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -435,6 +482,9 @@ paths:
           description: The pools.
           content: {application/json: {schema: {$ref: '#/components/schemas/PoolList'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/WriteLost'}
         '503': {$ref: '#/components/responses/ReadUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -456,11 +506,14 @@ paths:
           description: The pool was created.
           content: {application/json: {schema: {$ref: '#/components/schemas/PoolV1'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '409':
           $ref: '#/components/responses/Error'
           description: The request conflicts with the current state (POOL_EXISTS, POOL_OVERLAPS, REQUEST_ID_REUSED).
         '410': {$ref: '#/components/responses/RetryExpired'}
         '413': {$ref: '#/components/responses/TooLarge'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/InternalError'}
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -481,7 +534,10 @@ paths:
           description: The pool.
           content: {application/json: {schema: {$ref: '#/components/schemas/PoolV1'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/PoolNotFound'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/LeaderReadFailed'}
         '503': {$ref: '#/components/responses/LeaderReadUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -501,6 +557,8 @@ paths:
           description: The updated pool.
           content: {application/json: {schema: {$ref: '#/components/schemas/PoolV1'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/PoolNotFound'}
         '409':
           $ref: '#/components/responses/Error'
@@ -509,6 +567,7 @@ paths:
             ADDRESS_RESERVED, POOL_CHANGED).
         '410': {$ref: '#/components/responses/RetryExpired'}
         '413': {$ref: '#/components/responses/TooLarge'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/InternalError'}
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -524,11 +583,14 @@ paths:
         '204':
           description: The pool was deleted.
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/PoolNotFound'}
         '409':
           $ref: '#/components/responses/Error'
           description: The request conflicts with the current state (POOL_IN_USE, REQUEST_ID_REUSED).
         '410': {$ref: '#/components/responses/RetryExpired'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/InternalError'}
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -549,7 +611,10 @@ paths:
           description: The reservations.
           content: {application/json: {schema: {$ref: '#/components/schemas/ListReservationsResponse'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/PoolNotFound'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/WriteLost'}
         '503': {$ref: '#/components/responses/ReadUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -571,6 +636,8 @@ paths:
           description: The reservation was created.
           content: {application/json: {schema: {$ref: '#/components/schemas/Reservation'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/PoolNotFound'}
         '409':
           $ref: '#/components/responses/Error'
@@ -579,6 +646,7 @@ paths:
             REQUEST_ID_REUSED, ADDRESS_RESERVED).
         '410': {$ref: '#/components/responses/RetryExpired'}
         '413': {$ref: '#/components/responses/TooLarge'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/InternalError'}
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -597,11 +665,14 @@ paths:
         '204':
           description: The address is no longer reserved.
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/PoolNotFound'}
         '409':
           $ref: '#/components/responses/Error'
           description: The request conflicts with the current state (POOL_SEALED, REQUEST_ID_REUSED).
         '410': {$ref: '#/components/responses/RetryExpired'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/InternalError'}
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -621,6 +692,9 @@ paths:
           description: The pool groups in this node's replica, ordered by id.
           content: {application/json: {schema: {$ref: '#/components/schemas/GroupList'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/WriteLost'}
         '503': {$ref: '#/components/responses/ReadUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -642,6 +716,8 @@ paths:
           description: The pool group was created.
           content: {application/json: {schema: {$ref: '#/components/schemas/GroupV1'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/PoolNotFound'}
         '409':
           $ref: '#/components/responses/Error'
@@ -649,6 +725,7 @@ paths:
             The request conflicts with the current state (POOL_EXHAUSTED, POOL_EXISTS, POOL_SEALED, REQUEST_ID_REUSED).
         '410': {$ref: '#/components/responses/RetryExpired'}
         '413': {$ref: '#/components/responses/TooLarge'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/InternalError'}
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -669,7 +746,10 @@ paths:
           description: The pool group.
           content: {application/json: {schema: {$ref: '#/components/schemas/GroupV1'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/PoolNotFound'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/LeaderReadFailed'}
         '503': {$ref: '#/components/responses/LeaderReadUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -689,6 +769,8 @@ paths:
           description: The updated pool group.
           content: {application/json: {schema: {$ref: '#/components/schemas/GroupV1'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/PoolNotFound'}
         '409':
           $ref: '#/components/responses/Error'
@@ -696,6 +778,7 @@ paths:
         '410': {$ref: '#/components/responses/RetryExpired'}
         '412': {$ref: '#/components/responses/PreconditionFailed'}
         '413': {$ref: '#/components/responses/TooLarge'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/InternalError'}
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -712,11 +795,14 @@ paths:
         '204':
           description: The pool group was deleted.
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/PoolNotFound'}
         '409':
           $ref: '#/components/responses/Error'
           description: The request conflicts with the current state (POOL_IN_USE, REQUEST_ID_REUSED).
         '410': {$ref: '#/components/responses/RetryExpired'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/InternalError'}
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -736,6 +822,9 @@ paths:
           description: The configurations in this node's replica, ordered by id.
           content: {application/json: {schema: {$ref: '#/components/schemas/IspList'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/WriteLost'}
         '503': {$ref: '#/components/responses/ReadUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -756,7 +845,10 @@ paths:
           description: The configuration.
           content: {application/json: {schema: {$ref: '#/components/schemas/FoundIsp'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/RecordNotFound'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/LeaderReadFailed'}
         '503': {$ref: '#/components/responses/LeaderReadUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -780,6 +872,8 @@ paths:
           description: The configuration was created.
           content: {application/json: {schema: {$ref: '#/components/schemas/IspV1'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/PoolNotFound'}
         '409':
           $ref: '#/components/responses/Error'
@@ -788,6 +882,7 @@ paths:
         '410': {$ref: '#/components/responses/RetryExpired'}
         '412': {$ref: '#/components/responses/PreconditionFailed'}
         '413': {$ref: '#/components/responses/TooLarge'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/InternalError'}
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -804,11 +899,14 @@ paths:
         '204':
           description: The configuration was deleted or did not exist.
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '409':
           $ref: '#/components/responses/Error'
           description: The request conflicts with the current state (REQUEST_ID_REUSED).
         '410': {$ref: '#/components/responses/RetryExpired'}
         '412': {$ref: '#/components/responses/PreconditionFailed'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/InternalError'}
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -825,6 +923,9 @@ paths:
           description: The conflicts, newest first.
           content: {application/json: {schema: {$ref: '#/components/schemas/ConflictList'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '503': {$ref: '#/components/responses/NodeUnavailable'}
 
   /api/v1/devices:
@@ -841,6 +942,9 @@ paths:
           description: The records, ordered by id.
           content: {application/json: {schema: {$ref: '#/components/schemas/DeviceRecordList'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '503': {$ref: '#/components/responses/NodeUnavailable'}
 
   /api/v1/devices/{id}:
@@ -856,7 +960,10 @@ paths:
           description: The record in this node's replica. The ETag header carries its version.
           content: {application/json: {schema: {$ref: '#/components/schemas/DeviceRecord'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/RecordNotFound'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '503':
           $ref: '#/components/responses/Error'
           description: The node cannot serve the request now; retry later (OVERLOADED, NODE_STARTING, STALE_READ).
@@ -880,8 +987,11 @@ paths:
           description: The record was created.
           content: {application/json: {schema: {$ref: '#/components/schemas/DeviceRecord'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '412': {$ref: '#/components/responses/PreconditionFailed'}
         '413': {$ref: '#/components/responses/TooLarge'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '503': {$ref: '#/components/responses/NodeUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
     delete:
@@ -895,8 +1005,11 @@ paths:
         '204':
           description: The record was deleted. The ETag header carries the version of the deletion.
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/RecordNotFound'}
         '412': {$ref: '#/components/responses/PreconditionFailed'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '503': {$ref: '#/components/responses/NodeUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
 
@@ -914,6 +1027,9 @@ paths:
           description: The records, ordered by id.
           content: {application/json: {schema: {$ref: '#/components/schemas/SessionRecordList'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '503': {$ref: '#/components/responses/NodeUnavailable'}
 
   /api/v1/subscribers:
@@ -930,6 +1046,9 @@ paths:
           description: The records, ordered by id.
           content: {application/json: {schema: {$ref: '#/components/schemas/SubscriberRecordList'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '503': {$ref: '#/components/responses/NodeUnavailable'}
 
   /api/v1/subscribers/{id}:
@@ -945,7 +1064,10 @@ paths:
           description: The record in this node's replica. The ETag header carries its version.
           content: {application/json: {schema: {$ref: '#/components/schemas/SubscriberRecord'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/RecordNotFound'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '503':
           $ref: '#/components/responses/Error'
           description: The node cannot serve the request now; retry later (OVERLOADED, NODE_STARTING, STALE_READ).
@@ -969,8 +1091,11 @@ paths:
           description: The record was created.
           content: {application/json: {schema: {$ref: '#/components/schemas/SubscriberRecord'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '412': {$ref: '#/components/responses/PreconditionFailed'}
         '413': {$ref: '#/components/responses/TooLarge'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '503': {$ref: '#/components/responses/NodeUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
     delete:
@@ -984,8 +1109,11 @@ paths:
         '204':
           description: The record was deleted. The ETag header carries the version of the deletion.
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/RecordNotFound'}
         '412': {$ref: '#/components/responses/PreconditionFailed'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '503': {$ref: '#/components/responses/NodeUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
 
@@ -1002,7 +1130,10 @@ paths:
           description: The record in this node's replica. The ETag header carries its version.
           content: {application/json: {schema: {$ref: '#/components/schemas/SessionRecord'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/RecordNotFound'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '503':
           $ref: '#/components/responses/Error'
           description: The node cannot serve the request now; retry later (OVERLOADED, NODE_STARTING, STALE_READ).
@@ -1026,8 +1157,11 @@ paths:
           description: The record was created.
           content: {application/json: {schema: {$ref: '#/components/schemas/SessionRecord'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '412': {$ref: '#/components/responses/PreconditionFailed'}
         '413': {$ref: '#/components/responses/TooLarge'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '503': {$ref: '#/components/responses/NodeUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
     delete:
@@ -1041,8 +1175,11 @@ paths:
         '204':
           description: The record was deleted. The ETag header carries the version of the deletion.
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/RecordNotFound'}
         '412': {$ref: '#/components/responses/PreconditionFailed'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '503': {$ref: '#/components/responses/NodeUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
 
@@ -1104,9 +1241,12 @@ paths:
         '204':
           description: The user has no pools and `unmanaged=accept` is set, so Nexus adds no attributes.
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/PoolNotFound'}
         '409': {$ref: '#/components/responses/AllocationRejected'}
         '413': {$ref: '#/components/responses/TooLarge'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/InternalError'}
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -1145,9 +1285,12 @@ paths:
         '204':
           description: The request was processed.
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/PoolNotFound'}
         '409': {$ref: '#/components/responses/AllocationRejected'}
         '413': {$ref: '#/components/responses/TooLarge'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/InternalError'}
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -1168,10 +1311,13 @@ paths:
           description: The new or existing allocation.
           content: {application/json: {schema: {$ref: '#/components/schemas/AllocateResponse'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/PoolNotFound'}
         '409': {$ref: '#/components/responses/AllocationRejected'}
         '410': {$ref: '#/components/responses/RetryExpired'}
         '413': {$ref: '#/components/responses/TooLarge'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/InternalError'}
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -1192,10 +1338,13 @@ paths:
           description: The confirmed allocation.
           content: {application/json: {schema: {$ref: '#/components/schemas/RenewResponse'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/AllocationNotFound'}
         '409': {$ref: '#/components/responses/AllocationConflict'}
         '410': {$ref: '#/components/responses/RetryExpired'}
         '413': {$ref: '#/components/responses/TooLarge'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/InternalError'}
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -1216,10 +1365,13 @@ paths:
           description: The declined allocations.
           content: {application/json: {schema: {$ref: '#/components/schemas/ReleaseResponse'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/AllocationNotFound'}
         '409': {$ref: '#/components/responses/AllocationConflict'}
         '410': {$ref: '#/components/responses/RetryExpired'}
         '413': {$ref: '#/components/responses/TooLarge'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/InternalError'}
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -1247,6 +1399,9 @@ paths:
           description: The result. `found` is false if nothing matches.
           content: {application/json: {schema: {$ref: '#/components/schemas/LookupResponse'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/WriteLost'}
         '503': {$ref: '#/components/responses/ReadUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -1267,10 +1422,13 @@ paths:
           description: The new offer, or the existing offer or allocation.
           content: {application/json: {schema: {$ref: '#/components/schemas/AllocateResponse'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/PoolNotFound'}
         '409': {$ref: '#/components/responses/AllocationRejected'}
         '410': {$ref: '#/components/responses/RetryExpired'}
         '413': {$ref: '#/components/responses/TooLarge'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/InternalError'}
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -1291,10 +1449,13 @@ paths:
           description: The released allocations.
           content: {application/json: {schema: {$ref: '#/components/schemas/ReleaseResponse'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/AllocationNotFound'}
         '409': {$ref: '#/components/responses/AllocationConflict'}
         '410': {$ref: '#/components/responses/RetryExpired'}
         '413': {$ref: '#/components/responses/TooLarge'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/InternalError'}
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -1315,10 +1476,13 @@ paths:
           description: The renewed allocation.
           content: {application/json: {schema: {$ref: '#/components/schemas/RenewResponse'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/AllocationNotFound'}
         '409': {$ref: '#/components/responses/AllocationConflict'}
         '410': {$ref: '#/components/responses/RetryExpired'}
         '413': {$ref: '#/components/responses/TooLarge'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/InternalError'}
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
@@ -1330,7 +1494,9 @@ paths:
       summary: Get allocation activity for the last 15 minutes
       responses:
         '200':
-          description: Cluster-wide allocation rates and this node's request rates and latencies, oldest slot first.
+          description: >-
+            Cluster-wide allocation rates and this node's request rates and latencies, oldest slot first. A limited
+            credential gets empty series and its own pools.
           content:
             application/json:
               schema:
@@ -1350,6 +1516,42 @@ paths:
                       properties:
                         id: {type: string}
                         begun_per_second: {type: number}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/RateLimited'}
+
+  /api/v1/whoami:
+    get:
+      operationId: whoami
+      tags: [operations]
+      summary: Get the caller's identity and permissions
+      responses:
+        '200':
+          description: The credential that authenticated the request. An anonymous caller has all permissions.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [authenticated, permissions]
+                properties:
+                  authenticated: {type: boolean}
+                  name: {type: string}
+                  kind: {type: string, enum: [api_key, signing_key, certificate, network]}
+                  role: {type: string, enum: [monitor, reader, bng, provisioner, admin]}
+                  scope:
+                    type: object
+                    description: Present only for a limited credential.
+                    required: [pools, spaces, isps]
+                    properties:
+                      pools: {type: array, items: {type: string}}
+                      spaces: {type: array, items: {type: string}}
+                      isps: {type: array, items: {type: string}}
+                  permissions:
+                    type: array
+                    items: {type: string, enum: [monitor, read, history, allocate, provision, administer]}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/RateLimited'}
 
   /api/v1/keys:
     get:
@@ -1369,9 +1571,12 @@ paths:
           description: The value or the entries.
           content: {application/json: {schema: {$ref: '#/components/schemas/Keys'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404':
           description: This node's replica does not contain the key.
           content: {application/json: {schema: {$ref: '#/components/schemas/Keys'}}}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '503': {$ref: '#/components/responses/NodeUnavailable'}
 
   /api/v1/nodes:
@@ -1383,6 +1588,9 @@ paths:
         '200':
           description: The cluster members.
           content: {application/json: {schema: {$ref: '#/components/schemas/NodeList'}}}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/RateLimited'}
 
   /api/v1/verify:
     post:
@@ -1398,7 +1606,10 @@ paths:
           description: The verification runs in the background. Poll this node with GET for the result.
           content: {application/json: {schema: {$ref: '#/components/schemas/Verification'}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '413': {$ref: '#/components/responses/TooLarge'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '503': {$ref: '#/components/responses/NodeUnavailable'}
     get:
       operationId: verification
@@ -1408,6 +1619,9 @@ paths:
         '200':
           description: The progress or the final report.
           content: {application/json: {schema: {$ref: '#/components/schemas/Verification'}}}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/RateLimited'}
 
   /api/v1/watch:
     get:
@@ -1436,6 +1650,9 @@ paths:
           description: A stream of entry, snapshot-end, put, delete, threshold, resync and end events.
           content: {text/event-stream: {schema: {type: string}}}
         '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/RateLimited'}
         '503':
           $ref: '#/components/responses/Error'
           description: The node cannot serve the request now; retry later (OVERLOADED, NODE_STARTING, NODE_STOPPING).
@@ -1449,6 +1666,9 @@ paths:
         '200':
           description: The status of the nodes and segments.
           content: {application/json: {schema: {$ref: '#/components/schemas/StatusResponse'}}}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/RateLimited'}
 
   /hashring:
     get:
@@ -1459,10 +1679,14 @@ paths:
         '200':
           description: The hash ring.
           content: {application/json: {schema: {$ref: '#/components/schemas/HashringResponse'}}}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/RateLimited'}
 
   /health:
     get:
       operationId: health
+      security: []
       tags: [operations]
       summary: Check liveness
       description: Reports whether the process serves lookups. The result does not depend on a quorum.
@@ -1483,6 +1707,9 @@ paths:
         '200':
           description: Metrics in the Prometheus text format 0.0.4.
           content: {text/plain: {schema: {type: string}}}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/RateLimited'}
 
   /openapi.json:
     get:
@@ -1493,10 +1720,14 @@ paths:
         '200':
           description: The OpenAPI 3.1 document.
           content: {application/json: {schema: {}}}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/RateLimited'}
 
   /ready:
     get:
       operationId: ready
+      security: []
       tags: [operations]
       summary: Check readiness
       description: Reports whether the node serves all requests.
@@ -1509,6 +1740,18 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/Readiness'}}}
 
 components:
+  securitySchemes:
+    bearer: {type: http, scheme: bearer, description: An API key.}
+    apiKey: {type: apiKey, in: header, name: X-API-Key, description: An API key.}
+    clientCertificate: {type: mutualTLS, description: A certificate whose common name belongs to a credential.}
+    deviceSignature:
+      type: apiKey
+      in: header
+      name: X-Device-Signature
+      description: >-
+        The HMAC-SHA256 of `ID:TIMESTAMP` with a signing key, in hex. The request also needs the headers X-Device-ID and
+        X-Device-Timestamp.
+
   parameters:
     After:
       name: after
@@ -1672,6 +1915,9 @@ components:
     Error:
       description: The request failed.
       content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
+    Forbidden:
+      description: The credential's role or scope does not permit the request (PERMISSION_DENIED).
+      content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
     InternalError:
       description: An internal consistency check failed (INVARIANT_BROKEN).
       content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
@@ -1695,6 +1941,11 @@ components:
     PreconditionFailed:
       description: The If-Match or If-None-Match condition failed (VERSION_MISMATCH).
       content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
+    RateLimited:
+      description: The caller has exceeded its rate limit on this node (RATE_LIMITED).
+      headers:
+        Retry-After: {description: The seconds to wait., schema: {type: integer}}
+      content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
     ReadUnavailable:
       description: The read is not possible now; retry later (OVERLOADED, NODE_STARTING, OWNER_UNREACHABLE, STALE_READ).
       content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
@@ -1709,6 +1960,11 @@ components:
       content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
     TooLarge:
       description: The request body is too large (MESSAGE_TOO_LARGE).
+      content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
+    Unauthenticated:
+      description: The credential is missing, unknown, expired or revoked (UNAUTHENTICATED).
+      headers:
+        WWW-Authenticate: {description: A Bearer challenge., schema: {type: string}}
       content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
     WriteLost:
       description: The write behind the consistency token may have been lost (WRITE_LOST).
@@ -1979,7 +2235,8 @@ components:
             POOL_DRAINING, GENERATION_CHANGED, POOL_CHANGED, MEMBERSHIP_REFUSED, NO_LEADER, OVERLOADED, NODE_STARTING,
             OWNER_UNREACHABLE, STALE_READ, OUTCOME_UNKNOWN, WRITE_LOST, UNIMPLEMENTED, NODE_STOPPING,
             SEGMENT_RECOVERING, REALM_TAKEN, INVARIANT_BROKEN, UPGRADE_REQUIRED, RETRY_EXPIRED, NO_SUCH_ROUTE,
-            METHOD_NOT_ALLOWED, BAD_REQUEST]
+            METHOD_NOT_ALLOWED, BAD_REQUEST, UNAUTHENTICATED, PERMISSION_DENIED, RATE_LIMITED, CREDENTIAL_EXISTS,
+            CREDENTIAL_REFUSED]
         field: {type: string, description: The invalid request field.}
         as_of: {$ref: '#/components/schemas/Freshness'}
 
@@ -2747,7 +3004,8 @@ components:
             POOL_DRAINING, GENERATION_CHANGED, POOL_CHANGED, MEMBERSHIP_REFUSED, NO_LEADER, OVERLOADED, NODE_STARTING,
             OWNER_UNREACHABLE, STALE_READ, OUTCOME_UNKNOWN, WRITE_LOST, UNIMPLEMENTED, NODE_STOPPING,
             SEGMENT_RECOVERING, REALM_TAKEN, INVARIANT_BROKEN, UPGRADE_REQUIRED, RETRY_EXPIRED, NO_SUCH_ROUTE,
-            METHOD_NOT_ALLOWED, BAD_REQUEST]
+            METHOD_NOT_ALLOWED, BAD_REQUEST, UNAUTHENTICATED, PERMISSION_DENIED, RATE_LIMITED, CREDENTIAL_EXISTS,
+            CREDENTIAL_REFUSED]
 
     VerifyBody:
       type: object

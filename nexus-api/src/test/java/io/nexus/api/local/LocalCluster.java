@@ -42,9 +42,12 @@ import io.nexus.api.transport.http.json.JsonValues;
 import io.nexus.api.watch.WatchHub;
 import io.nexus.api.watch.Watches;
 import io.nexus.api.watch.keyspace.AllocationsSubtree;
+import io.nexus.api.watch.keyspace.CatalogueSubtrees;
 import io.nexus.api.watch.keyspace.ClusterSubtrees;
 import io.nexus.api.watch.keyspace.Keyspace;
 import io.nexus.api.watch.keyspace.PoolsSubtree;
+import io.nexus.api.watch.keyspace.RecordSubtrees;
+import io.nexus.api.watch.keyspace.Subtree;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.ClusterPlan;
@@ -55,6 +58,7 @@ import io.nexus.statemachine.storage.InMemoryRecordDisk;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -187,18 +191,19 @@ public final class LocalCluster implements AutoCloseable {
             catalogueDirectory.onStep(step);
             changes.onStep(step);
         });
+        List<Subtree> recordSubtrees = RecordSubtrees.of(replica);
         watches = new Watches(
-                new Watches.Sources(changes, new SteadyCluster(NODE, plan()), List.of()), WATCHERS_MAX, meters);
+                new Watches.Sources(changes, new SteadyCluster(NODE, plan()), recordSubtrees), WATCHERS_MAX, meters);
         JsonValues values = new JsonValues();
         gateways = new BngReleaseService(directory, poolResolver, router, ids);
-        keyspace = new Keyspace(
-                List.of(
-                        new PoolsSubtree(store, directory, values),
-                        new AllocationsSubtree(store, directory, values, SEGMENTS),
-                        ClusterSubtrees.peers(cluster, InstantSource.fixed(Instant.EPOCH)),
-                        ClusterSubtrees.hashring(cluster)),
-                ages,
-                threads);
+        List<Subtree> subtrees = new ArrayList<>(List.of(
+                new PoolsSubtree(store, directory, values),
+                new AllocationsSubtree(store, directory, values, SEGMENTS),
+                ClusterSubtrees.peers(cluster, InstantSource.fixed(Instant.EPOCH)),
+                ClusterSubtrees.hashring(cluster)));
+        subtrees.addAll(CatalogueSubtrees.of(catalogueDirectory.catalogueDirectory()));
+        subtrees.addAll(recordSubtrees);
+        keyspace = new Keyspace(subtrees, ages, threads);
         queries = new AllocationQueryService(
                 ages,
                 directory,

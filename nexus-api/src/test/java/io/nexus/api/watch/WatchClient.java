@@ -1,6 +1,7 @@
 package io.nexus.api.watch;
 
 import io.nexus.api.error.Problem;
+import io.nexus.api.service.access.Scope;
 import io.nexus.statemachine.model.Allocation;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -47,7 +48,7 @@ final class WatchClient {
                 begin();
             }
         }
-        Watches.Watch opened = node.watches.open(request, new OneCall(mine), "grpc");
+        Watches.Watch opened = node.watches.open(request, Scope.ALL, new OneCall(mine), "grpc");
         synchronized (this) {
             watch = opened;
         }

@@ -15,6 +15,7 @@ import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -45,6 +46,17 @@ public final class Scope {
         return limited == null
                 ? this
                 : new Scope(new Limited(limited.limits, limited.pools, limited.catalogue, credentials::credentials));
+    }
+
+    /** Returns what this scope contains now. The scope must be limited. */
+    public ResolvedScope resolve() {
+        Limited known = Objects.requireNonNull(limited, "An unlimited scope has nothing to resolve.");
+        return new ResolvedScope(this, known.limits.isps(), known.catalogue, known::poolSet);
+    }
+
+    /** Returns whether {@link #allowsIsp} is true for any ISP. */
+    public boolean allowsAnyIsp() {
+        return limited == null || !limited.limits.isps().isEmpty();
     }
 
     public boolean isUnlimited() {

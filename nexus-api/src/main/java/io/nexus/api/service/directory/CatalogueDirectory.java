@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +31,12 @@ public final class CatalogueDirectory {
     private final Map<String, GroupEntry> groupById = new ConcurrentSkipListMap<>();
     private final Map<String, IspEntry> isps = new ConcurrentSkipListMap<>();
     private volatile int highestGroupInstance;
+    private final AtomicLong changeCount = new AtomicLong();
+
+    /** Returns a number that grows after each change of a pool group or an ISP. */
+    public long changeCount() {
+        return changeCount.get();
+    }
 
     public @Nullable GroupEntry group(String id) {
         return groupById.get(id);
@@ -87,8 +94,10 @@ public final class CatalogueDirectory {
         try {
             if (CatalogueKeys.kind(key) == CatalogueKeys.GROUP) {
                 applyGroup(ByteBuffer.wrap(key).getInt(1), value);
+                changeCount.incrementAndGet();
             } else if (CatalogueKeys.kind(key) == CatalogueKeys.ISP) {
                 applyIsp(new String(key, 1, key.length - 1, StandardCharsets.UTF_8), value);
+                changeCount.incrementAndGet();
             }
         } catch (RuntimeException e) {
             LOG.atError().setCause(e).log("Cannot decode a pool group or ISP row");

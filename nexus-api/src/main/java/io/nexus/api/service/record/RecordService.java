@@ -6,6 +6,7 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.replication.records.AwaitedWrites;
 import io.nexus.api.replication.records.RecordWrite;
 import io.nexus.api.replication.records.Records;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.crdt.records.Conflict;
 import io.nexus.crdt.records.Dot;
@@ -46,6 +47,7 @@ public final class RecordService {
             Pattern.compile("([0-7][0-9a-f]{15})-([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})");
 
     private final Records records;
+    private final ScopedRecords scoped;
     private final AwaitedWrites awaited;
     private final Executor readers;
     private final BooleanSupplier isClusterMember;
@@ -58,9 +60,26 @@ public final class RecordService {
      */
     public RecordService(Records records, Executor readers, BooleanSupplier isClusterMember) {
         this.records = records;
+        this.scoped = new ScopedRecords(records, Scope.ALL);
         this.awaited = new AwaitedWrites(records);
         this.readers = readers;
         this.isClusterMember = isClusterMember;
+    }
+
+    private RecordService(RecordService all, Scope scope) {
+        this.records = all.records;
+        this.scoped = new ScopedRecords(records, scope);
+        this.awaited = all.awaited;
+        this.readers = all.readers;
+        this.isClusterMember = all.isClusterMember;
+    }
+
+    /**
+     * Returns the service for a caller's scope. Records outside the scope look absent, and writing them fails with
+     * PERMISSION_DENIED. The scope does not apply to {@link #conflicts}.
+     */
+    public RecordService within(Scope scope) {
+        return scope.isUnlimited() ? this : new RecordService(this, scope);
     }
 
     /**
@@ -145,6 +164,7 @@ public final class RecordService {
             byte[] value = RecordValidator.encoded(fields);
             String storedId = Objects.requireNonNull(kind.id(key));
             return write(deadlineNanos, new RecordWrite(key, before -> {
+                        scoped.requireWritable(kind, id, before, fields);
                         requireVersion(kind, id, before, ifMatch);
                         return value;
                     }))
@@ -159,6 +179,7 @@ public final class RecordService {
             String key = kind.key(RecordValidator.id(id));
             requireCluster();
             return write(deadlineNanos, new RecordWrite(key, before -> {
+                        scoped.requireWritable(kind, id, before, null);
                         if (before == null && ifMatch.isEmpty()) {
                             records.freshness().requireComplete();
                             throw missing(kind, id, ReadPosition.of(records)).exception();
@@ -179,7 +200,7 @@ public final class RecordService {
     public CompletableFuture<Read> read(RecordKind kind, String id) {
         return readAsync(() -> {
             ReadPosition asOf = ReadPosition.of(records);
-            Revision found = records.get(kind.key(RecordValidator.id(id)));
+            Revision found = scoped.get(kind, RecordValidator.id(id));
             if (found == null) {
                 requireCompleteReplica();
             }
@@ -234,10 +255,9 @@ public final class RecordService {
     public CompletableFuture<Page> list(RecordKind kind, String prefix, String after, long limit) {
         return readAsync(() -> {
             int max = RecordValidator.limit(limit);
-            String from = after.isEmpty() ? "" : kind.key(after);
             requireCompleteReplica();
             ReadPosition asOf = ReadPosition.of(records);
-            List<Revision> found = records.list(kind.key(prefix), from, max + 1);
+            List<Revision> found = scoped.list(kind, prefix, after, max + 1);
             List<View> views = found.stream()
                     .limit(max)
                     .map(revision -> view(kind, revision))

@@ -9,6 +9,7 @@ import io.nexus.api.raft.RaftGroupView.GroupState;
 import io.nexus.api.replication.FollowState;
 import io.nexus.api.replication.ReplicaStates;
 import io.nexus.api.service.Readiness;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.ClusterPlan;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reports this node's view of the cluster to operators and dashboards. Thread-safe; reads only memory. */
@@ -140,8 +142,16 @@ public final class ClusterService {
     }
 
     public Status status() {
+        return status(Scope.ALL);
+    }
+
+    /**
+     * Returns the status as a caller sees it. A limited caller gets counts of its own pools only, no digests, and no
+     * warnings, because a warning is free text that may name any pool.
+     */
+    public Status status(Scope scope) {
         ClusterPlan topology = sources.cluster().plan();
-        List<PoolEntry> pools = sources.pools().all();
+        List<PoolEntry> pools = poolsIn(scope);
         return new Status(
                 sources.cluster().selfId(),
                 topology.clusterId(),
@@ -149,9 +159,11 @@ public final class ClusterService {
                 sources.readiness().ready(),
                 sources.readiness().reasons(),
                 topology.nodes().stream().map(node -> node(node, topology)).toList(),
-                topology.groups().mapToObj(segment -> segment(segment, pools)).toList(),
+                topology.groups()
+                        .mapToObj(segment -> segment(segment, pools, scope))
+                        .toList(),
                 (nanoClock.getAsLong() - startNanos) / 1_000_000_000L,
-                sources.readiness().warnings(),
+                scope.isUnlimited() ? sources.readiness().warnings() : List.of(),
                 sources.cluster().changes().moves());
     }
 
@@ -161,8 +173,13 @@ public final class ClusterService {
     }
 
     public Hashring hashring() {
+        return hashring(Scope.ALL);
+    }
+
+    /** Returns the ring with the pools of a scope. */
+    public Hashring hashring(Scope scope) {
         ClusterPlan topology = sources.cluster().plan();
-        List<PoolEntry> pools = sources.pools().all();
+        List<PoolEntry> pools = poolsIn(scope);
         SegmentArcs arcs = new SegmentArcs(topology.segmentCount());
         return new Hashring(
                 topology.version(),
@@ -194,7 +211,19 @@ public final class ClusterService {
                 sources.cluster().changes().standing(node.nodeId()));
     }
 
-    private SegmentStatus segment(int segment, List<PoolEntry> pools) {
+    private List<PoolEntry> poolsIn(Scope scope) {
+        return sources.pools().all().stream().filter(scope::allowsPool).toList();
+    }
+
+    private long allocatedIn(int segment, List<PoolEntry> pools) {
+        return pools.stream()
+                .filter(pool -> pool.segment() == segment)
+                .flatMap(pool -> Stream.ofNullable(sources.pools().usage(pool.instance())))
+                .mapToLong(PoolDirectory.PoolUsage::allocated)
+                .sum();
+    }
+
+    private SegmentStatus segment(int segment, List<PoolEntry> pools, Scope scope) {
         GroupState group = sources.raftGroups().group(segment);
         Position position = sources.store().segment(segment).position();
         long staleness = sources.cluster().stalenessMillis(segment);
@@ -210,10 +239,12 @@ public final class ClusterService {
                 position == null ? 0 : position.incarnation(),
                 position == null ? 0 : position.seq(),
                 staleness,
-                position == null ? 0 : position.live(),
+                position == null ? 0 : scope.isUnlimited() ? position.live() : allocatedIn(segment, pools),
                 segment == 0 ? pools.size() : poolsOf(segment, pools).size(),
                 condition(group.condition(), followState, sources.intact().test(segment), position != null, staleness),
-                position == null ? "" : position.digest().hex(),
+                position == null || !scope.isUnlimited()
+                        ? ""
+                        : position.digest().hex(),
                 followState == null ? null : followState.upstream(),
                 sources.replicas().lag(segment));
     }

@@ -146,12 +146,16 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> observer) {
         UnaryCalls.respond(
-                observer, () -> CompletableFuture.completedFuture(cluster.status()), ClusterMapper::response);
+                observer,
+                () -> CompletableFuture.completedFuture(cluster.status(AccessInterceptor.scope())),
+                ClusterMapper::response);
     }
 
     @Override
     public void getHashring(HashringRequest request, StreamObserver<HashringResponse> observer) {
         UnaryCalls.respond(
-                observer, () -> CompletableFuture.completedFuture(cluster.hashring()), ClusterMapper::response);
+                observer,
+                () -> CompletableFuture.completedFuture(cluster.hashring(AccessInterceptor.scope())),
+                ClusterMapper::response);
     }
 }

@@ -164,20 +164,25 @@ public final class RecordEndpoint extends RecordServiceGrpc.RecordServiceImplBas
         long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> records.put(kind, id, RecordMapper.fields(kind, body), ifMatch, deadline),
+                () -> records.within(AccessInterceptor.scope())
+                        .put(kind, id, RecordMapper.fields(kind, body), ifMatch, deadline),
                 result -> message.apply(result.view()));
     }
 
     private <R extends Message> void get(
             StreamObserver<R> observer, RecordKind kind, GetRecordRequest request, Function<Read, R> message) {
-        UnaryCalls.respond(observer, () -> records.read(kind, request.getId(), request.getAtLeast()), message);
+        UnaryCalls.respond(
+                observer,
+                () -> records.within(AccessInterceptor.scope()).read(kind, request.getId(), request.getAtLeast()),
+                message);
     }
 
     private void delete(StreamObserver<DeleteRecordResponse> observer, RecordKind kind, DeleteRecordRequest request) {
         long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> records.delete(kind, request.getId(), request.getIfMatch(), deadline),
+                () -> records.within(AccessInterceptor.scope())
+                        .delete(kind, request.getId(), request.getIfMatch(), deadline),
                 version -> DeleteRecordResponse.newBuilder()
                         .setVersion(RecordMapper.version(version))
                         .build());
@@ -187,8 +192,12 @@ public final class RecordEndpoint extends RecordServiceGrpc.RecordServiceImplBas
             StreamObserver<R> observer, RecordKind kind, ListRecordsRequest request, Function<Page, R> message) {
         UnaryCalls.respond(
                 observer,
-                () -> records.list(
-                        kind, request.getPrefix(), request.getAfter(), Integer.toUnsignedLong(request.getLimit())),
+                () -> records.within(AccessInterceptor.scope())
+                        .list(
+                                kind,
+                                request.getPrefix(),
+                                request.getAfter(),
+                                Integer.toUnsignedLong(request.getLimit())),
                 message);
     }
 

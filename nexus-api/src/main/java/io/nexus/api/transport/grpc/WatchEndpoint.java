@@ -42,7 +42,8 @@ public final class WatchEndpoint extends WatchServiceGrpc.WatchServiceImplBase {
             }
         });
         try {
-            Watches.Watch open = watches.open(WatchMapper.request(request), new Sink(out), "grpc");
+            Watches.Watch open =
+                    watches.open(WatchMapper.request(request), AccessInterceptor.scope(), new Sink(out), "grpc");
             watch.set(open);
             // The handlers ignore signals that arrive before the watch is set, so check the state now.
             if (out.isCancelled()) {

@@ -28,6 +28,7 @@ import io.nexus.api.transport.http.route.CatalogueRoutes;
 import io.nexus.api.transport.http.route.Exchange;
 import io.nexus.api.transport.http.route.HistoryRoutes;
 import io.nexus.api.transport.http.route.HttpAccess;
+import io.nexus.api.transport.http.route.IdentityRoutes;
 import io.nexus.api.transport.http.route.KeyRoutes;
 import io.nexus.api.transport.http.route.LookupShortcut;
 import io.nexus.api.transport.http.route.OpenApiRoutes;
@@ -226,6 +227,7 @@ public final class HttpServer implements AutoCloseable {
         new KeyRoutes(services.keyspace()).register(routes);
         new OperationsRoutes(services.cluster(), access.config().authentication(), meters).register(routes);
         new ActivityRoutes(services.pools(), meters).register(routes);
+        new IdentityRoutes().register(routes);
         new PageRoutes().register(routes);
         new OpenApiRoutes(services.cluster().version()).register(routes);
         config.routes.before(context -> context.attribute(START_NANOS_ATTRIBUTE, System.nanoTime()));

@@ -63,7 +63,7 @@ final class WatchStream extends Handler.Wrapper {
             WatchConnection connection = new WatchConnection(response, callback, admission);
             // The idle timeout closes a stream whose write is stalled, but not one that merely has no events.
             request.addIdleTimeoutListener(timeout -> connection.isWriting());
-            connection.open(watches.open(watchRequest, connection, "http"));
+            connection.open(watches.open(watchRequest, admission.scope(), connection, "http"));
             countRequest(200);
         } catch (ProblemException e) {
             Problem problem = e.problem();

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.AllocationView;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressText;
@@ -38,6 +39,11 @@ public final class AllocationsSubtree implements Subtree {
     private static final String BY_SPACE = "by-space";
     private static final Set<Integer> META = Set.of(META_SEGMENT);
     private static final long LAST_HASH = -1; // The hashes are unsigned.
+    /** The maximum number of subscribers that one page examines. */
+    private static final int MAX_HASHES_PER_PAGE = 16_384;
+    /** The bits of a hash that a page token may reveal about a subscriber that the page does not list. */
+    private static final long COARSE_HASH_MASK = 0xffff_ff00_0000_0000L;
+
     private static final Comparator<PoolEntry> BY_ADDRESS = Comparator.comparing(
                     (PoolEntry pool) -> pool.spec().addresses().first())
             .thenComparingInt(PoolEntry::instance);
@@ -64,6 +70,11 @@ public final class AllocationsSubtree implements Subtree {
     @Override
     public String name() {
         return "allocations";
+    }
+
+    @Override
+    public Subtree within(Scope scope) {
+        return new AllocationsSubtree(store, scope.restrict(pools), values, allSegments.size());
     }
 
     /* --------------- get --------------- */
@@ -201,18 +212,42 @@ public final class AllocationsSubtree implements Subtree {
         return new SpacePager(rows, values).page(ofSpace, after, max);
     }
 
-    /** Lists the subscribers in the order of their hashes, which is the store's order. */
+    /**
+     * Lists the subscribers in the order of their hashes, which is the store's order. It skips those without a visible
+     * allocation, and keeps their hashes out of the page token.
+     */
     private Page subscribers(String after, int max) {
-        List<Long> hashes = store.subscriberHashes(after.isEmpty() ? 0 : hash(after), max);
-        List<Child> children = hashes.stream()
-                .flatMap(hash -> ofHash(hash).stream()
+        List<Child> children = new ArrayList<>();
+        long from = after.isEmpty() ? 0 : hash(after);
+        long afterListed = from;
+        for (int examined = 0; examined < MAX_HASHES_PER_PAGE; examined += max) {
+            List<Long> hashes = store.subscriberHashes(from, max);
+            for (long hash : hashes) {
+                List<Child> found = ofHash(hash).stream()
                         .map(view -> view.allocation().owner().subscriber())
                         .distinct()
-                        .sorted())
-                .map(Child::directory)
-                .toList();
-        long last = hashes.size() < max ? LAST_HASH : hashes.get(max - 1);
-        return new Page(children, last == LAST_HASH ? null : HexFormat.of().toHexDigits(last + 1), allSegments);
+                        .sorted()
+                        .map(Child::directory)
+                        .toList();
+                children.addAll(found);
+                from = hash + 1;
+                afterListed = found.isEmpty() ? afterListed : from;
+                if (hash == LAST_HASH || children.size() >= max) {
+                    return new Page(children, hash == LAST_HASH ? null : token(from), allSegments);
+                }
+            }
+            if (hashes.size() < max) {
+                return new Page(children, null, allSegments);
+            }
+        }
+        long coarse = from & COARSE_HASH_MASK;
+        boolean isCoarseAhead = Long.compareUnsigned(coarse, afterListed) > 0;
+        // The exact position is the last resort, because every page must advance.
+        return new Page(children, token(isCoarseAhead ? coarse : children.isEmpty() ? from : afterListed), allSegments);
+    }
+
+    private static String token(long hash) {
+        return HexFormat.of().toHexDigits(hash);
     }
 
     private static long hash(String token) {

@@ -4,6 +4,7 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nexus.api.mapping.CatalogueJson;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.directory.CatalogueDirectory;
 import io.nexus.statemachine.catalogue.CatalogueKeys;
 import io.nexus.statemachine.codec.IspEntryCodec;
@@ -12,8 +13,10 @@ import io.nexus.statemachine.model.IspEntry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CatalogueSubtrees {
     private static final String GROUPS = "groups";
-    private static final String ISPS = "isps";
+    public static final String ISPS = "isps";
 
     /** The names of the subtrees. */
     public static final List<String> NAMES = List.of(GROUPS, ISPS);
@@ -35,9 +38,20 @@ public final class CatalogueSubtrees {
 
     public static List<Subtree> of(CatalogueDirectory directory) {
         return List.of(
-                new Entries<>(GROUPS, directory::group, directory::groups, GroupEntry::id, CatalogueJson::group),
                 new Entries<>(
-                        ISPS, directory::isp, directory::isps, isp -> isp.spec().id(), CatalogueJson::isp));
+                        GROUPS,
+                        directory::group,
+                        directory::groups,
+                        GroupEntry::id,
+                        CatalogueJson::group,
+                        Scope::allowsGroup),
+                new Entries<>(
+                        ISPS,
+                        directory::isp,
+                        directory::isps,
+                        isp -> isp.spec().id(),
+                        CatalogueJson::isp,
+                        (scope, isp) -> scope.allowsIsp(isp.spec().id())));
     }
 
     /** A key and its value. */
@@ -60,8 +74,24 @@ public final class CatalogueSubtrees {
             Finder<E> finder,
             Supplier<List<E>> all,
             Function<E, String> id,
-            Function<E, ? extends JsonNode> json)
+            Function<E, ? extends JsonNode> json,
+            BiPredicate<Scope, E> isInScope)
             implements Subtree {
+        @Override
+        public Subtree within(Scope scope) {
+            return new Entries<>(
+                    name,
+                    entryId -> Optional.ofNullable(finder.find(entryId))
+                            .filter(entry -> isInScope.test(scope, entry))
+                            .orElse(null),
+                    () -> all.get().stream()
+                            .filter(entry -> isInScope.test(scope, entry))
+                            .toList(),
+                    id,
+                    json,
+                    isInScope);
+        }
+
         @Override
         public Value get(List<String> path) {
             E found = path.size() == 1 ? finder.find(path.get(0)) : null;

@@ -46,7 +46,7 @@ public interface ChangeSource {
     /** This node has not reached the position yet, but may do so soon. */
     record Behind() implements ReadResult {}
 
-    /** The individual changes are unavailable, but their net effect can be read. */
+    /** The changes, or their net effect, can be read only by blocking on disk. */
     record Differs(DifferenceReader reader) implements ReadResult {}
 
     /**
@@ -67,6 +67,9 @@ public interface ChangeSource {
 
     /** The changes after the position are unavailable, so the reader must list the subtree again. */
     record Lost(String reason) implements ReadResult {}
+
+    /** Keys have left the reader's scope and cannot be named, so the reader must list the subtree again. */
+    record ScopeChanged(String reason) implements ReadResult {}
 
     /**
      * The change of one key.

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.status.ClusterService;
 import io.nexus.api.service.status.ClusterService.Hashring;
 import io.nexus.api.service.status.ClusterService.NodeStatus;
@@ -33,7 +34,16 @@ public final class ClusterSubtrees {
      * @param clock the local clock, which converts the age of the last contact into a time
      */
     public static Subtree peers(ClusterService cluster, InstantSource clock) {
+        return peers(cluster, clock, Scope.ALL);
+    }
+
+    private static Subtree peers(ClusterService cluster, InstantSource clock, Scope scope) {
         return new InMemorySubtree("peers") {
+            @Override
+            public Subtree within(Scope limited) {
+                return peers(cluster, clock, limited);
+            }
+
             @Override
             SortedMap<String, JsonNode> leaves(String node) {
                 SortedMap<String, JsonNode> leaves = new TreeMap<>();
@@ -51,7 +61,8 @@ public final class ClusterSubtrees {
                     Instant seen = clock.instant().minusMillis(agoMillis);
                     leaves.put("last_seen", JsonNodeFactory.instance.textNode(seen.toString()));
                 }
-                leaves.put("pools", poolsOf(cluster.hashring(), status.node().nodeId()));
+                leaves.put(
+                        "pools", poolsOf(cluster.hashring(scope), status.node().nodeId()));
             }
 
             @Override
@@ -66,12 +77,21 @@ public final class ClusterSubtrees {
 
     /** Returns the subtree of the current hash ring, with the segment leaders known to this node. */
     public static Subtree hashring(ClusterService cluster) {
+        return hashring(cluster, Scope.ALL);
+    }
+
+    private static Subtree hashring(ClusterService cluster, Scope scope) {
         return new InMemorySubtree("hashring") {
+            @Override
+            public Subtree within(Scope limited) {
+                return hashring(cluster, limited);
+            }
+
             @Override
             SortedMap<String, JsonNode> leaves(String directory) {
                 SortedMap<String, JsonNode> leaves = new TreeMap<>();
                 if (directory.isEmpty()) {
-                    leaves.put("state", state(cluster.hashring()));
+                    leaves.put("state", state(cluster.hashring(scope)));
                 }
                 return leaves;
             }

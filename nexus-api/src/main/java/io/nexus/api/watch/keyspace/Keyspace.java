@@ -3,6 +3,7 @@ package io.nexus.api.watch.keyspace;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.service.read.ReplicaFreshness;
 import java.util.ArrayList;
@@ -63,10 +64,10 @@ public final class Keyspace {
     public record Entry(
             String key, boolean directory, @Nullable JsonNode json) {}
 
-    public CompletableFuture<Found> get(String key) {
+    public CompletableFuture<Found> get(String key, Scope scope) {
         return readAsync(() -> {
             List<String> path = KeyPath.parse("key", key).elements();
-            Subtree subtree = path.isEmpty() ? null : subtrees.get(path.get(0));
+            Subtree subtree = path.isEmpty() ? null : subtree(path.get(0), scope);
             Freshness freshness = captureFreshness(subtree);
             Subtree.Value value =
                     subtree == null ? new Subtree.Value(null, Set.of()) : subtree.get(path.subList(1, path.size()));
@@ -85,7 +86,7 @@ public final class Keyspace {
      * @param size the page size, or 0 for {@value #DEFAULT_PAGE_SIZE}
      * @param token the token from the previous page, or "" for the first page
      */
-    public CompletableFuture<Listing> list(String prefix, int size, String token) {
+    public CompletableFuture<Listing> list(String prefix, int size, String token, Scope scope) {
         return readAsync(() -> {
             if (size < 0 || size > MAX_PAGE_SIZE) {
                 throw Problem.field("page_size", "The page size %d is not between 1 and %d.", size, MAX_PAGE_SIZE)
@@ -97,7 +98,7 @@ public final class Keyspace {
             }
             List<String> path = KeyPath.parse("prefix", prefix).elements();
             Freshness freshness = captureFreshness(path.isEmpty() ? null : subtrees.get(path.get(0)));
-            Subtree.Page page = page(path, token, size == 0 ? DEFAULT_PAGE_SIZE : size);
+            Subtree.Page page = page(path, token, size == 0 ? DEFAULT_PAGE_SIZE : size, scope);
             List<Entry> entries = new ArrayList<>();
             for (Subtree.Child child : page.children()) {
                 List<String> childPath = new ArrayList<>(path);
@@ -127,12 +128,17 @@ public final class Keyspace {
         }
     }
 
-    private Subtree.Page page(List<String> path, String token, int size) {
+    private @Nullable Subtree subtree(String name, Scope scope) {
+        Subtree subtree = subtrees.get(name);
+        return subtree == null || scope.isUnlimited() ? subtree : subtree.within(scope);
+    }
+
+    private Subtree.Page page(List<String> path, String token, int size, Scope scope) {
         if (path.isEmpty()) {
             return new Subtree.Page(
                     subtrees.keySet().stream().map(Subtree.Child::directory).toList(), null, Set.of());
         }
-        Subtree subtree = subtrees.get(path.get(0));
+        Subtree subtree = subtree(path.get(0), scope);
         if (subtree == null) {
             throw Problem.field("prefix", "The path %s does not exist.", new KeyPath(path))
                     .exception();

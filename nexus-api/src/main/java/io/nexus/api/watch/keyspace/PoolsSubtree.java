@@ -5,6 +5,7 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nexus.api.error.Problem;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.statemachine.model.AddressPlan;
@@ -44,6 +45,11 @@ public final class PoolsSubtree implements Subtree {
     @Override
     public String name() {
         return "pools";
+    }
+
+    @Override
+    public Subtree within(Scope scope) {
+        return new PoolsSubtree(store, scope.restrict(pools), values);
     }
 
     @Override

@@ -3,9 +3,11 @@ package io.nexus.api.watch.keyspace;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nexus.api.mapping.RecordJson;
 import io.nexus.api.replication.records.Records;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.service.record.RecordKind;
 import io.nexus.api.service.record.RecordService;
+import io.nexus.api.service.record.ScopedRecords;
 import io.nexus.crdt.records.RecordStore;
 import io.nexus.crdt.records.Revision;
 import java.util.ArrayList;
@@ -22,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * /nexus/devices/{id}}, read from the local records.
  */
 public final class RecordSubtrees {
-    private static final String CONFIG = "config";
-    private static final String SESSION = "session";
+    static final String CONFIG = "config";
+    static final String SESSION = "session";
 
     private RecordSubtrees() {}
 
@@ -31,11 +33,11 @@ public final class RecordSubtrees {
     public static List<Subtree> of(Records records) {
         long run = UUID.randomUUID().getMostSignificantBits();
         RecordChanges changes = new RecordChanges(records, Long.toUnsignedString(run, Character.MAX_RADIX));
-        return List.of(new Subscribers(records, changes), new Devices(records, changes));
+        return List.of(new Subscribers(records, changes, Scope.ALL), new Devices(records, changes, Scope.ALL));
     }
 
-    private static @Nullable JsonNode json(Records records, RecordKind kind, String id) {
-        Revision found = records.get(kind.key(id));
+    private static @Nullable JsonNode json(Records records, Scope scope, RecordKind kind, String id) {
+        Revision found = new ScopedRecords(records, scope).get(kind, id);
         if (found == null) {
             records.freshness().requireComplete();
             return null;
@@ -43,16 +45,21 @@ public final class RecordSubtrees {
         return RecordJson.of(RecordService.view(found));
     }
 
-    private static List<Revision> page(Records records, RecordKind kind, String after, int max) {
+    private static List<Revision> page(Records records, Scope scope, RecordKind kind, String after, int max) {
         records.freshness().requireComplete();
-        return records.list(kind.key(""), after.isEmpty() ? "" : kind.key(after), max);
+        return new ScopedRecords(records, scope).list(kind, "", after, max);
     }
 
     private static String id(RecordKind kind, Revision revision) {
         return Objects.requireNonNull(kind.id(revision.key()));
     }
 
-    private record Subscribers(Records records, RecordChanges recordChanges) implements Subtree {
+    private record Subscribers(Records records, RecordChanges recordChanges, Scope scope) implements Subtree {
+        @Override
+        public Subtree within(Scope limited) {
+            return new Subscribers(records, recordChanges, limited);
+        }
+
         @Override
         public String name() {
             return "subscribers";
@@ -66,7 +73,7 @@ public final class RecordSubtrees {
         @Override
         public Value get(List<String> path) {
             RecordKind kind = path.size() == 2 ? kind(path.get(1)) : null;
-            return new Value(kind == null ? null : json(records, kind, path.get(0)), Set.of());
+            return new Value(kind == null ? null : json(records, scope, kind, path.get(0)), Set.of());
         }
 
         private static @Nullable RecordKind kind(String leaf) {
@@ -84,7 +91,7 @@ public final class RecordSubtrees {
             }
             List<Child> leaves = new ArrayList<>();
             for (String leaf : path.size() == 1 ? List.of(CONFIG, SESSION) : List.<String>of()) {
-                JsonNode json = json(records, Objects.requireNonNull(kind(leaf)), path.get(0));
+                JsonNode json = json(records, scope, Objects.requireNonNull(kind(leaf)), path.get(0));
                 if (json != null) {
                     leaves.add(Child.leaf(leaf, json));
                 }
@@ -95,7 +102,7 @@ public final class RecordSubtrees {
         private Page ids(String after, int max) {
             SortedSet<String> ids = new TreeSet<>(RecordStore.KEY_ORDER);
             for (RecordKind kind : List.of(RecordKind.SUBSCRIBER, RecordKind.SESSION)) {
-                page(records, kind, after, max + 1).forEach(revision -> ids.add(id(kind, revision)));
+                page(records, scope, kind, after, max + 1).forEach(revision -> ids.add(id(kind, revision)));
             }
             List<String> first = ids.stream().limit(max).toList();
             String next = ids.size() > max ? first.get(max - 1) : null;
@@ -104,6 +111,9 @@ public final class RecordSubtrees {
 
         @Override
         public ChangeSource changes() {
+            if (!scope.isUnlimited()) {
+                return ScopedRecordChanges.ofSubscribers(recordChanges, records, scope);
+            }
             return recordChanges.of(key -> {
                 String config = RecordKind.SUBSCRIBER.id(key);
                 String session = RecordKind.SESSION.id(key);
@@ -112,7 +122,12 @@ public final class RecordSubtrees {
         }
     }
 
-    private record Devices(Records records, RecordChanges recordChanges) implements Subtree {
+    private record Devices(Records records, RecordChanges recordChanges, Scope scope) implements Subtree {
+        @Override
+        public Subtree within(Scope limited) {
+            return new Devices(records, recordChanges, limited);
+        }
+
         @Override
         public String name() {
             return "devices";
@@ -125,7 +140,7 @@ public final class RecordSubtrees {
 
         @Override
         public Value get(List<String> path) {
-            return new Value(path.size() == 1 ? json(records, RecordKind.DEVICE, path.get(0)) : null, Set.of());
+            return new Value(path.size() == 1 ? json(records, scope, RecordKind.DEVICE, path.get(0)) : null, Set.of());
         }
 
         @Override
@@ -133,7 +148,7 @@ public final class RecordSubtrees {
             if (!path.isEmpty()) {
                 return new Page(List.of(), null, Set.of());
             }
-            List<Revision> found = page(records, RecordKind.DEVICE, after, max + 1);
+            List<Revision> found = page(records, scope, RecordKind.DEVICE, after, max + 1);
             List<Child> children = found.stream()
                     .limit(max)
                     .map(revision ->
@@ -145,6 +160,9 @@ public final class RecordSubtrees {
 
         @Override
         public ChangeSource changes() {
+            if (!scope.isUnlimited()) {
+                return ScopedRecordChanges.ofDevices(recordChanges, records, scope);
+            }
             return recordChanges.of(key -> {
                 String id = RecordKind.DEVICE.id(key);
                 return id == null ? null : List.of(id);

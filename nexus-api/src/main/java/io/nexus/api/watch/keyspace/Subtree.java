@@ -1,6 +1,7 @@
 package io.nexus.api.watch.keyspace;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.read.ReadPosition;
 import java.util.List;
 import java.util.Set;
@@ -37,6 +38,14 @@ public interface Subtree {
      */
     default @Nullable ReadPosition asOf() {
         return null;
+    }
+
+    /**
+     * Returns this subtree as a caller with a limited scope sees it: keys outside the scope do not exist. By default a
+     * subtree is closed to such a caller.
+     */
+    default Subtree within(Scope scope) {
+        throw Scope.outside("The path " + KeyPath.of(name()));
     }
 
     /** Returns the subtree's own change source, or null if it has none. */

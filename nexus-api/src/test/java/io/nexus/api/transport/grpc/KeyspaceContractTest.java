@@ -65,7 +65,16 @@ final class KeyspaceContractTest extends GrpcFixture {
             token = page.getNextPageToken();
         } while (!token.isEmpty());
         assertThat(all).hasSize(7).doesNotHaveDuplicates();
-        assertThat(list("")).containsExactly("/nexus/allocations", "/nexus/hashring", "/nexus/peers", "/nexus/pools");
+        assertThat(list(""))
+                .containsExactly(
+                        "/nexus/allocations",
+                        "/nexus/devices",
+                        "/nexus/groups",
+                        "/nexus/hashring",
+                        "/nexus/isps",
+                        "/nexus/peers",
+                        "/nexus/pools",
+                        "/nexus/subscribers");
         assertThat(list("/nexus/pools")).containsExactly("/nexus/pools/biz", "/nexus/pools/homes");
         assertThat(list("/nexus/peers/" + LocalCluster.NODE)).hasSize(3);
     }

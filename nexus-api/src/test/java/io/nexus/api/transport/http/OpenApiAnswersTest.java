@@ -261,6 +261,7 @@ final class OpenApiAnswersTest {
         get("/hashring");
         get("/api/v1/nodes");
         get("/api/v1/activity");
+        get("/api/v1/whoami");
         get("/openapi.json");
         get("/api/v1/keys?prefix=/nexus/pools");
         get("/api/v1/keys?key=/nexus/pools/p/config");

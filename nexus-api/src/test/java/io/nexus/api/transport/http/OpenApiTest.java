@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.javalin.http.HandlerType;
+import io.nexus.api.access.AccessRules;
+import io.nexus.api.access.Permission;
 import io.nexus.api.error.StatusTable;
 import io.nexus.api.transport.http.json.OpenApiDocument;
 import io.nexus.statemachine.model.Reason;
@@ -125,6 +127,19 @@ final class OpenApiTest {
     }
 
     @Test
+    void operationsThatNeedACredential_documentTheRefusals() {
+        operations().forEach((route, operation) -> {
+            boolean isPublic = AccessRules.of(route).permission() == Permission.PUBLIC;
+            assertThat(operation.has("security")).as(route).isEqualTo(isPublic);
+            for (String status : List.of("401", "403", "429")) {
+                assertThat(operation.path("responses").has(status))
+                        .as("%s %s", route, status)
+                        .isEqualTo(!isPublic);
+            }
+        });
+    }
+
+    @Test
     void references_resolveAndCoverEveryComponent() throws IOException {
         assertThat(document.findValuesAsText("$ref"))
                 .allSatisfy(reference -> assertThat(
@@ -146,7 +161,8 @@ final class OpenApiTest {
     /** The parser accepts these mistakes in an OpenAPI 3.1 schema. */
     @Test
     void schemas_useKnownTypesAndDeclareTheirRequiredFields() {
-        checkSchemas(document);
+        checkSchemas(document.required("paths"));
+        checkSchemas(document.requiredAt("/components/schemas"));
     }
 
     private static void checkSchemas(JsonNode node) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nexus.api.metrics.LatencyTimeline;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.Timeline;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.pool.PoolService;
 
 /**
@@ -24,25 +25,31 @@ public final class ActivityRoutes {
     }
 
     public void register(Routes routes) {
-        routes.get("/api/v1/activity", exchange -> exchange.json(200, activity()));
+        routes.get("/api/v1/activity", exchange -> exchange.json(200, activity(exchange.scope())));
     }
 
-    private ObjectNode activity() {
+    /** The time series count the requests of all pools, so they are empty for a limited caller. */
+    private ObjectNode activity(Scope scope) {
         ObjectNode json = JsonNodeFactory.instance.objectNode().put("slot_seconds", Timeline.SLOT_SECONDS);
         ArrayNode allocationRates = json.putArray("begun_per_second");
-        for (double perSecond : pools.allocationsPerSecond()) {
-            allocationRates.add(perSecond);
-        }
+
         ArrayNode responseRates = json.putArray("answered_per_second");
         ArrayNode p50 = json.putArray("answer_p50_ms");
         ArrayNode p99 = json.putArray("answer_p99_ms");
-        for (LatencyTimeline.Slot slot : meters.allocateLatency().slots()) {
-            responseRates.add(slot.perSecond());
-            p50.add(slot.p50Millis());
-            p99.add(slot.p99Millis());
+        if (scope.isUnlimited()) {
+            for (double perSecond : pools.allocationsPerSecond()) {
+                allocationRates.add(perSecond);
+            }
+            for (LatencyTimeline.Slot slot : meters.allocateLatency().slots()) {
+                responseRates.add(slot.perSecond());
+                p50.add(slot.p50Millis());
+                p99.add(slot.p99Millis());
+            }
         }
         ArrayNode busiestPools = json.putArray("pools");
-        pools.busiest(POOLS_MAX)
+        pools.busiest(Integer.MAX_VALUE).stream()
+                .filter(pool -> scope.allowsTarget(pool.id()))
+                .limit(POOLS_MAX)
                 .forEach(pool -> busiestPools
                         .addObject()
                         .put("id", pool.id())

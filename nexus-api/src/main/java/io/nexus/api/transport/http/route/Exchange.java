@@ -18,6 +18,7 @@ import io.nexus.api.transport.http.json.ApiV1Json;
 import io.nexus.api.transport.http.json.JsonFields;
 import io.nexus.api.watch.keyspace.KeyPath;
 import io.nexus.crdt.Token;
+import io.nexus.statemachine.model.Credential;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
@@ -79,6 +80,12 @@ public final class Exchange {
     /** Returns the pools that the caller may see and change. */
     Scope scope() {
         return admission.scope();
+    }
+
+    /** Returns the caller's credential, or null if the caller is anonymous. */
+    @Nullable
+    Credential credential() {
+        return admission.credential();
     }
 
     /* --------------- request --------------- */

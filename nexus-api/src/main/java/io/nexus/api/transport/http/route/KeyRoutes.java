@@ -30,11 +30,11 @@ public final class KeyRoutes {
             throw Problem.field("prefix", "cannot be combined with key").exception();
         }
         if (key != null) {
-            exchange.respond(keyspace.get(key), found -> sendKey(exchange, found));
+            exchange.respond(keyspace.get(key, exchange.scope()), found -> sendKey(exchange, found));
         } else {
 
             exchange.respond(
-                    keyspace.list(prefix, pageSize(exchange), exchange.queryOrEmpty("page_token")),
+                    keyspace.list(prefix, pageSize(exchange), exchange.queryOrEmpty("page_token"), exchange.scope()),
                     listing -> exchange.json(200, listing(listing)));
         }
     }

@@ -29,9 +29,11 @@ public final class OperationsRoutes {
         routes.get("/ready", this::ready);
         routes.get(
                 "/cluster/status",
-                exchange -> exchange.json(200, ProtoJson.of(ClusterMapper.response(cluster.status()))));
+                exchange -> exchange.json(200, ProtoJson.of(ClusterMapper.response(cluster.status(exchange.scope())))));
         routes.get(
-                "/hashring", exchange -> exchange.json(200, ProtoJson.of(ClusterMapper.response(cluster.hashring()))));
+                "/hashring",
+                exchange ->
+                        exchange.json(200, ProtoJson.of(ClusterMapper.response(cluster.hashring(exchange.scope())))));
         routes.get(
                 "/metrics", exchange -> exchange.text(200, PrometheusText.CONTENT_TYPE, PrometheusText.write(meters)));
     }

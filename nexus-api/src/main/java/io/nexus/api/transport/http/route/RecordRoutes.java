@@ -46,7 +46,8 @@ public final class RecordRoutes {
 
     private void get(Exchange exchange, RecordKind kind) {
         exchange.respond(
-                records.read(kind, exchange.path("id"), Exchange.versionOf(exchange.queryOrEmpty("at_least"))),
+                records.within(exchange.scope())
+                        .read(kind, exchange.path("id"), Exchange.versionOf(exchange.queryOrEmpty("at_least"))),
                 read -> {
                     ObjectNode asOf = exchange.asOf(List.of(read.asOf()));
                     View view = read.view();
@@ -66,7 +67,8 @@ public final class RecordRoutes {
             body.rejectUnknownFields(RecordJson.READ_ONLY_FIELDS);
         }
         exchange.respond(
-                records.put(kind, exchange.path("id"), fields, expectedVersion(exchange), exchange.deadlineNanos()),
+                records.within(exchange.scope())
+                        .put(kind, exchange.path("id"), fields, expectedVersion(exchange), exchange.deadlineNanos()),
                 done -> {
                     exchange.etag(done.view().version().text());
                     exchange.json(done.created() ? 201 : 200, RecordJson.of(done.view()));
@@ -75,7 +77,8 @@ public final class RecordRoutes {
 
     private void delete(Exchange exchange, RecordKind kind) {
         exchange.respond(
-                records.delete(kind, exchange.path("id"), expectedVersion(exchange), exchange.deadlineNanos()),
+                records.within(exchange.scope())
+                        .delete(kind, exchange.path("id"), expectedVersion(exchange), exchange.deadlineNanos()),
                 version -> {
                     exchange.etag(version.text());
                     exchange.empty(204);
@@ -84,11 +87,12 @@ public final class RecordRoutes {
 
     private void list(Exchange exchange, RecordKind kind, String name) {
         exchange.respond(
-                records.list(
-                        kind,
-                        exchange.queryOrEmpty("prefix"),
-                        exchange.queryOrEmpty("after"),
-                        exchange.integer("limit")),
+                records.within(exchange.scope())
+                        .list(
+                                kind,
+                                exchange.queryOrEmpty("prefix"),
+                                exchange.queryOrEmpty("after"),
+                                exchange.integer("limit")),
                 page -> {
                     ObjectNode json = JsonNodeFactory.instance.objectNode();
                     ArrayNode list = json.putArray(name);
