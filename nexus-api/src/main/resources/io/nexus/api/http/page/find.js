@@ -11,8 +11,10 @@ const TENURES_SHOWN = 50;
 /**
  * @param model returns what is known of the cluster, or null
  * @param filter shows pools in the table
+ * @param identity the response of /api/v1/whoami
  */
-export function finder(form, place, model, filter) {
+export function finder(form, place, model, filter, identity) {
+  const mayReadHistory = identity.permissions.includes("history");
   const input = form.querySelector("input");
   let latest = 0;
 
@@ -50,7 +52,7 @@ export function finder(form, place, model, filter) {
     const isDots = id === "." || id === "..";
     const [held, explained, record, session] = await Promise.all([
       isDots ? key(`allocations/by-subscriber/${id}`, (allocations) => ({ allocations })) : ask(`api/v1/allocations/${name}?all=true`),
-      ask(`api/v1/explain?subscriber_id=${name}`),
+      mayReadHistory ? ask(`api/v1/explain?subscriber_id=${name}`) : {},
       isDots ? key(`subscribers/${id}/config`) : ask(`api/v1/subscribers/${name}`),
       isDots ? key(`subscribers/${id}/session`) : ask(`api/v1/subscribers/${name}/session`),
     ]);
@@ -70,6 +72,9 @@ export function finder(form, place, model, filter) {
 
   async function address(text, prefix) {
     const around = (model()?.pools ?? []).filter((pool) => overlap(owned(pool), prefix));
+    if (around.length === 0 && identity.scope) {
+      return [el("p", {}, "No pool in the scope of this credential contains this address.")];
+    }
     const inside = around.filter((pool) => contains(owned(pool), prefix));
     const spaces = [...new Set(inside.map((pool) => pool.space))];
     const units = inside.filter((pool) => pool.prefix <= prefix.length);
@@ -91,14 +96,19 @@ export function finder(form, place, model, filter) {
 
   async function one(text, space, named) {
     const where = space ? `&space=${encodeURIComponent(space)}` : "";
+    const current = ask(`api/v1/allocations/by-ip/${encodeURIComponent(text)}?${where.slice(1)}`);
+    const heading = named && el("h3", {}, `Address space ${space || "default"}`);
+    if (!mayReadHistory) {
+      return [heading, ...withoutHistory(await current)];
+    }
     const [explained, past, now] = await Promise.all([
       ask(`api/v1/explain?ip=${encodeURIComponent(text)}${where}`),
       ask(`api/v1/history/${encodeURIComponent(text)}?${where.slice(1)}`),
-      ask(`api/v1/allocations/by-ip/${encodeURIComponent(text)}?${where.slice(1)}`),
+      current,
     ]);
     const units = explained.answer?.units ?? [];
     return [
-      named && el("h3", {}, `Address space ${space || "default"}`),
+      heading,
       explained.problem && failed(explained.problem),
       units.length === 0 && !explained.problem && el("p", {}, "No pool contains this address."),
       units.map((unit) => card(unit.ip, unit.prefix_length, unit.pool_id, unit,
@@ -106,6 +116,16 @@ export function finder(form, place, model, filter) {
       past.problem && failed(past.problem),
       past.answer && tenures(past.answer),
       age(now.answer),
+    ];
+  }
+
+  function withoutHistory({ answer, problem }) {
+    return [
+      problem && failed(problem),
+      !problem && !answer && el("p", {}, "This address is not allocated."),
+      answer && card(answer.ip, answer.prefix, answer.pool_id, { why: `Allocated to ${answer.subscriber_id}` }, details(answer), answer.subscriber_id),
+      el("p", { class: "note" }, `The ${identity.role} role cannot read the history of an address. That needs the reader role.`),
+      age(answer),
     ];
   }
 

@@ -9,6 +9,7 @@ import { cluster, isUp } from "./model.js";
 import { nodes, pageOf } from "./nodes.js";
 import { pools } from "./pools.js";
 import { ring } from "./ring.js";
+import { signIn } from "./signin.js";
 import { poll } from "./source.js";
 import { tail } from "./tail.js";
 
@@ -17,6 +18,8 @@ const POOLS_SECONDS = 10;
 const ACTIVITY_SECONDS = 10;
 const SILENT_MILLIS = 5000;
 
+const identity = await signIn();
+const mayRead = identity.permissions.includes("read");
 const part = (id) => document.getElementById(id);
 const state = part("state");
 let status = null;
@@ -24,11 +27,13 @@ let poolList = null;
 let busy = new Map();
 let model = null;
 
-const table = pools(part("pools"));
+const table = pools(part("pools"), Boolean(identity.scope));
 const drawRing = ring(part("ring"), table.show);
 const drawNodes = nodes(part("nodes"));
-const drawActivity = activity(part("activity"));
-const find = finder(part("find"), part("found"), () => model, table.show);
+const drawActivity = identity.scope ? () => {} : activity(part("activity"));
+const find = finder(part("find"), part("found"), () => model, table.show, identity);
+part("find").hidden = !mayRead;
+part("limited").hidden = !identity.scope;
 
 function draw() {
   if (status === null) {
@@ -53,7 +58,7 @@ function drawState() {
     return;
   }
   const { level, headline, findings } = silent
-    ? { level: "bad", headline: `${model?.self.name ?? "This node"} is not responding`, findings: [{ level: "note", text: silence() }] }
+    ? { level: "bad", headline: `${model?.self.name ?? "This node"} ${heard.refusal ? "refuses this page" : "is not responding"}`, findings: [{ level: "note", text: silence() }] }
     : health(model);
   say(state.querySelector("h2"), headline);
   mark(state, "class", level);
@@ -69,6 +74,9 @@ function drawState() {
 }
 
 function silence() {
+  if (heard.refusal) {
+    return `${heard.refusal} Reload the page to try again.`;
+  }
   return heard.at > 0
     ? `The last update was at ${clock(new Date(heard.at))}, ${span((Date.now() - heard.at) / 1000)} ago. The page keeps retrying.`
     : `No response has arrived for ${span((Date.now() - heard.silentSince) / 1000)}. The page keeps retrying.`;
@@ -92,7 +100,7 @@ poll("api/v1/pools", POOLS_SECONDS, (answer) => {
   poolList = answer.pools;
   draw();
   const asked = new URLSearchParams(location.search).get("find");
-  if (first && asked) {
+  if (first && asked && mayRead) {
     find(asked, false);
   }
 });
@@ -101,4 +109,4 @@ poll("api/v1/activity", ACTIVITY_SECONDS, (answer) => {
   drawActivity(answer);
 });
 setInterval(drawAge, 1000);
-tail(part("changes"), find);
+tail(part("changes"), find, identity);

@@ -14,7 +14,7 @@ function make(node) {
 /** Where the node serves this same page; empty where its address is none for a browser. */
 export function pageOf(node) {
   try {
-    const page = new URL(`http://${node.http_addr}/`);
+    const page = new URL(`${location.protocol}//${node.http_addr}/`);
     return page.host && page.hostname !== "0.0.0.0" ? page.href : "";
   } catch {
     return "";

@@ -21,7 +21,8 @@ const COLUMNS = [
   { key: "owner", name: "Leader", by: (a, b) => text(a.owner?.name ?? "", b.owner?.name ?? "") || a.segment - b.segment },
 ];
 
-export function pools(section) {
+/** @param isLimited true if the credential sees only some pools */
+export function pools(section, isLimited) {
   const head = section.querySelector("thead tr");
   const body = section.querySelector("tbody");
   const filter = section.querySelector("input");
@@ -55,7 +56,8 @@ export function pools(section) {
     const wanted = matcher(filter.value);
     const found = all.filter(wanted).sort((a, b) => (order.column.by(a, b) || text(b.id, a.id)) * (order.down ? -1 : 1));
     keep(body, found.slice(0, rows), (pool) => `${pool.id} ${pool.instance} ${pool.thresholds ?? ""}`, make, update);
-    say(note, all.length === 0 ? "No pools exist yet. Run nexus pool create to add one."
+    say(note, all.length === 0 && isLimited ? "No pools are in the scope of this credential."
+      : all.length === 0 ? "No pools exist yet. Run nexus pool create to add one."
       : found.length === all.length ? plural(all.length, "pool")
       : `${found.length} of ${plural(all.length, "pool")}`);
     more.hidden = found.length <= rows;

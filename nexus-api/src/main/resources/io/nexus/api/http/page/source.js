@@ -1,5 +1,7 @@
 // Asks the node that this page came from.
 
+import { authorization, signOut } from "./credential.js";
+
 const PATIENCE = 8000;
 /** An answer that took long is asked for less often: one page takes no more than this share of a thread of the node. */
 const SHARE = 1 / 100;
@@ -15,9 +17,9 @@ export class Refused extends Error {
 }
 
 /** Resolves to what the node answered as JSON. Rejects with Refused, or with something else if there was no answer. */
-export async function get(path) {
+export async function request(path) {
   const answer = await fetch(path, {
-    headers: { Accept: "application/json" },
+    headers: { Accept: "application/json", ...authorization() },
     cache: "no-store",
     signal: AbortSignal.timeout(PATIENCE),
   });
@@ -28,20 +30,34 @@ export async function get(path) {
   return body;
 }
 
+/** Like request, but returns to the sign-in form if the node no longer accepts the credential. */
+export async function get(path) {
+  try {
+    return await request(path);
+  } catch (failure) {
+    if (failure instanceof Refused && failure.status === 401) {
+      signOut(failure.message);
+    }
+    throw failure;
+  }
+}
+
 /**
- * Asks again and again while somebody looks at the page.
+ * Polls a route while the page is visible. Polling stops at a 401 or 403, because each one is a line in the audit log.
  *
  * @param told is given each answer
- * @returns when the last answer came (`at`, 0: never) and since when there is none (`silentSince`, 0: there is)
+ * @returns when the last answer came (`at`, 0: never) and since when there is none (`silentSince`, 0: there is),
+ *   and the message of the refusal that stopped the polling (`refusal`)
  */
 export function poll(path, seconds, told) {
-  const heard = { at: 0, silentSince: 0 };
+  const heard = { at: 0, silentSince: 0, refusal: "" };
   let timer = 0;
   let asking = false;
+  let denied = false;
 
   async function ask() {
     clearTimeout(timer);
-    if (asking || document.hidden) {
+    if (asking || denied || document.hidden) {
       return;
     }
     asking = true;
@@ -54,6 +70,10 @@ export function poll(path, seconds, told) {
       heard.silentSince = 0;
     } catch (failure) {
       heard.silentSince ||= since;
+      if (failure instanceof Refused && (failure.status === 401 || failure.status === 403)) {
+        denied = true;
+        heard.refusal = failure.message;
+      }
     }
     const took = performance.now() - began;
     asking = false;

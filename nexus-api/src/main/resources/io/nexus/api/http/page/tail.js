@@ -1,6 +1,7 @@
 // Changes as they happen, over server-sent events. Shows a sample where there are more than anybody can read.
 
 import { el, keep, say } from "./dom.js";
+import { openEventStream } from "./events.js";
 import { clock, moment } from "./format.js";
 
 const SHOWN = 40;
@@ -10,32 +11,38 @@ const LOOK_MILLIS = 2000;
 const REST_MILLIS = 3000;
 const DRAW_MILLIS = 250;
 
-export function tail(section, find) {
+export function tail(section, find, identity) {
   const list = section.querySelector("ol");
   const note = section.querySelector(".note");
   const button = section.querySelector("button");
+  if (!identity.permissions.includes("read")) {
+    say(note, `Live changes and search show subscribers, so the ${identity.role} role cannot use them. They need the reader role.`);
+    button.hidden = true;
+    return;
+  }
   let stream = null;
   let timer = 0;
   let drawing = 0;
   let paused = false;
+  let denied = false;
   let events = [];
   let number = 0;
   let look = { began: 0, count: 0, tooMany: false };
 
   function open() {
     clearTimeout(timer);
-    if (stream || paused || document.hidden) {
+    if (stream || paused || denied || document.hidden) {
       return;
     }
     look = { ...look, began: Date.now(), count: 0 };
-    stream = new EventSource("api/v1/watch?snapshot=false");
-    for (const [name, words] of Object.entries(WORDS)) {
-      stream.addEventListener(name, (event) => take(words(JSON.parse(event.data))));
-    }
-    stream.addEventListener("open", tell);
-    stream.addEventListener("error", () => {
-      say(note, "Disconnected. Reconnecting …");
-      close(REST_MILLIS);
+    stream = openEventStream("api/v1/watch?snapshot=false", {
+      onOpen: tell,
+      onEvent: (name, data) => take(WORDS[name]?.(data)),
+      onEnd(refusal) {
+        denied = refusal !== "";
+        say(note, refusal || "Disconnected. Reconnecting …");
+        close(REST_MILLIS);
+      },
     });
   }
 

@@ -26,7 +26,7 @@ final class PageTest {
     private static final Pattern REFERENCE = Pattern.compile("(?:from \"\\./|(?:href|src)=\"page/)([^\"]+)\"");
     /** What the scripts ask the node for: a path, with expressions in it, and perhaps a query. */
     private static final Pattern ASKED =
-            Pattern.compile("\\b(?:get|ask|poll|EventSource)\\(\\s*[\"`]((?:\\$\\{[^}]*}|[^\"`$])+)");
+            Pattern.compile("\\b(?:get|request|ask|poll|openEventStream)\\(\\s*[\"`]((?:\\$\\{[^}]*}|[^\"`$])+)");
 
     private static final Pattern PARAMETER = Pattern.compile("[?&]([a-z_]+)=");
 
@@ -108,7 +108,7 @@ final class PageTest {
         Set<String> referenced = new TreeSet<>(Set.of("index.html"));
         files.forEach((name, text) -> {
             REFERENCE.matcher(text).results().map(found -> found.group(1)).forEach(referenced::add);
-            assertThat(text.replace("http://www.w3.org/2000/svg", "").replace("http://${", ""))
+            assertThat(text.replace("http://www.w3.org/2000/svg", ""))
                     .as(name)
                     .doesNotContain("http:", "https:", "url(", "@import");
         });
