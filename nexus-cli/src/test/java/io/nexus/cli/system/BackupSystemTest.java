@@ -137,7 +137,7 @@ class BackupSystemTest {
     }
 
     private void start(int size, Path dir) throws Exception {
-        cluster = new LocalCluster(size, dir, FreePorts.base(), LAUNCHER, Map.of());
+        cluster = new LocalCluster(size, dir, FreePorts.base(), LAUNCHER, Map.of("NEXUS_SEGMENTS", "3"));
         cluster.start();
         cluster.awaitReady(LIMIT, text -> {});
     }

@@ -37,7 +37,7 @@ class FollowerSystemTest {
                 dir,
                 FreePorts.base(),
                 Path.of(System.getProperty("nexus.launcher")),
-                Map.of("NEXUS_REPLICATION", "1"));
+                Map.of("NEXUS_REPLICATION", "1", "NEXUS_SEGMENTS", "3"));
         cluster.start();
         cluster.awaitReady(LIMIT, text -> {});
         Pool pool;

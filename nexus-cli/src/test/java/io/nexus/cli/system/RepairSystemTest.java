@@ -75,7 +75,7 @@ class RepairSystemTest {
                 dir,
                 FreePorts.base(),
                 Path.of(System.getProperty("nexus.launcher")),
-                Map.of("NEXUS_REPLICATION", members, "NEXUS_SCRUB_INTERVAL", "13s"));
+                Map.of("NEXUS_REPLICATION", members, "NEXUS_SEGMENTS", "3", "NEXUS_SCRUB_INTERVAL", "4s"));
         cluster.start();
         cluster.awaitReady(LIMIT, text -> {});
         try (NexusClient client = client(cluster.servers())) {

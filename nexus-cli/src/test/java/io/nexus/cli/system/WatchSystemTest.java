@@ -50,7 +50,7 @@ class WatchSystemTest {
                 dir,
                 FreePorts.base(),
                 Path.of(System.getProperty("nexus.launcher")),
-                Map.of("NEXUS_REPLICATION", "1"));
+                Map.of("NEXUS_REPLICATION", "1", "NEXUS_SEGMENTS", "3"));
         cluster.start();
         cluster.awaitReady(LIMIT, text -> {});
         try (NexusClient client = new NexusClient(cluster.servers(), Duration.ofSeconds(20))) {
