@@ -94,7 +94,7 @@ final class Authenticator {
                                 unauthenticated("X-Device-Timestamp must be an RFC 3339 time within "
                                         + DeviceSignature.SKEW_MAX.toMinutes() + " minutes of the cluster's clock."));
             }
-            failure = "X-Device-Signature matches no signing key. Create one with `nexus key create --signing`.";
+            failure = "X-Device-Signature matches no valid signing key. Create one with `nexus key create --signing`.";
         }
 
         X509Certificate[] chain = request.certificates();

@@ -25,6 +25,8 @@ final class CredentialIndex {
     private final Map<String, Credential> byCommonName = new HashMap<>();
     private final Map<Prefix, Credential> byNetwork = new HashMap<>();
     private final NavigableSet<Integer> networkLengths = new TreeSet<>(Comparator.reverseOrder());
+
+    /** A wrong signature is tried against each of these, so they exclude revoked keys, whose number is far less limited. */
     private final List<Credential> signingKeys = new ArrayList<>();
 
     /** The key that signed each device's last request, which saves trying all signing keys. */
@@ -47,7 +49,9 @@ final class CredentialIndex {
                 case API_KEY -> byKeyHash.put(verifier, credential);
                 case SIGNING_KEY -> {
                     byKeyHash.put(verifier, credential);
-                    signingKeys.add(0, credential);
+                    if (!credential.isRevoked()) {
+                        signingKeys.add(credential);
+                    }
                 }
                 case CERTIFICATE -> byCommonName.put(verifier, credential);
                 case NETWORK -> {

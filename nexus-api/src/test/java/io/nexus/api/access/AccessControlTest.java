@@ -166,8 +166,7 @@ class AccessControlTest {
                         .message())
                 .contains("X-Device-Timestamp");
         stored.revoke("olts");
-        assertThat(access.admit(LOOKUP, signed(signingKey, now)).refusal().message())
-                .contains("revoked");
+        assertThat(outcome(access.admit(LOOKUP, signed(signingKey, now)))).isEqualTo("UNAUTHENTICATED");
     }
 
     @Test
