@@ -114,7 +114,7 @@ public final class AccessControl {
         if (!rule.appliesScope() && !credential.limits().isUnlimited()) {
             return Problem.of(
                     Reason.PERMISSION_DENIED,
-                    "Credential %s is limited to some pools, but %s concerns the whole cluster.",
+                    "Credential %s has a limited scope, but %s needs an unlimited credential.",
                     credential.name(),
                     operation);
         }

@@ -174,39 +174,48 @@ public final class AccessRules {
                 "GET /api/v1/watch",
                 "GET /api/v1/keys");
 
-        // Records
+        // Subscriber records
         add(
                 rules,
                 needs(READ).scoped(),
                 "nexus.v1.RecordService/GetSubscriber",
                 "nexus.v1.RecordService/ListSubscribers",
+                "GET /api/v1/subscribers",
+                "GET /api/v1/subscribers/{id}");
+        add(
+                rules,
+                needs(PROVISION).scoped().andAudited(),
+                "nexus.v1.RecordService/PutSubscriber",
+                "nexus.v1.RecordService/DeleteSubscriber",
+                "PUT /api/v1/subscribers/{id}",
+                "DELETE /api/v1/subscribers/{id}");
+
+        // Sessions, devices and conflicts name no ISP, so they are closed to limited credentials.
+        add(
+                rules,
+                needs(READ),
                 "nexus.v1.RecordService/GetSession",
                 "nexus.v1.RecordService/ListSessions",
                 "nexus.v1.RecordService/GetDevice",
                 "nexus.v1.RecordService/ListDevices",
-                "GET /api/v1/subscribers",
-                "GET /api/v1/subscribers/{id}",
+                "nexus.v1.RecordService/ListConflicts",
                 "GET /api/v1/sessions",
                 "GET /api/v1/subscribers/{id}/session",
                 "GET /api/v1/devices",
-                "GET /api/v1/devices/{id}");
-        add(rules, needs(READ), "nexus.v1.RecordService/ListConflicts", "GET /api/v1/conflicts");
+                "GET /api/v1/devices/{id}",
+                "GET /api/v1/conflicts");
         add(
                 rules,
-                needs(ALLOCATE).scoped(),
+                needs(ALLOCATE),
                 "nexus.v1.RecordService/PutSession",
                 "nexus.v1.RecordService/DeleteSession",
                 "PUT /api/v1/subscribers/{id}/session",
                 "DELETE /api/v1/subscribers/{id}/session");
         add(
                 rules,
-                needs(PROVISION).scoped().andAudited(),
-                "nexus.v1.RecordService/PutSubscriber",
-                "nexus.v1.RecordService/DeleteSubscriber",
+                needs(PROVISION).andAudited(),
                 "nexus.v1.RecordService/PutDevice",
                 "nexus.v1.RecordService/DeleteDevice",
-                "PUT /api/v1/subscribers/{id}",
-                "DELETE /api/v1/subscribers/{id}",
                 "PUT /api/v1/devices/{id}",
                 "DELETE /api/v1/devices/{id}");
 

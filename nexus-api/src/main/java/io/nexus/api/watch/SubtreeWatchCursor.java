@@ -106,9 +106,6 @@ final class SubtreeWatchCursor implements WatchCursor {
         if (reading instanceof ChangeSource.Lost lost) {
             throw new ResyncRequiredException(Cause.TOO_OLD, lost.reason());
         }
-        if (reading instanceof ChangeSource.ScopeChanged changed) {
-            throw new ResyncRequiredException(Cause.OTHER_FILTER, changed.reason());
-        }
         mayHaveMore = !(reading instanceof ChangeSource.Behind); // If it is behind, retry after the next wake-up.
         if (!mayHaveMore && !behind) {
             behindSinceNanos = nanoTime.getAsLong();

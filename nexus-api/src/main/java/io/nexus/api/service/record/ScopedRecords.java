@@ -11,12 +11,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the records of a scope. A subscriber record is in scope if the credential names the ISP in its {@code isp_id}. A
- * session or device is in scope if its subscriber's record is. Thread-safe; blocks on disk.
+ * Reads the records of a scope. A subscriber record is in scope if the credential names the ISP in its {@code isp_id}. No
+ * session or device is in a limited scope. Thread-safe; blocks on disk.
  */
 public final class ScopedRecords {
     public static final String ISP_ID = "isp_id";
-    public static final String SUBSCRIBER_ID = "subscriber_id";
     private static final int SCAN_BATCH = 1_024;
 
     private final Records records;
@@ -45,7 +44,7 @@ public final class ScopedRecords {
             return records.list(kind.key(prefix), from, max);
         }
         List<Revision> found = new ArrayList<>();
-        while (scope.allowsAnyIsp() && found.size() < max) {
+        while (kind == RecordKind.SUBSCRIBER && scope.allowsAnyIsp() && found.size() < max) {
             List<Revision> batch = records.list(kind.key(prefix), from, SCAN_BATCH);
             batch.stream().filter(this::allows).limit(max - found.size()).forEach(found::add);
             if (batch.size() < SCAN_BATCH) {
@@ -54,11 +53,6 @@ public final class ScopedRecords {
             from = batch.get(SCAN_BATCH - 1).key();
         }
         return found;
-    }
-
-    /** Returns whether the subscriber has a record in a limited scope. */
-    public boolean hasSubscriber(String subscriberId) {
-        return get(RecordKind.SUBSCRIBER, subscriberId) != null;
     }
 
     /**
@@ -72,13 +66,12 @@ public final class ScopedRecords {
             return;
         }
         records.freshness().requireComplete(); // An incomplete replica may lack another ISP's record with this id.
-        if ((before != null && !allows(before)) || (fields != null && !allows(kind, id, fields))) {
+        if ((before != null && !allows(before)) || (fields != null && !allows(kind, fields))) {
             throw Problem.of(
                             Reason.PERMISSION_DENIED,
-                            "The %s record %s is outside the scope of this credential. Before and after a write, %s must name one of the credential's ISPs.",
+                            "The %s record %s is outside the scope of this credential. Before and after a write, its isp_id must name one of the credential's ISPs.",
                             kind.displayName(),
-                            id,
-                            kind == RecordKind.SUBSCRIBER ? "its isp_id" : "the isp_id of its subscriber's record")
+                            id)
                     .exception();
         }
     }
@@ -88,14 +81,10 @@ public final class ScopedRecords {
             return true;
         }
         RecordService.View view = RecordService.view(revision);
-        return allows(view.kind(), view.id(), view.fields());
+        return allows(view.kind(), view.fields());
     }
 
-    private boolean allows(RecordKind kind, String id, Map<String, Object> fields) {
-        return switch (kind) {
-            case SUBSCRIBER -> fields.get(ISP_ID) instanceof String isp && scope.allowsIsp(isp);
-            case SESSION -> hasSubscriber(id);
-            case DEVICE -> fields.get(SUBSCRIBER_ID) instanceof String subscriber && hasSubscriber(subscriber);
-        };
+    private boolean allows(RecordKind kind, Map<String, Object> fields) {
+        return kind == RecordKind.SUBSCRIBER && fields.get(ISP_ID) instanceof String isp && scope.allowsIsp(isp);
     }
 }

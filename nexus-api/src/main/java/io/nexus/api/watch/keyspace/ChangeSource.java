@@ -68,9 +68,6 @@ public interface ChangeSource {
     /** The changes after the position are unavailable, so the reader must list the subtree again. */
     record Lost(String reason) implements ReadResult {}
 
-    /** Keys have left the reader's scope and cannot be named, so the reader must list the subtree again. */
-    record ScopeChanged(String reason) implements ReadResult {}
-
     /**
      * The change of one key.
      *

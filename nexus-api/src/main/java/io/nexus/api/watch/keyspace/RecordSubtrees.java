@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * /nexus/devices/{id}}, read from the local records.
  */
 public final class RecordSubtrees {
-    static final String CONFIG = "config";
-    static final String SESSION = "session";
+    private static final String CONFIG = "config";
+    private static final String SESSION = "session";
 
     private RecordSubtrees() {}
 
@@ -112,7 +112,12 @@ public final class RecordSubtrees {
         @Override
         public ChangeSource changes() {
             if (!scope.isUnlimited()) {
-                return ScopedRecordChanges.ofSubscribers(recordChanges, records, scope);
+                return new ScopedRecordChanges(
+                        recordChanges.of(key -> {
+                            String id = RecordKind.SUBSCRIBER.id(key);
+                            return id == null ? null : List.of(id, CONFIG);
+                        }),
+                        scope);
             }
             return recordChanges.of(key -> {
                 String config = RecordKind.SUBSCRIBER.id(key);
@@ -161,7 +166,7 @@ public final class RecordSubtrees {
         @Override
         public ChangeSource changes() {
             if (!scope.isUnlimited()) {
-                return ScopedRecordChanges.ofDevices(recordChanges, records, scope);
+                return new ScopedRecordChanges(recordChanges.of(key -> null), scope); // No device is in scope.
             }
             return recordChanges.of(key -> {
                 String id = RecordKind.DEVICE.id(key);

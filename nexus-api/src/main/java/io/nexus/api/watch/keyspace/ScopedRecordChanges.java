@@ -1,52 +1,20 @@
 package io.nexus.api.watch.keyspace;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.nexus.api.mapping.RecordJson;
-import io.nexus.api.replication.records.Records;
 import io.nexus.api.service.access.Scope;
-import io.nexus.api.service.record.RecordKind;
-import io.nexus.api.service.record.RecordService;
 import io.nexus.api.service.record.ScopedRecords;
-import io.nexus.crdt.records.Revision;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The record changes that a watcher with a limited scope may see. The scope of a session or device depends on its
- * subscriber's record, which is on disk, so each batch is filtered by a {@link DifferenceReader}.
- *
- * <p>The underlying source has paths of the form {@code [id, kind]}, where the kind is the name of a {@link RecordKind}.
- */
+/** Restricts the changes of subscriber records to a limited scope. A record that leaves the scope looks deleted. */
 final class ScopedRecordChanges implements ChangeSource {
-    private static final int DEVICES_PER_READ = 1_024;
-
     private final ChangeSource source;
-    private final ScopedRecords records;
     private final Scope scope;
-    private final boolean watchesDevices;
 
-    private ScopedRecordChanges(RecordChanges changes, Records records, Scope scope, RecordKind dependent) {
-        this.records = new ScopedRecords(records, scope);
+    /** @param source has the changes of subscriber records only */
+    ScopedRecordChanges(ChangeSource source, Scope scope) {
+        this.source = source;
         this.scope = scope;
-        this.watchesDevices = dependent == RecordKind.DEVICE;
-        this.source = changes.of(key -> {
-            RecordKind kind = dependent.id(key) != null ? dependent : RecordKind.SUBSCRIBER;
-            String id = kind.id(key);
-            return id == null ? null : List.of(id, kind.name());
-        });
-    }
-
-    static ChangeSource ofSubscribers(RecordChanges changes, Records records, Scope scope) {
-        return new ScopedRecordChanges(changes, records, scope, RecordKind.SESSION);
-    }
-
-    static ChangeSource ofDevices(RecordChanges changes, Records records, Scope scope) {
-        return new ScopedRecordChanges(changes, records, scope, RecordKind.DEVICE);
     }
 
     @Override
@@ -68,10 +36,7 @@ final class ScopedRecordChanges implements ChangeSource {
         if (!(result instanceof Changes batch) || batch.changes().isEmpty()) {
             return result;
         }
-        // No index lists a subscriber's devices, and they may have been deleted by the time the batch is filtered.
-        if (watchesDevices && batch.changes().stream().anyMatch(this::leavesScope)) {
-            return new ScopeChanged("A subscriber and its devices have left the scope of this credential.");
-        }
+        // A batch may have no visible change, and an empty result would mean that no further batch follows.
         return new Differs(new FilteringReader(batch));
     }
 
@@ -85,88 +50,18 @@ final class ScopedRecordChanges implements ChangeSource {
         source.removeWakeCallback(callback);
     }
 
-    private static boolean isOfSubscriber(KeyChange change) {
-        return change.path().get(1).equals(RecordKind.SUBSCRIBER.name());
+    private List<KeyChange> visible(List<KeyChange> batch) {
+        return batch.stream()
+                .map(change -> new KeyChange(change.path(), ifInScope(change.json()), ifInScope(change.previous())))
+                .filter(change -> change.json() != null || change.previous() != null)
+                .toList();
     }
 
-    private boolean entersScope(KeyChange change) {
-        return isOfSubscriber(change) && hasIsp(change.json()) && !hasIsp(change.previous());
-    }
-
-    private boolean leavesScope(KeyChange change) {
-        return isOfSubscriber(change) && !hasIsp(change.json()) && hasIsp(change.previous());
-    }
-
-    private boolean hasIsp(@Nullable JsonNode subscriber) {
+    private @Nullable JsonNode ifInScope(@Nullable JsonNode subscriber) {
         return subscriber != null
-                && scope.allowsIsp(subscriber.path(ScopedRecords.ISP_ID).asText());
-    }
-
-    /** A session appears and disappears together with its subscriber's record. */
-    private List<KeyChange> subscriberChanges(List<KeyChange> batch) {
-        List<KeyChange> visible = new ArrayList<>();
-        for (KeyChange change : batch) {
-            String id = change.path().get(0);
-            List<String> sessionPath = List.of(id, RecordSubtrees.SESSION);
-            if (isOfSubscriber(change)) {
-                addVisible(visible, List.of(id, RecordSubtrees.CONFIG), change, this::hasIsp);
-            } else {
-                addVisible(visible, sessionPath, change, session -> records.hasSubscriber(id));
-            }
-            Revision session = entersScope(change) ? records.get(RecordKind.SESSION, id) : null;
-            if (session != null || leavesScope(change)) {
-                visible.add(new KeyChange(
-                        sessionPath, session == null ? null : RecordJson.of(RecordService.view(session)), null));
-            }
-        }
-        return visible;
-    }
-
-    private List<KeyChange> deviceChanges(List<KeyChange> batch) {
-        List<KeyChange> visible = new ArrayList<>();
-        Set<String> newSubscribers = new HashSet<>();
-        for (KeyChange change : batch) {
-            if (!isOfSubscriber(change)) {
-                addVisible(
-                        visible,
-                        change.path().subList(0, 1),
-                        change,
-                        device -> records.hasSubscriber(
-                                device.path(ScopedRecords.SUBSCRIBER_ID).asText()));
-            } else if (entersScope(change)) {
-                newSubscribers.add(change.path().get(0));
-            }
-        }
-        if (!newSubscribers.isEmpty()) {
-            addDevicesOf(newSubscribers, visible);
-        }
-        return visible;
-    }
-
-    private void addDevicesOf(Set<String> subscribers, List<KeyChange> visible) {
-        String after = "";
-        List<Revision> page;
-        do {
-            page = records.list(RecordKind.DEVICE, "", after, DEVICES_PER_READ);
-            for (Revision revision : page) {
-                RecordService.View device = RecordService.view(revision);
-                if (device.fields().get(ScopedRecords.SUBSCRIBER_ID) instanceof String id && subscribers.contains(id)) {
-                    visible.add(new KeyChange(List.of(device.id()), RecordJson.of(device), null));
-                }
-                after = device.id();
-            }
-        } while (page.size() == DEVICES_PER_READ);
-    }
-
-    /** Adds the change without its values outside the scope, so that a record that leaves the scope looks deleted. */
-    private static void addVisible(
-            List<KeyChange> visible, List<String> path, KeyChange change, Predicate<JsonNode> isInScope) {
-        JsonNode current = Optional.ofNullable(change.json()).filter(isInScope).orElse(null);
-        JsonNode previous =
-                Optional.ofNullable(change.previous()).filter(isInScope).orElse(null);
-        if (current != null || previous != null) {
-            visible.add(new KeyChange(path, current, previous));
-        }
+                        && scope.allowsIsp(subscriber.path(ScopedRecords.ISP_ID).asText())
+                ? subscriber
+                : null;
     }
 
     /** Returns the visible changes of one batch, and then the empty page that ends a reader. */
@@ -181,7 +76,7 @@ final class ScopedRecordChanges implements ChangeSource {
         public Changes next() {
             List<KeyChange> batch = unread.changes();
             unread = new Changes(List.of(), unread.next());
-            return new Changes(watchesDevices ? deviceChanges(batch) : subscriberChanges(batch), unread.next());
+            return new Changes(visible(batch), unread.next());
         }
 
         @Override

@@ -54,7 +54,7 @@ export function finder(form, place, model, filter, identity) {
       isDots ? key(`allocations/by-subscriber/${id}`, (allocations) => ({ allocations })) : ask(`api/v1/allocations/${name}?all=true`),
       mayReadHistory ? ask(`api/v1/explain?subscriber_id=${name}`) : {},
       isDots ? key(`subscribers/${id}/config`) : ask(`api/v1/subscribers/${name}`),
-      isDots ? key(`subscribers/${id}/session`) : ask(`api/v1/subscribers/${name}/session`),
+      identity.scope ? {} : isDots ? key(`subscribers/${id}/session`) : ask(`api/v1/subscribers/${name}/session`),
     ]);
     const about = facts({ ...session.answer, ...record.answer }, ["name", "service_plan", "isp_id", "status", "bng_id", "circuit_id", "mac"]);
     const allocations = held.answer?.allocations ?? [];

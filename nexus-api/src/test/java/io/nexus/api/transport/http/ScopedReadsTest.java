@@ -71,9 +71,8 @@ final class ScopedReadsTest {
                         "/nexus/groups/acme-all",
                         "/nexus/isps/acme",
                         "/nexus/hashring/state",
-                        "/nexus/subscribers/acme-bob/config",
-                        "/nexus/subscribers/acme-bob/session",
-                        "/nexus/devices/acme-ont");
+                        "/nexus/subscribers/acme-bob/config")
+                .noneMatch(key -> key.endsWith("/session") || key.startsWith("/nexus/devices/"));
         assertThat(keys)
                 .filteredOn(key -> key.startsWith("/nexus/allocations/"))
                 .hasSize(2 * 4);
@@ -92,8 +91,8 @@ final class ScopedReadsTest {
                 "allocations/by-space/rival-space/" + ip,
                 "allocations/by-subscriber/rival-bob",
                 "subscribers/rival-bob/config",
-                "subscribers/rival-bob/session",
-                "devices/rival-ont")) {
+                "subscribers/acme-bob/session",
+                "devices/acme-ont")) {
             assertThat(isps.http.get("/api/v1/keys?key=/nexus/" + key).status())
                     .as(key)
                     .isEqualTo(200);
@@ -109,28 +108,34 @@ final class ScopedReadsTest {
 
     @Test
     void foreignRecords_lookAbsent() {
-        for (String path : List.of("subscribers/%s-bob", "subscribers/%s-bob/session", "devices/%s-ont")) {
-            assertThat(isps.get("/api/v1/" + path.replace("%s", "acme")).status())
-                    .as(path)
-                    .isEqualTo(200);
-            assertThat(isps.get("/api/v1/" + path.replace("%s", "rival")).status())
-                    .as(path)
-                    .isEqualTo(404);
-        }
+        assertThat(isps.get("/api/v1/subscribers/acme-bob").status()).isEqualTo(200);
+        assertThat(isps.get("/api/v1/subscribers/rival-bob").status()).isEqualTo(404);
         String rival = isps.key("rival", Role.READER, new Limits(List.of(), List.of(), List.of("rival")));
         String poolsOnly =
                 isps.key("pools", Role.READER, new Limits(List.of("acme-all"), List.of("default"), List.of()));
-        for (String list : List.of("subscribers", "sessions", "devices")) {
-            for (String key : List.of(isps.key, rival)) {
-                JsonNode page = isps.get("/api/v1/" + list + "?limit=1", key).json();
-                assertThat(page.findValuesAsText("id"))
-                        .singleElement()
-                        .asString()
-                        .startsWith(key.equals(rival) ? "rival" : "acme");
-                assertThat(page.path("more").asBoolean()).isFalse();
-            }
-            assertThat(isps.get("/api/v1/" + list, poolsOnly).text("count")).isEqualTo("0");
+        for (String key : List.of(isps.key, rival)) {
+            JsonNode page = isps.get("/api/v1/subscribers?limit=1", key).json();
+            assertThat(page.findValuesAsText("id"))
+                    .singleElement()
+                    .asString()
+                    .startsWith(key.equals(rival) ? "rival" : "acme");
+            assertThat(page.path("more").asBoolean()).isFalse();
         }
+        assertThat(isps.get("/api/v1/subscribers", poolsOnly).text("count")).isEqualTo("0");
+    }
+
+    @Test
+    void sessionsAndDevices_areClosed_evenForOwnSubscribers() {
+        for (String path : List.of("subscribers/acme-bob/session", "devices/acme-ont")) {
+            assertThat(List.of(
+                            isps.get("/api/v1/" + path).status(),
+                            isps.writeAsAcme("PUT", path, "{}"),
+                            isps.writeAsAcme("DELETE", path, "")))
+                    .as(path)
+                    .containsOnly(403);
+        }
+        assertThat(isps.get("/api/v1/sessions").status()).isEqualTo(403);
+        assertThat(isps.get("/api/v1/devices").status()).isEqualTo(403);
     }
 
     @Test
@@ -140,23 +145,12 @@ final class ScopedReadsTest {
                         isps.writeAsAcme("PUT", "subscribers/new", "{}"),
                         isps.writeAsAcme("PUT", "subscribers/rival-bob", "{'isp_id':'acme'}"),
                         isps.writeAsAcme("PUT", "subscribers/acme-bob", "{'isp_id':'rival'}"),
-                        isps.writeAsAcme("PUT", "subscribers/rival-bob/session", "{}"),
-                        isps.writeAsAcme("PUT", "subscribers/unknown/session", "{}"),
-                        isps.writeAsAcme("PUT", "devices/rival-ont", "{'subscriber_id':'acme-bob'}"),
-                        isps.writeAsAcme("PUT", "devices/acme-ont", "{'subscriber_id':'rival-bob'}"),
-                        isps.writeAsAcme("PUT", "devices/new", "{}"),
-                        isps.writeAsAcme("DELETE", "subscribers/rival-bob", ""),
-                        isps.writeAsAcme("DELETE", "subscribers/rival-bob/session", ""),
-                        isps.writeAsAcme("DELETE", "devices/rival-ont", "")))
+                        isps.writeAsAcme("DELETE", "subscribers/rival-bob", "")))
                 .containsOnly(403);
         assertThat(List.of(
                         isps.writeAsAcme("PUT", "subscribers/new", "{'isp_id':'acme'}"),
-                        isps.writeAsAcme("PUT", "subscribers/new/session", "{}"),
-                        isps.writeAsAcme("PUT", "devices/new", "{'subscriber_id':'new'}"),
-                        isps.writeAsAcme("DELETE", "devices/new", ""),
-                        isps.writeAsAcme("DELETE", "subscribers/new/session", ""),
                         isps.writeAsAcme("DELETE", "subscribers/new", "")))
-                .containsExactly(201, 201, 201, 204, 204, 204);
+                .containsExactly(201, 204);
     }
 
     @Test
@@ -201,7 +195,7 @@ final class ScopedReadsTest {
                 var keys = KeyspaceServiceGrpc.newBlockingStub(channel);
                 var status = ClusterServiceGrpc.newBlockingStub(channel);
                 for (Object response : List.of(
-                        records.listDevices(ListRecordsRequest.getDefaultInstance()),
+                        records.listSubscribers(ListRecordsRequest.getDefaultInstance()),
                         status.getHashring(HashringRequest.getDefaultInstance()),
                         keys.list(ListKeysRequest.newBuilder()
                                 .setPrefix("/nexus/pools")
@@ -218,7 +212,7 @@ final class ScopedReadsTest {
                                 .getFound())
                         .isFalse();
                 assertThatThrownBy(() -> records.deleteDevice(DeleteRecordRequest.newBuilder()
-                                .setId("rival-ont")
+                                .setId("acme-ont")
                                 .build()))
                         .hasMessageStartingWith("PERMISSION_DENIED");
             } finally {

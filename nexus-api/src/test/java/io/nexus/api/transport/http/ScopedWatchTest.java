@@ -56,13 +56,12 @@ final class ScopedWatchTest {
     void snapshotAndChanges_containOnlyTheScope() throws IOException {
         try (Events events = new Events("?prefix=/nexus")) {
             assertThat(events.untilSnapshotEnd())
-                    .hasSize(9)
+                    .hasSize(7)
                     .contains(
                             "entry /nexus/pools/acme-1/config",
                             "entry /nexus/groups/acme-all",
                             "entry /nexus/isps/acme",
-                            "entry /nexus/subscribers/acme-bob/session",
-                            "entry /nexus/devices/acme-ont");
+                            "entry /nexus/subscribers/acme-bob/config");
 
             isps.write("DELETE", "allocations/ann?pool_id=rival-1", "");
             isps.write("PUT", "isps/rival", "{'pools':['rival-all']}");
@@ -72,9 +71,9 @@ final class ScopedWatchTest {
             isps.write("DELETE", "allocations/ann?pool_id=acme-1", "");
             assertThat(events.next()).startsWith("delete /nexus/allocations/by-pool/acme-1/");
             isps.write("PUT", "subscribers/acme-bob/session", "{'state':'down'}");
-            assertThat(events.next()).isEqualTo("put /nexus/subscribers/acme-bob/session");
-            isps.write("PUT", "devices/acme-ont", "{'subscriber_id':'rival-bob'}");
-            assertThat(events.next()).isEqualTo("delete /nexus/devices/acme-ont");
+            isps.write("DELETE", "devices/acme-ont", "");
+            isps.write("PUT", "subscribers/acme-cy", "{'isp_id':'acme'}");
+            assertThat(events.next()).isEqualTo("put /nexus/subscribers/acme-cy/config");
         }
     }
 
@@ -92,23 +91,15 @@ final class ScopedWatchTest {
     }
 
     @Test
-    void subscriberThatChangesIsp_takesItsSessionAndDevicesAlong() throws IOException {
-        try (Events subscribers = new Events("?prefix=/nexus/subscribers");
-                Events devices = new Events("?prefix=/nexus/devices")) {
-            assertThat(subscribers.untilSnapshotEnd()).hasSize(2);
-            assertThat(devices.untilSnapshotEnd()).hasSize(1);
+    void subscriberThatChangesIsp_looksDeletedOrCreated() throws IOException {
+        try (Events subscribers = new Events("?prefix=/nexus/subscribers")) {
+            assertThat(subscribers.untilSnapshotEnd()).hasSize(1);
 
             isps.write("PUT", "subscribers/acme-bob", "{'isp_id':'rival'}");
-            assertThat(List.of(subscribers.next(), subscribers.next()))
-                    .containsExactly(
-                            "delete /nexus/subscribers/acme-bob/config", "delete /nexus/subscribers/acme-bob/session");
-            assertThat(devices.untilSnapshotEnd()).containsExactly("resync OTHER_FILTER");
+            assertThat(subscribers.next()).isEqualTo("delete /nexus/subscribers/acme-bob/config");
 
             isps.write("PUT", "subscribers/acme-bob", "{'isp_id':'acme'}");
-            assertThat(List.of(subscribers.next(), subscribers.next()))
-                    .containsExactly(
-                            "put /nexus/subscribers/acme-bob/config", "put /nexus/subscribers/acme-bob/session");
-            assertThat(devices.next()).isEqualTo("put /nexus/devices/acme-ont");
+            assertThat(subscribers.next()).isEqualTo("put /nexus/subscribers/acme-bob/config");
         }
     }
 
