@@ -83,7 +83,10 @@ final class Authenticator {
         }
 
         DeviceSignature signature = DeviceSignature.of(request);
-        if (signature != null) {
+        if (signature != null && signature.isTooLong()) {
+            failure = "X-Device-ID and X-Device-Timestamp may have " + DeviceSignature.HEADER_CHARS_MAX
+                    + " characters each.";
+        } else if (signature != null) {
             Credential found = credentials.bySignature(signature);
             if (found != null) {
                 return signature.isRecent(clock.instant())

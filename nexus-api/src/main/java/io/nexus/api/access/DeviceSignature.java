@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 record DeviceSignature(String deviceId, String timestamp, String signature) {
     static final Duration SKEW_MAX = Duration.ofMinutes(5);
 
+    /** Bounds the work of trying every signing key, and the memory of the cached device ids. */
+    static final int HEADER_CHARS_MAX = 256;
+
     private static final String ALGORITHM = "HmacSHA256";
 
     /** Returns null unless the request has all three headers. */
@@ -34,6 +37,10 @@ record DeviceSignature(String deviceId, String timestamp, String signature) {
         String deviceId = request.header(CredentialHeader.X_DEVICE_ID);
         String timestamp = request.header(CredentialHeader.X_DEVICE_TIMESTAMP);
         return deviceId == null || timestamp == null ? null : new DeviceSignature(deviceId, timestamp, signature);
+    }
+
+    boolean isTooLong() {
+        return deviceId.length() > HEADER_CHARS_MAX || timestamp.length() > HEADER_CHARS_MAX;
     }
 
     /** Verifies the signature with the key's hash, which HMAC treats like the key; see {@code ApiKeys}. */

@@ -97,15 +97,19 @@ class AccessControlTest {
 
     /** Signs as a device does, with the key itself and not with its hash. */
     private static ClientRequest signed(String key, Instant time) throws Exception {
+        return signed(key, "olt-7", time);
+    }
+
+    private static ClientRequest signed(String key, String device, Instant time) throws Exception {
         Mac mac = Mac.getInstance("HmacSHA256");
         mac.init(new SecretKeySpec(key.getBytes(UTF_8), "HmacSHA256"));
         return request(
                 "192.0.2.1",
                 Map.of(
-                        CredentialHeader.X_DEVICE_ID, "olt-7",
+                        CredentialHeader.X_DEVICE_ID, device,
                         CredentialHeader.X_DEVICE_TIMESTAMP, time.toString(),
                         CredentialHeader.X_DEVICE_SIGNATURE,
-                                HexFormat.of().formatHex(mac.doFinal(("olt-7:" + time).getBytes(UTF_8)))));
+                                HexFormat.of().formatHex(mac.doFinal((device + ":" + time).getBytes(UTF_8)))));
     }
 
     private void put(String name, Kind kind, String verifier, Role role, long expiresMillis) {
@@ -165,6 +169,10 @@ class AccessControlTest {
                         .refusal()
                         .message())
                 .contains("X-Device-Timestamp");
+        assertThat(access.admit(LOOKUP, signed(signingKey, "x".repeat(257), now))
+                        .refusal())
+                .hasFieldOrPropertyWithValue(
+                        "message", "X-Device-ID and X-Device-Timestamp may have 256 characters each.");
         stored.revoke("olts");
         assertThat(outcome(access.admit(LOOKUP, signed(signingKey, now)))).isEqualTo("UNAUTHENTICATED");
     }
