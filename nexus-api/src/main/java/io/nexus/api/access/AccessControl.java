@@ -198,7 +198,7 @@ public final class AccessControl {
             return judge(nextOperation, AccessRules.of(nextOperation), source, identity, recheck());
         }
 
-        /** Returns false if {@link #finish} would record nothing, whatever the result. */
+        /** Returns false if {@link #finish} will record nothing unless the credential lapses during the response. */
         public boolean mayBeAudited() {
             Credential credential = identity.credential();
             return dependencies.auditLog().isEnabled()
@@ -214,15 +214,18 @@ public final class AccessControl {
          * @param details supplies the request's identifying fields; see {@link AuditDetails}
          */
         public void finish(String result, Supplier<Map<String, String>> details) {
-            if (!mayBeAudited()) {
+            if (!dependencies.auditLog().isEnabled()) {
                 return;
             }
-            boolean isRefused = refusal != null || result.equals(Reason.PERMISSION_DENIED.name());
+            boolean isUnauthenticated = result.equals(Reason.UNAUTHENTICATED.name());
+            boolean isRefused = refusal != null || isUnauthenticated || result.equals(Reason.PERMISSION_DENIED.name());
             if (isRefused || rule.audited()) {
                 Credential credential = identity.credential();
                 // Anyone can call a public operation, so its failures must not be able to flood the log.
                 boolean isFloodable =
                         isRefused || (rule.permission() == Permission.PUBLIC && !result.equals(AuditEvent.OK));
+                // Long request fields would let a sender without a valid credential rotate the log within minutes.
+                boolean omitsDetails = isFloodable && (credential == null || isUnauthenticated);
                 dependencies
                         .auditLog()
                         .record(
@@ -236,7 +239,7 @@ public final class AccessControl {
                                         operation,
                                         result,
                                         refusal == null ? "" : refusal.message(),
-                                        details.get()));
+                                        omitsDetails ? Map.of() : details.get()));
             }
         }
     }

@@ -22,6 +22,7 @@ import io.nexus.api.access.CredentialHeader;
 import io.nexus.api.error.GrpcErrors;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.access.Scope;
+import io.nexus.statemachine.model.Reason;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.cert.Certificate;
@@ -118,6 +119,7 @@ public final class AccessInterceptor implements ServerInterceptor {
                 /** The service did not close a lapsed call itself, so it must see a cancellation to clean up. */
                 @Override
                 public void onComplete() {
+                    finish(Reason.OUTCOME_UNKNOWN.name()); // If the service threw, gRPC has closed the call itself.
                     if (lapsed) {
                         super.onCancel();
                     } else {

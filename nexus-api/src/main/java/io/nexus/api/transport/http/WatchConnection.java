@@ -7,6 +7,7 @@ import io.nexus.api.watch.WatchSink;
 import io.nexus.api.watch.Watches;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
@@ -87,18 +88,22 @@ final class WatchConnection implements WatchSink {
 
     @Override
     public void end(@Nullable Problem problem) {
-        append(problem == null ? "" : WatchEventEncoder.encodeEnd(problem), true);
+        if (append(problem == null ? "" : WatchEventEncoder.encodeEnd(problem), true) && problem != null) {
+            admission.finish(problem.reason().name(), Map::of);
+        }
     }
 
-    private void append(String text, boolean last) {
+    /** Returns false if the watch has already ended. */
+    private boolean append(String text, boolean last) {
         synchronized (this) {
             if (ending) {
-                return;
+                return false;
             }
             pending.append(text);
             ending |= last;
         }
         write();
+        return true;
     }
 
     private void write() {

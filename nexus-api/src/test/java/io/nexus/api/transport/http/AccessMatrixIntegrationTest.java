@@ -448,6 +448,17 @@ class AccessMatrixIntegrationTest {
     }
 
     @Test
+    void auditLog_takesNoRequestFieldsFromAnUnknownCaller() throws Exception {
+        long before = Files.size(dir.resolve("audit.log"));
+        await().until(() -> {
+            probe.send("GET", "/api/v1/history/192.0.2.1?name=padding", "", null);
+            return Files.readString(dir.resolve("audit.log")).indexOf("GET /api/v1/history/", (int) before) >= 0;
+        });
+
+        assertThat(dir.resolve("audit.log")).content().doesNotContain("padding");
+    }
+
+    @Test
     void keyOverItsRateLimit_gets429() throws Exception {
         String key = key("limited", "reader", request -> request.setRateLimit(1));
         await().pollInterval(Duration.ofMillis(10))
