@@ -72,6 +72,21 @@ public final class Scope {
         return allowsPool(pool.spec().id(), pool.spec().space());
     }
 
+    /**
+     * Returns whether the scope has the history of a pool, which may have been deleted. Its id does not count once a pool
+     * group or a pool of another address space has taken it, because a tenant can add those to its own ISP.
+     */
+    boolean allowsHistoryOf(PoolEntry pool) {
+        if (limited == null || limited.limits.spaces().contains(pool.spec().space())) {
+            return true;
+        }
+        String id = pool.spec().id();
+        PoolEntry current = limited.pools.byId(id);
+        return limited.isNamed(id)
+                && limited.catalogue.group(id) == null
+                && (current == null || current.spec().space().equals(pool.spec().space()));
+    }
+
     /** Returns whether the scope has the pool with this id, or every pool of the pool group with this id. */
     public boolean allowsTarget(String poolOrGroupId) {
         return limited == null || limited.allowsTarget(poolOrGroupId);

@@ -33,7 +33,7 @@ record ScopedPoolDirectory(PoolDirectory directory, Scope scope) implements Pool
     @Override
     public List<PoolEntry> everOverlapping(String space, Prefix prefix) {
         return directory.everOverlapping(space, prefix).stream()
-                .filter(scope::allowsPool)
+                .filter(scope::allowsHistoryOf)
                 .toList();
     }
 
