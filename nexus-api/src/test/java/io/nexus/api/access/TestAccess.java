@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /**
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
  */
 public final class TestAccess implements CredentialSource {
     private volatile List<Credential> credentials = List.of();
+    private final AtomicReference<String> revokedAfterUse = new AtomicReference<>();
     volatile boolean loaded = true;
 
     public AccessControl control(StorePoolDirectory pools, Meters meters) {
@@ -54,6 +56,11 @@ public final class TestAccess implements CredentialSource {
                 name, live.kind(), live.verifiers(), live.role(), live.limits(), 0, live.createdMillis(), 0, 2));
     }
 
+    /** Revokes the credential as soon as the next request has been authenticated. */
+    public void revokeDuringNextRequest(String name) {
+        revokedAfterUse.set(name);
+    }
+
     /** Adds the credential, or replaces the one with its name. */
     public synchronized void put(Credential credential) {
         credentials = Stream.concat(
@@ -64,7 +71,12 @@ public final class TestAccess implements CredentialSource {
 
     @Override
     public List<Credential> credentials() {
-        return credentials;
+        List<Credential> current = credentials;
+        String name = revokedAfterUse.getAndSet(null);
+        if (name != null) {
+            revoke(name);
+        }
+        return current;
     }
 
     @Override

@@ -255,6 +255,38 @@ final class TenantIsolationHttpTest {
         return packet("jane", ",'Acct-Status-Type':'" + type + "'" + more);
     }
 
+    @Test
+    void reusedIdOfADeletedPool_doesNotOpenItsHistory() {
+        Caller provisioner = caller("both", Role.PROVISIONER, List.of(), List.of("red"), List.of("red-isp"));
+        List<String> queries = new ArrayList<>();
+        for (int i = 1; i <= 2; i++) {
+            http.pool("old-" + i, "10.%d.0.0/24".formatted(i), "\"space\":\"blue\"");
+            queries.add("/api/v1/history/" + admin.allocate("jane", "old-" + i).text("ip") + "?space=blue");
+            http.cluster.clockMillis.addAndGet(1_000);
+            admin.expect(204, "DELETE", "/api/v1/allocations/jane", null);
+            admin.expect(204, "DELETE", "/api/v1/pools/old-" + i, null);
+        }
+        Caller owner = caller("owner", Role.READER, List.of("old-1", "old-2"), List.of(), List.of());
+        queries.forEach(query -> assertThat(owner.get(query).body()).contains("jane"));
+        http.cluster.access.revoke("owner"); // A live credential would keep the ids from being reused.
+
+        provisioner.expect(201, "POST", "/api/v1/pools", "{'id':'old-1','cidr':'10.7.0.0/24','space':'red'}");
+        provisioner.expect(201, "POST", "/api/v1/groups", "{'id':'old-2','pools':['red-1']}");
+        provisioner.expect(200, "PUT", "/api/v1/isps/red-isp", "{'realm':'red.example','pools':['old-1','old-2']}");
+
+        assertThat(queries).noneMatch(query -> provisioner.get(query).body().contains("jane"));
+    }
+
+    @Test
+    void export_endsWhenItsCredentialIsRevoked() {
+        admin.allocate("jane", "red-1");
+        http.cluster.access.revokeDuringNextRequest("red");
+
+        assertThat(red.get("/api/v1/allocations?format=jsonl").body())
+                .contains("UNAUTHENTICATED")
+                .doesNotContain("jane");
+    }
+
     private Caller caller(String name, Role role, List<String> pools, List<String> spaces, List<String> isps) {
         return new Caller(http.cluster.access.key(name, role, new Limits(pools, spaces, isps)));
     }

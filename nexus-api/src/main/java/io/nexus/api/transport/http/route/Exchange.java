@@ -88,6 +88,15 @@ public final class Exchange {
         return admission.credential();
     }
 
+    /** Throws if the caller's credential has expired or was revoked since the request began. */
+    void requireValidCredential() {
+        Problem lapse = admission.recheck();
+        if (lapse != null) {
+            context.attribute(REASON_ATTRIBUTE, lapse.reason().name());
+            throw lapse.exception();
+        }
+    }
+
     /* --------------- request --------------- */
 
     /**

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nexus.api.error.Problem;
+import io.nexus.api.error.ProblemException;
 import io.nexus.api.error.Problems;
 import io.nexus.api.mapping.ProtoJson;
 import io.nexus.api.mapping.ProtoMapper;
@@ -134,8 +135,8 @@ public final class QueryRoutes {
             OutputStream out = exchange.stream(isCsv ? AllocationCsv.CONTENT_TYPE : Exchange.JSON_LINES);
             write(out, isCsv ? AllocationCsv.HEADER : "");
             try {
-                send(stream, out, isCsv ? AllocationCsv::line : this::line);
-            } catch (CompletionException e) {
+                send(exchange, stream, out, isCsv ? AllocationCsv::line : this::line);
+            } catch (CompletionException | ProblemException e) {
                 Problem problem = Problems.of(e);
                 write(out, isCsv ? AllocationCsv.errorLine(problem) : errorLine(problem));
             }
@@ -154,11 +155,13 @@ public final class QueryRoutes {
         }
     }
 
-    private static void send(AllocationStream stream, OutputStream out, Function<AllocationView, String> formatter)
+    private static void send(
+            Exchange exchange, AllocationStream stream, OutputStream out, Function<AllocationView, String> formatter)
             throws IOException {
         String nextPageToken;
         do {
             Listing page = stream.next().join();
+            exchange.requireValidCredential();
             for (AllocationView view : page.allocations()) {
                 write(out, formatter.apply(view));
             }
