@@ -35,6 +35,11 @@ public final class LocalSecurity {
      * @param servers the nodes' gRPC addresses, in the same order; each certificate covers its node's host
      */
     public static LocalSecurity create(Path dir, List<String> names, List<String> servers) {
+        return create(dir, names, servers, List.of());
+    }
+
+    /** Like {@link #create(Path, List, List)}, with further hosts that every certificate covers. */
+    public static LocalSecurity create(Path dir, List<String> names, List<String> servers, List<String> sharedHosts) {
         List<NodeSpec> nodes = new ArrayList<>();
         for (int i = 0; i < names.size(); i++) {
             String server = servers.get(i);
@@ -43,8 +48,8 @@ public final class LocalSecurity {
         Path absolute = dir.toAbsolutePath();
         try {
             new ClusterDirectory(absolute)
-                    .addNodes(
-                            new ClusterDirectory.Request(nodes, List.of(), CertificateStore.DEFAULT_DAYS, null, null));
+                    .addNodes(new ClusterDirectory.Request(
+                            nodes, sharedHosts, CertificateStore.DEFAULT_DAYS, null, null));
             Profile written = Profile.read(profileFile(absolute));
             Profile profile = new Profile(servers, written.tlsCa(), null, null, written.apiKey());
             profile.write(profileFile(absolute));

@@ -1,17 +1,24 @@
 package io.nexus.cli.system.lab;
 
+import io.nexus.api.client.ClientSecurity;
+import io.nexus.api.client.ClientSettings;
+import io.nexus.api.client.NexusClient;
 import io.nexus.cli.local.LocalCluster;
+import io.nexus.cli.local.LocalSecurity;
 import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.system.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster whose hosts, network, disks and clocks are ours, with hosts to spare for nodes that join it. One thread.
@@ -22,6 +29,7 @@ public final class Lab implements AutoCloseable {
     private final Path dir;
     private final Machine machine;
     private final Network network;
+    private final @Nullable LocalSecurity security;
     private final List<LabNode> hosts = new ArrayList<>();
     private final List<LabNode> nodes;
 
@@ -32,8 +40,14 @@ public final class Lab implements AutoCloseable {
      * @param spares hosts beside them, on which nothing runs at first
      * @param launcher of the build that is tested
      * @param extra further configuration of every node, as variables
+     * @param secure true for TLS on all ports and authentication
      */
-    public record Setup(int nodes, int spares, Path launcher, long seed, Map<String, String> extra) {
+    public record Setup(int nodes, int spares, Path launcher, long seed, Map<String, String> extra, boolean secure) {
+        /** Sets up a plaintext cluster. */
+        public Setup(int nodes, int spares, Path launcher, long seed, Map<String, String> extra) {
+            this(nodes, spares, launcher, seed, extra, false);
+        }
+
         int hosts() {
             return nodes + spares;
         }
@@ -61,11 +75,29 @@ public final class Lab implements AutoCloseable {
         } else {
             this.network = new ProxiedNetwork(setup.hosts(), FreePorts.base(), this::pid);
         }
+        this.security = setup.secure ? issueCertificates(setup.hosts()) : null;
         for (int i = 0; i < setup.hosts(); i++) {
             hosts.add(node(i, setup));
         }
         this.nodes = new ArrayList<>(hosts.subList(0, setup.nodes));
         tellPeers();
+    }
+
+    /** Behind proxies, the nodes reach each other at other addresses than the clients do. */
+    private LocalSecurity issueCertificates(int count) {
+        List<Integer> numbers = IntStream.range(0, count).boxed().toList();
+        return LocalSecurity.create(
+                dir.resolve("pki"),
+                numbers.stream().map(number -> "n" + (number + 1)).toList(),
+                numbers.stream().map(network::grpc).toList(),
+                numbers.stream()
+                        .filter(number -> !host(network.peer(number)).equals(host(network.grpc(number))))
+                        .map(number -> host(network.peer(number)))
+                        .toList());
+    }
+
+    private static String host(String address) {
+        return address.substring(0, address.lastIndexOf(':'));
     }
 
     private LabNode node(int number, Setup setup) throws IOException {
@@ -87,6 +119,12 @@ public final class Lab implements AutoCloseable {
         command.add(setup.launcher.toString());
         NodeProcess process = new NodeProcess(
                 "n" + (number + 1), home, command, environment, network.grpc(number), network.http(number));
+        if (security != null) {
+            process.secure(security);
+            // The operator needs the admin's profile, and the node's own certificate for `nexus join`.
+            environment.putAll(security.environment(process.name()));
+            environment.put("NEXUS_PROFILE", security.profileFile().toString());
+        }
         return new LabNode(number, process, new Operator(command, environment), disk, clock);
     }
 
@@ -107,6 +145,16 @@ public final class Lab implements AutoCloseable {
 
     private Optional<Long> pid(int host) {
         return host < hosts.size() ? hosts.get(host).process().pid() : Optional.empty();
+    }
+
+    /** Returns the settings with which a client connects with all permissions. */
+    public ClientSecurity adminSecurity() {
+        return hosts.get(0).process().clientSecurity();
+    }
+
+    /** Returns a client of the given servers with all permissions. */
+    public NexusClient adminClient(List<String> servers, Duration timeout) {
+        return new NexusClient(ClientSettings.only(servers, timeout).withSecurity(adminSecurity()));
     }
 
     public Machine machine() {

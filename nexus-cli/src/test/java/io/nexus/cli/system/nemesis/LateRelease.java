@@ -19,9 +19,9 @@ final class LateRelease implements AutoCloseable {
     private final String subscriber;
     private CompletableFuture<?> release = CompletableFuture.completedFuture(null);
 
-    LateRelease(String node, String pool, int number) {
+    LateRelease(Workload load, String node, String pool, int number) {
         this.subscriber = "gave-up-its-release-" + number;
-        this.gateway = new NexusClient(List.of(node), PATIENCE);
+        this.gateway = load.client(List.of(node), PATIENCE);
         this.pool = pool;
     }
 

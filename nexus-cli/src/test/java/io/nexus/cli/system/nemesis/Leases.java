@@ -24,7 +24,7 @@ final class Leases implements AutoCloseable {
     private static final long PAUSE_NANOS = 400_000_000;
 
     private final String pool;
-    private final List<String> servers;
+    private final Workload load;
     private final Queue<String> violations = new ConcurrentLinkedQueue<>();
     private final Thread thread = new Thread(this::run, "leases");
     private final Lease[] leases = new Lease[SUBSCRIBERS];
@@ -38,8 +38,8 @@ final class Leases implements AutoCloseable {
         }
     }
 
-    Leases(List<String> servers, String pool) {
-        this.servers = servers;
+    Leases(Workload load, String pool) {
+        this.load = load;
         this.pool = pool;
         thread.setDaemon(true);
         thread.setUncaughtExceptionHandler((t, e) -> violations.add("the leases' client broke off: " + e));
@@ -58,7 +58,7 @@ final class Leases implements AutoCloseable {
     }
 
     private void run() {
-        try (NexusClient client = new NexusClient(servers, Duration.ofSeconds(8))) {
+        try (NexusClient client = load.client(load.servers(), Duration.ofSeconds(8))) {
             for (int i = 0; !stopped; i = (i + 1) % SUBSCRIBERS) {
                 look(client, i);
                 renew(client, i);

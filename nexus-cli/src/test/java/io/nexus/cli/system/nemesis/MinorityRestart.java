@@ -104,7 +104,7 @@ final class MinorityRestart {
 
     /** Returns the survivor's answers after its restart. */
     private List<Observation> crashAndRestartSurvivor(List<LabNode> early) throws InterruptedException {
-        RestartProbe probe = new RestartProbe(counters, others.get(0), survivor);
+        RestartProbe probe = new RestartProbe(scene, counters, others.get(0), survivor);
         long crashNanos;
         try {
             assertThat(Scene.await(Scene.READY, probe::sawProgress))
@@ -242,7 +242,7 @@ final class MinorityRestart {
     }
 
     private NexusClient clientOfSurvivor(Duration timeout) {
-        return new NexusClient(List.of(survivor.grpcAddress()), timeout);
+        return scene.load().client(List.of(survivor.grpcAddress()), timeout);
     }
 
     private static boolean isSingleReplica(Pool pool) {

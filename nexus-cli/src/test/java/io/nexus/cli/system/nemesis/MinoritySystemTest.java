@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Runs each of the {@link MinorityFaults} once, which a short run of the whole nemesis does not guarantee. Every node has a
  * single-replica pool, so the faults cover read replicas too. {@code -Dnexus.nemesis.only=TEXT} selects faults by name.
+ * The cluster runs in plaintext unless {@code -Dnexus.nemesis.secure=true} is set.
  */
 class MinoritySystemTest {
     private static final int NODES = 3;
@@ -29,7 +30,13 @@ class MinoritySystemTest {
     @SuppressWarnings("try") // Nemesis.close() waits for the load's threads
     void nodeThatReturnsAlone_doesNotGoBackInTime_andRecoveryLosesNothing() throws Exception {
         Settings given = Settings.ofProperties();
-        Settings settings = new Settings(NODES, SEGMENTS, PACE_SECONDS, given.seed(), given.launcher());
+        Settings settings = new Settings(
+                NODES,
+                SEGMENTS,
+                PACE_SECONDS,
+                given.seed(),
+                given.launcher(),
+                Boolean.getBoolean("nexus.nemesis.secure"));
         Report report = new Report();
         Path dir = Files.createTempDirectory("nexus-minority");
         try (Nemesis nemesis = new Nemesis(dir, settings, report)) {
@@ -61,7 +68,7 @@ class MinoritySystemTest {
     }
 
     private static void createSingleReplicaPools(Lab lab) {
-        try (NexusClient client = new NexusClient(lab.cluster().servers(), Duration.ofSeconds(30))) {
+        try (NexusClient client = lab.adminClient(lab.cluster().servers(), Duration.ofSeconds(30))) {
             for (LabNode node : lab.nodes()) {
                 PoolSpec.Builder spec = PoolSpec.newBuilder()
                         .setId("local-" + node.name())

@@ -1,7 +1,11 @@
 package io.nexus.cli.system.nemesis;
 
+import io.nexus.api.client.ClientSecurity;
 import io.nexus.api.client.NexusClient;
+import io.nexus.api.common.ApiKeys;
+import io.nexus.api.v1.CreateCredentialRequest;
 import io.nexus.api.v1.CreatePoolRequest;
+import io.nexus.api.v1.CredentialServiceGrpc;
 import io.nexus.api.v1.LookupRequest;
 import io.nexus.api.v1.LookupResponse;
 import io.nexus.api.v1.PoolSpec;
@@ -41,7 +45,9 @@ final class Nemesis implements AutoCloseable {
     private final Lab lab;
     private final Workload load;
     private final Leases leases;
+    private final LookupProbe lookups;
     private final Scene scene;
+    private final String loadKey = ApiKeys.generate();
     private final Usages usages = new Usages();
 
     /**
@@ -49,19 +55,21 @@ final class Nemesis implements AutoCloseable {
      *
      * @param seconds about how long; only bounds what is recorded
      * @param segments of the cluster; fewer are less work for a machine that has many nodes
+     * @param secure true for TLS on all ports, and a stored key with the role bng for the load
      */
-    record Settings(int nodes, int segments, long seconds, long seed, Path launcher) {
+    record Settings(int nodes, int segments, long seconds, long seed, Path launcher, boolean secure) {
         static Settings ofProperties() {
             return new Settings(
                     Integer.getInteger("nexus.nemesis.nodes", 3),
                     Integer.getInteger("nexus.nemesis.segments", 12),
                     Long.getLong("nexus.nemesis.minutes", 5) * 60,
                     Long.getLong("seed", System.nanoTime() % 1_000_000_000),
-                    Path.of(System.getProperty("nexus.launcher")));
+                    Path.of(System.getProperty("nexus.launcher")),
+                    Boolean.parseBoolean(System.getProperty("nexus.nemesis.secure", "true")));
         }
 
         Settings withLauncher(Path other) {
-            return new Settings(nodes, segments, seconds, seed, other);
+            return new Settings(nodes, segments, seconds, seed, other, secure);
         }
     }
 
@@ -72,10 +80,16 @@ final class Nemesis implements AutoCloseable {
         this.random = new Random(settings.seed);
         this.report = report;
         Map<String, String> configuration = Map.of("NEXUS_SEGMENTS", "" + settings.segments);
-        this.lab = new Lab(dir, new Lab.Setup(settings.nodes, SPARES, settings.launcher, settings.seed, configuration));
+        this.lab = new Lab(
+                dir,
+                new Lab.Setup(
+                        settings.nodes, SPARES, settings.launcher, settings.seed, configuration, settings.secure));
         report.setup(lab, settings);
-        this.load = new Workload(lab.servers(), POOL, WORKERS + WORKERS_OF_SMALL, settings.seconds);
-        this.leases = new Leases(lab.servers(), LEASE_POOL);
+        ClientSecurity security =
+                settings.secure ? lab.adminSecurity().withApiKey(loadKey) : ClientSecurity.plaintext();
+        this.load = new Workload(lab.servers(), security, POOL, WORKERS + WORKERS_OF_SMALL, settings.seconds);
+        this.leases = new Leases(load, LEASE_POOL);
+        this.lookups = new LookupProbe(security, POOL);
         this.scene = new Scene(lab, load, POOL, random, report::say);
         try {
             begin();
@@ -92,6 +106,10 @@ final class Nemesis implements AutoCloseable {
             client.createPool(pool(POOL, "10.20.0.0/20")).join();
             client.createPool(pool(SMALL_POOL, "10.30.0.0/28")).join();
             client.createPool(pool(LEASE_POOL, "10.31.0.0/24")).join();
+            if (settings.secure) {
+                storeLoadKey(client);
+            }
+            lookups.allocate(client);
         }
         load.absent(lab.spare().grpcAddress());
         load.start(POOL, WORKERS, 60, settings.seed);
@@ -99,6 +117,20 @@ final class Nemesis implements AutoCloseable {
         leases.start();
         scene.letLoadRun(2000);
         usages.sample(lab);
+    }
+
+    /** The key is in no node's configuration, so every node must check it against its own replica. */
+    private void storeLoadKey(NexusClient admin) {
+        CreateCredentialRequest request = CreateCredentialRequest.newBuilder()
+                .setName("load")
+                .setKind("api_key")
+                .setRole("bng")
+                .setKeyHash(ApiKeys.hash(loadKey))
+                .build();
+        admin.ask(CredentialServiceGrpc.getCreateCredentialMethod(), request).join();
+        if (!lab.cluster().awaitConvergence(READY)) {
+            throw new IllegalStateException("The load's key did not reach every node.");
+        }
     }
 
     private static CreatePoolRequest pool(String id, String cidr) {
@@ -146,6 +178,9 @@ final class Nemesis implements AutoCloseable {
         boolean resumed = Scene.await(limit, () -> load.pauses().firstMillis() > 0);
         int hold = faults.stream().mapToInt(Fault::holdMillis).max().orElse(0);
         scene.letLoadRun(hold + (hold == 0 ? 0 : random.nextInt(hold)));
+        if (faults.stream().allMatch(fault -> fault.layer() == Fault.Layer.NETWORK)) {
+            lab.nodes().forEach(node -> lookups.check(node).ifPresent(report::violation));
+        }
         List<Fault> back = new ArrayList<>(faults);
         Collections.reverse(back);
         back.sort(Comparator.comparing(fault -> fault.layer() != Fault.Layer.NETWORK));
@@ -202,7 +237,7 @@ final class Nemesis implements AutoCloseable {
     }
 
     private void checkEnd(LabNode node, Map<String, List<Op>> histories) {
-        try (NexusClient client = new NexusClient(List.of(node.grpcAddress()), Duration.ofSeconds(10))) {
+        try (NexusClient client = load.client(List.of(node.grpcAddress()), Duration.ofSeconds(10))) {
             histories.forEach((subscriber, ops) -> {
                 LookupResponse answer = client.lookupBySubscriber(LookupRequest.newBuilder()
                                 .setSubscriberId(subscriber)

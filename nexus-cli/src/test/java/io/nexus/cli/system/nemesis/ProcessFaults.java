@@ -89,7 +89,7 @@ final class ProcessFaults {
         private int number;
 
         void inject(Scene scene, LabNode victim) {
-            LateRelease release = new LateRelease(victim.grpcAddress(), scene.pool(), ++number);
+            LateRelease release = new LateRelease(scene.load(), victim.grpcAddress(), scene.pool(), ++number);
             release.allocate();
             victim.process().pause();
             release.releaseIntoThePause();
@@ -116,7 +116,7 @@ final class ProcessFaults {
                     .filter(node -> node != sleeper)
                     .map(LabNode::grpcAddress)
                     .toList();
-            try (NexusClient client = new NexusClient(others, CALL)) {
+            try (NexusClient client = scene.load().client(others, CALL)) {
                 return Workload.address(client.allocate(AllocateRequest.newBuilder()
                                 .setSubscriberId(subscriber)
                                 .setPoolId(scene.pool())
@@ -127,7 +127,7 @@ final class ProcessFaults {
         }
 
         private static void readAtOnce(Scene scene, LabNode sleeper, String subscriber, String given) {
-            try (NexusClient old = new NexusClient(List.of(sleeper.grpcAddress()), CALL)) {
+            try (NexusClient old = scene.load().client(List.of(sleeper.grpcAddress()), CALL)) {
                 LookupResponse read = old.lookupBySubscriber(LookupRequest.newBuilder()
                                 .setSubscriberId(subscriber)
                                 .setPoolId(scene.pool())

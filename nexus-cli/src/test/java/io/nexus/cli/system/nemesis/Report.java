@@ -30,10 +30,11 @@ final class Report {
     }
 
     void setup(Lab lab, Settings settings) {
+        String security = settings.secure() ? "TLS and API keys" : "plaintext";
         say("seed " + settings.seed() + " (run it again: -Dseed=" + settings.seed() + "), " + settings.nodes()
-                + " nodes, " + lab.networkKind());
+                + " nodes, " + lab.networkKind() + ", " + security);
         facts.add("seed: " + settings.seed());
-        facts.add("nodes: " + settings.nodes() + "; " + lab.networkKind());
+        facts.add("nodes: " + settings.nodes() + "; " + lab.networkKind() + "; " + security);
         for (Map.Entry<Ability, String> missing : lab.machine().missing().entrySet()) {
             say("this machine has not: " + missing.getKey().meaning() + " (" + missing.getValue() + ")");
             facts.add("this machine has not: " + missing.getKey().meaning() + " (" + missing.getValue() + ")");

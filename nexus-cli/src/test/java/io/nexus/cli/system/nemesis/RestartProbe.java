@@ -26,10 +26,10 @@ final class RestartProbe {
     private final NexusClient reader;
     private volatile boolean stopped;
 
-    RestartProbe(List<Counter> counters, LabNode writeTo, LabNode observed) {
+    RestartProbe(Scene scene, List<Counter> counters, LabNode writeTo, LabNode observed) {
         this.counters = counters;
-        this.writer = new NexusClient(List.of(writeTo.grpcAddress()), CALL);
-        this.reader = new NexusClient(List.of(observed.grpcAddress()), CALL);
+        this.writer = scene.lab().adminClient(List.of(writeTo.grpcAddress()), CALL);
+        this.reader = scene.load().client(List.of(observed.grpcAddress()), CALL);
         for (Counter counter : counters) {
             threads.add(new Thread(() -> keepWriting(counter), "probe-writer"));
             threads.add(new Thread(() -> keepReading(counter), "probe-reader"));

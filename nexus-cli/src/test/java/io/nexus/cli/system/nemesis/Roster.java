@@ -187,7 +187,7 @@ record Roster(Scene scene) {
 
     /** What some other node says; null if the one that was asked does not answer. */
     private @Nullable StatusResponse statusBeside(@Nullable LabNode node) {
-        try (NexusClient client = new NexusClient(List.of(beside(node).grpcAddress()), CALL)) {
+        try (NexusClient client = scene.lab().adminClient(List.of(beside(node).grpcAddress()), CALL)) {
             return client.status().join();
         } catch (CompletionException e) {
             return null;

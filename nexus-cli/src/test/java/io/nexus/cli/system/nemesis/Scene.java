@@ -114,6 +114,6 @@ record Scene(Lab lab, Workload load, String pool, Random random, Consumer<String
     }
 
     NexusClient client() {
-        return new NexusClient(lab.servers(), Duration.ofSeconds(20));
+        return lab.adminClient(lab.servers(), Duration.ofSeconds(20));
     }
 }

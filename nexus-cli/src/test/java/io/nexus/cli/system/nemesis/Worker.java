@@ -64,9 +64,9 @@ final class Worker {
 
     void run() {
         List<NexusClient> readers = load.servers().stream()
-                .map(server -> new NexusClient(List.of(server), READ_TIMEOUT))
+                .map(server -> load.client(List.of(server), READ_TIMEOUT))
                 .toList();
-        try (NexusClient writer = new NexusClient(load.servers(), WRITE_TIMEOUT)) {
+        try (NexusClient writer = load.client(load.servers(), WRITE_TIMEOUT)) {
             while (!load.stopped()) {
                 int number = random.nextInt(lives.length);
                 step(writer, readers, name + "-s" + number + "-" + lives[number], number);
@@ -219,7 +219,11 @@ final class Worker {
         try {
             return answer.join();
         } catch (CompletionException e) {
-            throw (NexusClientException) e.getCause();
+            NexusClientException failure = (NexusClientException) e.getCause();
+            if (failure.code() == Status.Code.UNAUTHENTICATED || failure.code() == Status.Code.PERMISSION_DENIED) {
+                throw new IllegalStateException("A node refused the load's valid key: " + failure, failure);
+            }
+            throw failure;
         }
     }
 

@@ -1,6 +1,10 @@
 package io.nexus.cli.system.nemesis;
 
+import io.nexus.api.client.ClientSecurity;
+import io.nexus.api.client.ClientSettings;
+import io.nexus.api.client.NexusClient;
 import io.nexus.api.v1.Allocation;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -27,6 +31,7 @@ final class Workload implements AutoCloseable {
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private final Set<String> absent = ConcurrentHashMap.newKeySet();
     private final List<String> servers;
+    private final ClientSecurity security;
     private final String measuredPool;
     private final long pauseNanos;
     private final AtomicLong unanswered = new AtomicLong();
@@ -37,8 +42,9 @@ final class Workload implements AutoCloseable {
      * @param workers that will be started in all
      * @param seconds that the run is going to take, about
      */
-    Workload(List<String> servers, String measuredPool, int workers, long seconds) {
+    Workload(List<String> servers, ClientSecurity security, String measuredPool, int workers, long seconds) {
         this.servers = servers;
+        this.security = security;
         this.measuredPool = measuredPool;
         this.pauseNanos = Math.max(PAUSE_NANOS_MIN, workers * seconds * 1_000_000_000L / OPERATIONS_MAX);
     }
@@ -58,6 +64,11 @@ final class Workload implements AutoCloseable {
 
     List<String> servers() {
         return servers;
+    }
+
+    /** Returns a client of the given nodes with the load's credentials. */
+    NexusClient client(List<String> nodes, Duration timeout) {
+        return new NexusClient(ClientSettings.only(nodes, timeout).withSecurity(security));
     }
 
     /** Nobody looks up anything there until it is present again: no node runs at that address. */
