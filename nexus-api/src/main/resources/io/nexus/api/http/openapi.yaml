@@ -1256,7 +1256,9 @@ paths:
       operationId: radiusAccounting
       tags: [radius]
       summary: Process an Accounting-Request
-      description: Nexus keeps or releases the addresses according to Acct-Status-Type.
+      description: >-
+        Nexus keeps or releases the addresses according to Acct-Status-Type. A request with the header
+        X-FreeRADIUS-Section gets 503 instead of 401, 403 or 429, so that FreeRADIUS does not acknowledge it.
       parameters:
         - $ref: '#/components/parameters/RadiusSubscriber'
         - $ref: '#/components/parameters/RadiusGateway'

@@ -4,6 +4,7 @@ import io.nexus.api.metrics.Meters;
 import io.nexus.api.tls.HandshakeFailures;
 import io.nexus.api.tls.NodeTls;
 import io.nexus.api.tls.TlsSettings;
+import io.nexus.api.transport.http.route.RadiusRoutes;
 import java.net.InetSocketAddress;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
@@ -164,7 +165,10 @@ final class HttpConnector extends ServerConnector {
                 return super.handle(request, response, callback);
             }
             connector.failures.record(socket.getRemoteSocketAddress(), HandshakeFailures.PLAINTEXT);
-            response.setStatus(HttpStatus.BAD_REQUEST_400);
+            response.setStatus(RadiusRoutes.denialStatus(
+                    HttpStatus.BAD_REQUEST_400,
+                    request.getHttpURI().getPath(),
+                    request.getHeaders().get(RadiusRoutes.SECTION_HEADER)));
             response.getHeaders().put(HttpHeader.CONTENT_TYPE, "text/plain");
             response.getHeaders().put(HttpHeader.CONNECTION, HttpHeaderValue.CLOSE);
             Content.Sink.write(response, true, "This port requires TLS. Use https:// instead of http://.\n", callback);

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.eclipse.jetty.http.HttpStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,11 @@ import org.jspecify.annotations.Nullable;
  * FreeRADIUS configuration can expand from any attribute, may override the subscriber and the BNG and select the pools.
  */
 public final class RadiusRoutes {
+    /** The header that rlm_rest adds to every request. */
+    public static final String SECTION_HEADER = "X-FreeRADIUS-Section";
+
+    private static final String ACCOUNTING_PATH = "/api/v1/radius/accounting";
+
     private final Scoped<RadiusAccess> access;
     private final Scoped<RadiusAccounting> accounting;
 
@@ -28,7 +34,18 @@ public final class RadiusRoutes {
 
     public void register(Routes routes) {
         routes.post("/api/v1/radius/access", this::access);
-        routes.post("/api/v1/radius/accounting", this::accounting);
+        routes.post(ACCOUNTING_PATH, this::accounting);
+    }
+
+    /**
+     * Returns the status with which to deny a request that the node has not processed. FreeRADIUS gets 503 for an
+     * accounting report: a configuration that acknowledges every 4xx status would drop the report, and the lease would
+     * expire under a live session.
+     *
+     * @param section the value of {@link #SECTION_HEADER}
+     */
+    public static int denialStatus(int usualStatus, String path, @Nullable String section) {
+        return section != null && ACCOUNTING_PATH.equals(path) ? HttpStatus.SERVICE_UNAVAILABLE_503 : usualStatus;
     }
 
     private void access(Exchange exchange) {

@@ -8,6 +8,7 @@ import io.nexus.api.access.AccessRules;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.error.Problems;
+import io.nexus.api.error.StatusTable;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -89,7 +90,10 @@ public final class Routes {
             }
             Problem refusal = admission.refusal();
             if (refusal != null) {
-                throw refusal.exception();
+                int status = StatusTable.row(refusal.reason()).http();
+                exchange.fail(
+                        RadiusRoutes.denialStatus(status, path, context.header(RadiusRoutes.SECTION_HEADER)), refusal);
+                return;
             }
             exchange.requireDecodableQuery();
             handler.accept(exchange);
