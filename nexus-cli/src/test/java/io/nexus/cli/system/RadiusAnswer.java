@@ -1,7 +1,10 @@
 package io.nexus.cli.system;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -15,11 +18,12 @@ record RadiusAnswer(String code, Map<String, String> attributes) {
     private static final Pattern RECEIVED = Pattern.compile("^Received (\\S+) ", Pattern.MULTILINE);
     private static final Pattern ATTRIBUTE = Pattern.compile("^\\t(\\S+) = \"?(.*?)\"?$", Pattern.MULTILINE);
 
-    /** Reads the output of {@code radclient -x}, and fails if no answer came. */
-    static RadiusAnswer parse(String output) {
+    /** Reads the output of {@code radclient -x}. Returns empty if the packet was sent and no answer came. */
+    static Optional<RadiusAnswer> parse(String output) {
         Matcher received = RECEIVED.matcher(output);
         if (!received.find()) {
-            throw new AssertionError("FreeRADIUS did not answer: " + output);
+            assertThat(output).contains("No reply from server");
+            return Optional.empty();
         }
         Map<String, String> attributes = new LinkedHashMap<>();
         Matcher attribute = ATTRIBUTE.matcher(output.substring(received.end()));
@@ -28,7 +32,7 @@ record RadiusAnswer(String code, Map<String, String> attributes) {
         }
         // Newer servers add this to every answer.
         attributes.remove("Message-Authenticator");
-        return new RadiusAnswer(received.group(1), attributes);
+        return Optional.of(new RadiusAnswer(received.group(1), attributes));
     }
 
     boolean isAccept() {

@@ -2,6 +2,7 @@ package io.nexus.cli.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.client.ClientSettings;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.ReadAt;
 import io.nexus.api.v1.Allocation;
@@ -32,13 +33,18 @@ final class RadiusLab implements AutoCloseable {
     private int lines;
 
     /** See {@link RadiusServer} for the parameters. A single node takes the place of all three. */
-    RadiusLab(LocalCluster cluster, Path dir, Path configuration, String users) throws IOException {
+    RadiusLab(LocalCluster cluster, Path dir, Path configuration, String users, Map<String, String> security)
+            throws IOException {
         this.cluster = cluster;
-        List<String> nodes = IntStream.range(0, 3)
+        this.server = new RadiusServer(dir, configuration, httpAddresses(), users, security);
+        this.nexus = new NexusClient(ClientSettings.only(cluster.servers(), Duration.ofSeconds(30))
+                .withSecurity(cluster.nodes().get(0).clientSecurity()));
+    }
+
+    List<String> httpAddresses() {
+        return IntStream.range(0, 3)
                 .mapToObj(i -> cluster.nodes().get(i % cluster.nodes().size()).httpAddress())
                 .toList();
-        this.server = new RadiusServer(dir, configuration, nodes, users);
-        this.nexus = new NexusClient(cluster.servers(), Duration.ofSeconds(30));
     }
 
     NexusClient nexus() {

@@ -35,6 +35,11 @@ record RadiusLine(RadiusServer server, Map<String, String> attributes) {
         return new RadiusLine(server, changed);
     }
 
+    /** The same session, reported to another RADIUS server. */
+    RadiusLine via(RadiusServer other) {
+        return new RadiusLine(other, attributes);
+    }
+
     String get(String name) {
         assertThat(attributes).containsKey(name);
         return attributes.getOrDefault(name, "");

@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
@@ -23,6 +25,8 @@ final class RadiusServer implements AutoCloseable {
     static final Path SHIPPED =
             Path.of("").toAbsolutePath().getParent().resolve("conf").resolve("freeradius");
     private static final String SECRET = "testing123";
+    private static final int ANSWER_SECONDS = 20;
+    private static final int SILENCE_SECONDS = 1;
     private static final Path REST_MODULE = Path.of("/usr/lib/freeradius/rlm_rest.so");
     private static final List<String> PROGRAMS = List.of("freeradius", "radclient");
     /** radclient starts for each packet, and loading all dictionaries would take most of its time. */
@@ -50,10 +54,15 @@ final class RadiusServer implements AutoCloseable {
      * @param shipped the directory {@code conf/freeradius} of this build or of a release
      * @param nodes HTTP addresses of three nodes
      * @param users entries of the users file; every user has the same password
+     * @param security the settings to change in {@code mods-config/nexus/security}, by name
      */
-    RadiusServer(Path dir, Path shipped, List<String> nodes, String users) throws IOException {
+    RadiusServer(Path dir, Path shipped, List<String> nodes, String users, Map<String, String> security)
+            throws IOException {
         this.dir = dir;
         copyConfiguration(shipped, nodes);
+        for (Map.Entry<String, String> setting : security.entrySet()) {
+            set(setting.getKey(), setting.getValue());
+        }
         Files.writeString(
                 dir.resolve("users"), "DEFAULT Cleartext-Password := \"secret\"\n\tFall-Through = yes\n" + users);
         Files.write(
@@ -63,12 +72,40 @@ final class RadiusServer implements AutoCloseable {
                         .toList());
         Files.writeString(dir.resolve("radiusd.conf"), configuration());
         ProcessBuilder builder = new ProcessBuilder(
-                        executable("freeradius").orElseThrow(), "-f", "-xx", "-l", "stdout", "-d", dir.toString())
+                        executable("freeradius").orElseThrow(), "-f", "-l", "stdout", "-d", dir.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(dir.resolve("log").toFile());
         builder.environment().put("TZ", "CST-8"); // rlm_rest prints dates in local time
         process = builder.start();
         awaitReady();
+    }
+
+    /** Returns the security settings for HTTPS with an API key. */
+    static Map<String, String> withKey(Path ca, String key) {
+        return Map.of(
+                "scheme",
+                "https",
+                "ca_info_file",
+                ca.toString(),
+                "auth",
+                "basic",
+                "username",
+                "freeradius",
+                "password",
+                key);
+    }
+
+    /** Returns the security settings for HTTPS with the client certificate in a directory of {@code nexus cert}. */
+    static Map<String, String> withCertificate(Path client) {
+        return Map.of(
+                "scheme",
+                "https",
+                "ca_info_file",
+                client.resolve("ca.crt").toString(),
+                "certificate_file",
+                client.resolve("client.crt").toString(),
+                "private_key_file",
+                client.resolve("client.key").toString());
     }
 
     /** Skips the calling test if FreeRADIUS is not installed, or fails it if {@code nexus.radius.required} is true. */
@@ -106,18 +143,40 @@ final class RadiusServer implements AutoCloseable {
 
     /** Sends an Access-Request with the right password. A Called-Station-Id becomes the user's Pool-Name. */
     RadiusAnswer access(Map<String, String> attributes) {
-        return send("auth", authPort, "User-Password = \"secret\"\n", attributes);
+        return send("auth", authPort, "User-Password = \"secret\"\n", attributes, ANSWER_SECONDS)
+                .orElseThrow(this::noAnswer);
     }
 
     RadiusAnswer accounting(String type, Map<String, String> attributes) {
-        return send("acct", accountingPort, "Acct-Status-Type = " + type + "\n", attributes);
+        return report(type, attributes, ANSWER_SECONDS).orElseThrow(this::noAnswer);
     }
 
+    /** Sends an Interim-Update, requires that it stays unacknowledged, and waits until the log names the cause. */
+    void assertIgnoresReport(Map<String, String> attributes, String cause) throws IOException {
+        int logged = log().length();
+        assertThat(report("Interim-Update", attributes, SILENCE_SECONDS))
+                .as("the answer to the report")
+                .isEmpty();
+        Awaitility.await()
+                .atMost(ANSWER_SECONDS, TimeUnit.SECONDS)
+                .untilAsserted(() -> assertThat(log().substring(logged)).contains(cause));
+    }
+
+    private Optional<RadiusAnswer> report(String type, Map<String, String> attributes, int timeoutSeconds) {
+        return send("acct", accountingPort, "Acct-Status-Type = " + type + "\n", attributes, timeoutSeconds);
+    }
+
+    private AssertionError noAnswer() {
+        return new AssertionError("FreeRADIUS did not answer. See " + dir.resolve("log"));
+    }
+
+    /** Returns the normal log, without debug output. */
     String log() throws IOException {
         return Files.readString(dir.resolve("log"));
     }
 
-    private RadiusAnswer send(String command, int port, String firstLine, Map<String, String> attributes) {
+    private Optional<RadiusAnswer> send(
+            String command, int port, String firstLine, Map<String, String> attributes, int timeoutSeconds) {
         StringBuilder packet = new StringBuilder(firstLine);
         // In single quotes, radclient expands nothing but the backslash and the quote.
         attributes.forEach((name, value) -> packet.append(name)
@@ -135,7 +194,7 @@ final class RadiusServer implements AutoCloseable {
                             "-r",
                             "1",
                             "-t",
-                            "20",
+                            Integer.toString(timeoutSeconds),
                             "127.0.0.1:" + port,
                             command,
                             SECRET)
@@ -164,6 +223,14 @@ final class RadiusServer implements AutoCloseable {
         }
     }
 
+    /** Changes or uncomments one line of the shipped security file, as an operator would. */
+    private void set(String name, String value) throws IOException {
+        Path file = dir.resolve("mods-config/nexus/security");
+        Matcher line = Pattern.compile("(?m)^#?\\s*" + name + " = .*$").matcher(Files.readString(file));
+        assertThat(line.find()).as("%s has the setting %s", file, name).isTrue();
+        Files.writeString(file, line.replaceFirst(Matcher.quoteReplacement(name + " = \"" + value + "\"")));
+    }
+
     /** The least that such a server has besides. */
     private String configuration() {
         return """
@@ -186,6 +253,9 @@ final class RadiusServer implements AutoCloseable {
                 modules {
                   always ok {
                     rcode = ok
+                  }
+                  always fail {
+                    rcode = fail
                   }
                   pap {
                   }

@@ -10,16 +10,24 @@ import static io.nexus.cli.system.RadiusLine.SESSION;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
+import io.nexus.api.common.ApiKeys;
 import io.nexus.api.v1.Allocation;
+import io.nexus.api.v1.CreateCredentialRequest;
+import io.nexus.api.v1.CredentialServiceGrpc;
 import io.nexus.api.v1.Isp;
 import io.nexus.api.v1.PoolSpec;
+import io.nexus.api.v1.RevokeCredentialRequest;
 import io.nexus.cli.local.LocalCluster;
+import io.nexus.cli.local.LocalSecurity;
 import io.nexus.cli.local.NodeProcess;
+import io.nexus.cli.pki.ClusterDirectory;
 import io.nexus.cli.system.RadiusLab.Pool;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -32,8 +40,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What docs/guides/freeradius.md says, with a real FreeRADIUS between the BNGs and three nodes. The first test kills the node that
- * FreeRADIUS asks first, so the others run on a bare quorum. The last test kills the rest.
+ * What docs/guides/freeradius.md says, with a real FreeRADIUS between the BNGs and three nodes that require TLS and
+ * a key. The cases about credentials run first. The next test kills the node that FreeRADIUS asks first, so the others run
+ * on a bare quorum. The last test kills the rest.
  */
 class RadiusSystemTest extends RadiusSessionCases {
     private static final String USERS = """
@@ -60,7 +69,10 @@ class RadiusSystemTest extends RadiusSessionCases {
             \tClass = 0x6f776e
             """;
 
+    private final String key = ApiKeys.generate();
+    private Path dir;
     private LocalCluster cluster;
+    private LocalSecurity security;
     private RadiusLab lab;
 
     @BeforeAll
@@ -68,9 +80,17 @@ class RadiusSystemTest extends RadiusSessionCases {
         RadiusServer.requireInstalled();
         Path launcher = Path.of(System.getProperty("nexus.launcher"));
         cluster = new LocalCluster(3, dir, FreePorts.base(), launcher, Map.of("NEXUS_SEGMENTS", "3"));
+        this.dir = dir;
+        security = cluster.secure(dir.resolve("pki"));
         cluster.start();
-        lab = new RadiusLab(cluster, dir.resolve("radius"), RadiusServer.SHIPPED, USERS);
+        lab = new RadiusLab(
+                cluster,
+                dir.resolve("radius"),
+                RadiusServer.SHIPPED,
+                USERS,
+                RadiusServer.withKey(security.caFile(), key));
         cluster.awaitReady(Duration.ofMinutes(2), text -> {});
+        storeKey("radius", key);
     }
 
     @AfterAll
@@ -86,6 +106,85 @@ class RadiusSystemTest extends RadiusSessionCases {
     @Override
     RadiusLab lab() {
         return lab;
+    }
+
+    @Test
+    @Order(0)
+    void revokedKey_leavesReportsUnacknowledged_andStaysOutOfTheLog() throws IOException {
+        String revoked = ApiKeys.generate();
+        storeKey("revoked", revoked);
+        Pool pool = lab.pool();
+        try (RadiusServer server =
+                otherServer("revoked", lab.httpAddresses(), RadiusServer.withKey(security.caFile(), revoked))) {
+            RadiusLine line = pool.line(pool.user("ann")).via(server).up();
+
+            lab.nexus()
+                    .ask(
+                            CredentialServiceGrpc.getRevokeCredentialMethod(),
+                            RevokeCredentialRequest.newBuilder()
+                                    .setName("revoked")
+                                    .build())
+                    .join();
+            lab.awaitReplicas();
+
+            server.assertIgnoresReport(line.attributes(), "Credential revoked was revoked.");
+            assertRejectedBare(line.redial());
+            String basic =
+                    Base64.getEncoder().encodeToString(("freeradius:" + revoked).getBytes(StandardCharsets.UTF_8));
+            assertThat(server.log()).doesNotContain(revoked, basic);
+        }
+    }
+
+    @Test
+    @Order(0)
+    void nodeWithAnotherCaOrHostName_isNotTrusted() throws IOException {
+        Path otherCa = LocalSecurity.create(dir.resolve("other-pki"), List.of("n1"), List.of("127.0.0.1:9000"))
+                .caFile();
+        // RFC 6761 reserves the names below localhost for loopback. The certificates do not cover them.
+        List<String> otherNames = lab.httpAddresses().stream()
+                .map(address -> address.replace("127.0.0.1", "other.localhost"))
+                .toList();
+        Pool pool = lab.pool();
+        RadiusLine line = pool.line(pool.user("ann"));
+        try (RadiusServer wrongCa = otherServer("wrong-ca", lab.httpAddresses(), RadiusServer.withKey(otherCa, key));
+                RadiusServer wrongName =
+                        otherServer("wrong-name", otherNames, RadiusServer.withKey(security.caFile(), key))) {
+            for (RadiusServer server : List.of(wrongCa, wrongName)) {
+                assertRejectedBare(line.via(server));
+                server.assertIgnoresReport(line.attributes(), "Server returned no data");
+                assertThat(server.log()).as("the nodes are reachable").doesNotContain("Connection failed");
+            }
+        }
+        assertThat(lab.leasesOf(pool.user("ann"))).isEmpty();
+    }
+
+    @Test
+    @Order(0)
+    void clientCertificate_replacesTheKey() throws IOException {
+        new ClusterDirectory(security.dir()).addClient("radius-2", 1);
+        store(CreateCredentialRequest.newBuilder()
+                .setName("radius-2")
+                .setKind("certificate")
+                .setCommonName("radius-2"));
+        Pool pool = lab.pool();
+        try (RadiusServer server = otherServer(
+                "certificate",
+                lab.httpAddresses(),
+                RadiusServer.withCertificate(security.dir().resolve("radius-2")))) {
+            pool.assertUsedOnlyBy(pool.line(pool.user("ann")).via(server).up());
+        }
+    }
+
+    /** The released configuration acknowledges every 4xx status, so the nodes must not send it one. */
+    @Test
+    @Order(0)
+    void releasedConfiguration_acknowledgesNoReportThatWasDenied() throws IOException {
+        Path released = Path.of(System.getProperty("nexus.release"), "conf", "freeradius");
+        assertThat(released).as("the released build: run scripts/build-release").isDirectory();
+        try (RadiusServer server =
+                new RadiusServer(dir.resolve("released"), released, lab.httpAddresses(), "", Map.of())) {
+            server.assertIgnoresReport(lab.line("plaintext").attributes(), "This port requires TLS.");
+        }
     }
 
     @Test
@@ -340,6 +439,26 @@ class RadiusSystemTest extends RadiusSessionCases {
         assertAcceptedWith("local", Map.of("Framed-Pool", "on-the-bng"));
         assertRejectedBare(lab.line("jane@acme.example"));
         assertRejectedBare(lab.line("registered"));
+    }
+
+    private RadiusServer otherServer(String name, List<String> nodes, Map<String, String> settings) throws IOException {
+        return new RadiusServer(dir.resolve(name), RadiusServer.SHIPPED, nodes, "", settings);
+    }
+
+    private void storeKey(String name, String apiKey) {
+        store(CreateCredentialRequest.newBuilder()
+                .setName(name)
+                .setKind("api_key")
+                .setKeyHash(ApiKeys.hash(apiKey)));
+    }
+
+    private void store(CreateCredentialRequest.Builder credential) {
+        lab.nexus()
+                .ask(
+                        CredentialServiceGrpc.getCreateCredentialMethod(),
+                        credential.setRole("bng").build())
+                .join();
+        lab.awaitReplicas();
     }
 
     private void assertAcceptedWith(String user, Map<String, String> attributes) {

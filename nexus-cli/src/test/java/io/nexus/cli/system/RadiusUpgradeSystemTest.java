@@ -60,7 +60,7 @@ class RadiusUpgradeSystemTest extends RadiusSessionCases {
         LocalCluster released = new LocalCluster(1, dir, basePort, release.resolve("bin/nexus"), SETTINGS);
         current = new LocalCluster(1, dir, basePort, launcher, SETTINGS);
         released.start();
-        lab = new RadiusLab(current, dir.resolve("radius"), release.resolve("conf/freeradius"), "");
+        lab = new RadiusLab(current, dir.resolve("radius"), release.resolve("conf/freeradius"), "", Map.of());
         released.awaitReady(READY, text -> {});
 
         dualStack = open(line -> line.with(POOLS, line.get(POOLS) + "," + lab.prefixPool(48)));
