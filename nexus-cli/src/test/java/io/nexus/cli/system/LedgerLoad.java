@@ -3,6 +3,8 @@ package io.nexus.cli.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.nexus.api.client.ClientSecurity;
+import io.nexus.api.client.ClientSettings;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.Allocation;
@@ -38,6 +40,7 @@ final class LedgerLoad implements AutoCloseable {
     private final AtomicLong sessions = new AtomicLong();
     private final ReadWriteLock pause = new ReentrantReadWriteLock(true);
     private final List<Thread> callers = new ArrayList<>();
+    private volatile ClientSecurity security = ClientSecurity.plaintext();
     private volatile boolean stopped;
 
     /** Starts one caller for each pool or pool group. */
@@ -50,11 +53,18 @@ final class LedgerLoad implements AutoCloseable {
     }
 
     private void call(List<String> servers, String pool) {
-        try (NexusClient client = new NexusClient(servers, TIMEOUT)) {
+        ClientSecurity used = security;
+        NexusClient client = client(servers, used);
+        try {
             for (int i = 0; i < SESSIONS_PER_CALLER_MAX && !stopped; i++) {
                 Session session = new Session(pool + "-" + i, pool);
                 pause.readLock().lock();
                 try {
+                    if (used != security) {
+                        client.close();
+                        used = security;
+                        client = client(servers, used);
+                    }
                     run(client, session, i);
                     sessions.incrementAndGet();
                 } catch (RuntimeException | AssertionError e) {
@@ -64,7 +74,18 @@ final class LedgerLoad implements AutoCloseable {
                 }
                 LockSupport.parkNanos(THINK_NANOS);
             }
+        } finally {
+            client.close();
         }
+    }
+
+    private static NexusClient client(List<String> servers, ClientSecurity security) {
+        return new NexusClient(ClientSettings.only(servers, TIMEOUT).withSecurity(security));
+    }
+
+    /** Makes every later call use these settings. The load starts in plaintext. */
+    void switchTo(ClientSecurity newSecurity) {
+        whilePaused(() -> security = newSecurity);
     }
 
     private void run(NexusClient client, Session session, int number) {
@@ -140,7 +161,7 @@ final class LedgerLoad implements AutoCloseable {
         assertThat(ledger.values().stream().filter(ip -> !ip.isEmpty()))
                 .isNotEmpty()
                 .doesNotHaveDuplicates();
-        try (NexusClient client = new NexusClient(List.of(server), TIMEOUT)) {
+        try (NexusClient client = client(List.of(server), security)) {
             ledger.forEach((session, ip) -> assertThat(lookUp(client, session))
                     .as("%s on %s", session, server)
                     .isEqualTo(ip));
