@@ -72,6 +72,8 @@ public final class MembershipSubsystem implements AutoCloseable {
     private final ReplicaReconciler reconciler;
     private final AddressRecorder addresses;
     private final ObservedCluster view;
+    private final BootstrapService bootstrap;
+    private final ClusterPeerEndpoint.Handlers handlers;
     private volatile boolean closed;
     /** Whether the last write of a disk mark failed. Used only on the disk thread. */
     private boolean markFailed;
@@ -155,13 +157,19 @@ public final class MembershipSubsystem implements AutoCloseable {
                 dependencies.control,
                 dependencies.router);
         this.view = new ObservedCluster(self, base.topology, failureDetector, freshness);
-        base.bootstrap.serve(new ClusterPeerEndpoint.Handlers(
+        this.bootstrap = base.bootstrap;
+        this.handlers = new ClusterPeerEndpoint.Handlers(
                 new HeartbeatResponder(
                         self, base.topology, leadershipCheck, dependencies.leaderListener, dependencies.clock),
                 new NodeReplacementHandler(
                         self, base.topology, failureDetector, base.bootstrap.transport(), dependencies.router),
                 failureDetector,
-                base.channels));
+                base.channels);
+    }
+
+    /** Starts to answer heartbeats. Call it once every component that {@link LocalState} consults exists. */
+    public void openToPeers() {
+        bootstrap.serve(handlers);
     }
 
     /**

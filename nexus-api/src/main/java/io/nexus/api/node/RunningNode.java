@@ -231,6 +231,7 @@ final class RunningNode implements AutoCloseable {
         base.meters().gauge(MetricNames.LEASE_CLOCK_LAG, () -> leaseClock.lagMillis() / 1e3);
         base.meters().gauge(MetricNames.FEATURE_LEVEL, () -> topology.current().featureLevel());
         base.meters().gauge(MetricNames.FEATURE_LEVEL_SUPPORTED, () -> FeatureLevel.HIGHEST);
+        membership.openToPeers();
         hub.start();
         feedEndpoint.start();
         recordEndpoint.start();

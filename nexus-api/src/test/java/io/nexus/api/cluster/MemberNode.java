@@ -130,6 +130,7 @@ final class MemberNode {
                         new LeaseClock(guard, System::nanoTime, ClockGuard.Settings.DEFAULT.max(), () -> 0)),
                 QUICK);
         membership = joined;
+        joined.openToPeers();
         joined.start().thenRun(() -> established = true);
     }
 
