@@ -60,10 +60,16 @@ final class HandshakeDiagnosis {
         if (mentions("notsslrecordexception", "wrong_version_number")) {
             return node + " does not use TLS. Connect without TLS and credentials, or enable TLS on the node.";
         }
+        // BoringSSL sends internal_error when a trust manager rejects a chain.
         if (mentions("certificate_required", "certificate_expired", "certificate_unknown", "certificate_revoked")
-                || mentions("bad_certificate", "unknown_ca", "unsupported_certificate")) {
+                || mentions(
+                        "bad_certificate",
+                        "unknown_ca",
+                        "unsupported_certificate",
+                        "alert_internal_error",
+                        "alert: internal_error")) {
             return node + " rejected the client certificate. Use one that has not expired or been revoked, from a CA"
-                    + " that the node trusts for clients.";
+                    + " that the node trusts for clients. The node's log has the exact cause.";
         }
         if (has(SSLException.class)) {
             return "The TLS handshake with " + node + " failed (" + rootMessage() + "). Check that this is the node's"
