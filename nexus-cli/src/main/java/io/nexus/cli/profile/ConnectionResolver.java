@@ -28,7 +28,9 @@ public final class ConnectionResolver {
     private final SecurityOptions options;
     private final Map<String, String> environment;
     private final Consumer<String> warnings;
-    private final List<String> sources = new ArrayList<>();
+    /** The origin of each credential that does not come from the profile. */
+    private final List<String> credentialSources = new ArrayList<>();
+
     private Profile profile = Profile.EMPTY;
     private Path profileFile = Path.of("");
 
@@ -60,10 +62,15 @@ public final class ConnectionResolver {
         List<String> servers =
                 !named.isEmpty() ? named : profile.servers().isEmpty() ? DEFAULT_SERVERS : profile.servers();
         ClientSecurity security = security(apiKey(named));
-        return new Connection(
-                servers,
-                security,
-                security + (sources.isEmpty() ? "" : " (from " + String.join(" and ", sources) + ")"));
+        return new Connection(servers, security, security + describeSources());
+    }
+
+    private String describeSources() {
+        List<String> sources = new ArrayList<>(credentialSources);
+        if (!profile.equals(Profile.EMPTY)) {
+            sources.add((sources.isEmpty() ? "" : "other settings ") + "from the profile " + profileFile);
+        }
+        return sources.isEmpty() ? "" : " (" + String.join("; ", sources) + ")";
     }
 
     /** Returns true if a command without options would read a profile, which may name another cluster. */
@@ -97,7 +104,6 @@ public final class ConnectionResolver {
             return;
         }
         profile = read;
-        sources.add("the profile " + profileFile);
         if (read.apiKey() != null) {
             warnIfReadableByOthers(profileFile);
         }
@@ -107,13 +113,14 @@ public final class ConnectionResolver {
         if (options.apiKeyFile != null) {
             String key = SecretFiles.read(options.apiKeyFile, "API key file");
             warnIfReadableByOthers(options.apiKeyFile);
+            credentialSources.add("the key from " + options.apiKeyFile);
             return new ApiKey(key, options.apiKeyFile.toString());
         }
         if (options.certificate != null) {
             return null; // A key from elsewhere would replace the identity that the option chooses.
         }
         if (!variable(API_KEY_ENV).isEmpty()) {
-            sources.add("$" + API_KEY_ENV);
+            credentialSources.add("the key from $" + API_KEY_ENV);
             return new ApiKey(variable(API_KEY_ENV), "$" + API_KEY_ENV);
         }
         String key = profile.apiKey();
@@ -138,6 +145,9 @@ public final class ConnectionResolver {
                 fromOptions ? "--tls-cert and --tls-key" : inProfile(Profile.TLS_CERT + " and " + Profile.TLS_KEY);
         if ((certificate == null) != (key == null)) {
             throw new CommandException(ExitCode.USAGE, source + " must be given together.");
+        }
+        if (fromOptions) {
+            credentialSources.add("the certificate from " + certificate);
         }
         ClientSecurity transport = transport(certificate != null || apiKey != null || profile.apiKey() != null);
         ClientSecurity identified = certificate == null || key == null

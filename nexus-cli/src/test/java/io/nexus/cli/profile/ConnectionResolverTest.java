@@ -78,6 +78,18 @@ final class ConnectionResolverTest {
     }
 
     @Test
+    void description_namesTheSourceOfEachCredential() throws IOException {
+        assertThat(resolve().description()).endsWith("(from the profile " + file + ")");
+
+        options.apiKeyFile = Files.writeString(dir.resolve("key"), "option");
+        options.certificate = ca;
+        options.key = dir.resolve("ca.key");
+        assertThat(resolve().description())
+                .endsWith("(the key from " + options.apiKeyFile + "; the certificate from " + ca
+                        + "; other settings from the profile " + file + ")");
+    }
+
+    @Test
     void defaultProfile_doesNotApplyToAnotherLocalCluster() {
         assertThat(resolve("127.0.0.1:9000", "localhost:9010").security().isPlaintext())
                 .isTrue();
