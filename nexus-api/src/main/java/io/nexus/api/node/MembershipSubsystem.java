@@ -242,6 +242,12 @@ public final class MembershipSubsystem implements AutoCloseable {
         return all;
     }
 
+    /** Returns whether this node knows that it has left the cluster, or was removed or replaced. */
+    public boolean isFormerMember() {
+        return reconciler.problems().stream()
+                .anyMatch(problem -> problem.startsWith(ReplicaReconciler.NO_LONGER_A_MEMBER));
+    }
+
     /** Returns messages for the operator about conditions that do not affect readiness. */
     public List<String> warnings() {
         List<String> all = new ArrayList<>(reconciler.warnings());

@@ -309,6 +309,9 @@ final class RunningNode implements AutoCloseable {
 
     /** Returns messages for the operator about conditions that do not affect readiness. */
     List<String> warnings() {
+        if (membership.isFormerMember()) {
+            return List.of(); // The peers refuse this node, so it would report a healthy cluster as lost.
+        }
         return Stream.of(
                         UpgradeService.warning(topology.current()).stream(),
                         clock.warning().stream(),

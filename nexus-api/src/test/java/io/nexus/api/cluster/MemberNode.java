@@ -61,6 +61,8 @@ final class MemberNode {
     final Set<Integer> suspect = ConcurrentHashMap.newKeySet();
     /** By so much this node's wall clock is wrong. */
     volatile long clockOffMillis;
+    /** Runs when the membership subsystem exists but the node has not told it to serve. */
+    volatile Runnable beforeServing = () -> {};
 
     private volatile @Nullable ClockGuard clock;
     private volatile boolean emptyGroups;
@@ -130,6 +132,7 @@ final class MemberNode {
                         new LeaseClock(guard, System::nanoTime, ClockGuard.Settings.DEFAULT.max(), () -> 0)),
                 QUICK);
         membership = joined;
+        beforeServing.run();
         joined.openToPeers();
         joined.start().thenRun(() -> established = true);
     }

@@ -203,6 +203,8 @@ class PeerTlsIntegrationTest {
         }
         await().until(() -> status(NEWCOMER).getNotReadyBecauseList().stream()
                 .anyMatch(reason -> reason.startsWith(ReplicaReconciler.NO_LONGER_A_MEMBER)));
+        assertThat(status(NEWCOMER).getWarningsList())
+                .noneMatch(warning -> warning.contains("cannot call node") || warning.contains("segment recover"));
     }
 
     @Test
