@@ -1,6 +1,7 @@
 package io.nexus.api.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -194,6 +196,31 @@ final class MembershipTest {
         await("the newcomer is known")
                 .atMost(LONG)
                 .untilAsserted(() -> assertThat(returned.view().plan()).isEqualTo(meta.plan()));
+    }
+
+    @Test
+    void heartbeat_whileTheNodeIsAssembled_isRefused() {
+        MemberNode node = nodes.get(1);
+        String clusterId = node.view().plan().clusterId();
+        String sender = nodes.get(0).nodeId();
+        HeartbeatRequest request = HeartbeatRequest.newBuilder()
+                .setClusterId(clusterId)
+                .setFrom(sender)
+                .build();
+        CompletableFuture<Throwable> failure = new CompletableFuture<>();
+        node.stop();
+        node.beforeServing = () -> {
+            ManagedChannel channel =
+                    new PeerDialer(clusterId, sender, null).dial(node.address()).channel();
+            failure.complete(catchThrowable(
+                    () -> ClusterPeerServiceGrpc.newBlockingStub(channel).heartbeat(request)));
+            channel.shutdownNow();
+        };
+
+        node.start();
+
+        assertThat(failure).succeedsWithin(LONG).asString().contains("this node is starting");
+        await().atMost(LONG).until(node::established);
     }
 
     @Test
