@@ -1,5 +1,7 @@
 package io.nexus.api.node;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.access.AccessControl;
 import io.nexus.api.access.AuditLog;
 import io.nexus.api.admin.audit.AuditEndpoint;
@@ -35,6 +37,7 @@ import io.nexus.api.replication.records.RecordMetrics;
 import io.nexus.api.replication.records.RecordScrubber;
 import io.nexus.api.replication.records.Records;
 import io.nexus.api.service.access.CredentialDirectory;
+import io.nexus.api.service.access.NewReplicaCredentials;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.api.tls.NodeTls;
@@ -189,7 +192,8 @@ public final class NexusNode implements AutoCloseable {
         AccessControl access = new AccessControl(
                 setup.config().security(),
                 new AccessControl.Dependencies(
-                        base.credentials(),
+                        new NewReplicaCredentials(
+                                base.credentials(), () -> gate.cluster().stalenessMillis(META_SEGMENT) >= 0),
                         limits -> Scope.of(limits, pools, pools.catalogueDirectory()),
                         chain -> base.tls() != null && base.tls().isStillTrusted(chain, false),
                         gate.clockWithFallback(InstantSource.system()),

@@ -11,6 +11,7 @@ import io.nexus.api.config.SecurityConfig;
 import io.nexus.api.config.SecurityConfig.Authentication;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.service.access.NewReplicaCredentials;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.tls.CertificateAuthority;
 import io.nexus.statemachine.model.Credential;
@@ -27,6 +28,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -243,6 +245,21 @@ class AccessControlTest {
                 outcome(admin), Kind.API_KEY, List.of(ApiKeys.hash(adminKey)), Role.ADMIN, Limits.NONE, 0, 5, 0, 5));
         assertThat(outcome(access.admit(LOOKUP, bearer(adminKey)))).isEqualTo("UNAUTHENTICATED");
         assertThat(admin.recheck()).isNotNull();
+    }
+
+    @Test
+    void newNode_judgesUnknownKeysOnlyAfterItHasCaughtUp() {
+        assertThat(new NewReplicaCredentials(stored, () -> false).isLoaded())
+                .as("a restarted node")
+                .isTrue();
+
+        stored.loaded = false;
+        AtomicBoolean caughtUp = new AtomicBoolean();
+        NewReplicaCredentials replaying = new NewReplicaCredentials(stored, caughtUp::get);
+        stored.loaded = true;
+        assertThat(replaying.isLoaded()).isFalse();
+        caughtUp.set(true);
+        assertThat(replaying.isLoaded()).isTrue();
     }
 
     @Test

@@ -193,7 +193,7 @@ final class Workload implements AutoCloseable {
         }
         Throwable thrown = failure.getAndSet(null);
         if (thrown != null) {
-            throw new IllegalStateException("the load broke off", thrown);
+            throw new IllegalStateException("the load broke off: " + thrown, thrown);
         }
     }
 
