@@ -7,7 +7,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Ends a command with a message for the user and an exit code. It carries no stack trace. */
-public final class CommandException extends RuntimeException {
+public class CommandException extends RuntimeException {
     private final ExitCode code;
 
     public CommandException(ExitCode code, String message) {

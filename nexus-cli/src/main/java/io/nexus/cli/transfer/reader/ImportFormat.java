@@ -1,0 +1,36 @@
+package io.nexus.cli.transfer.reader;
+
+import io.nexus.cli.transfer.source.InvalidFileException;
+import io.nexus.cli.transfer.source.SourceReader;
+import java.util.function.Supplier;
+
+/** The values of {@code nexus import --format}, in the order in which detection tries them. */
+public enum ImportFormat {
+// kea, dhcpd, routeros
+
+// freeradius
+
+// json, netbox, phpipam, csv
+;
+
+    @SuppressWarnings("ImmutableEnumChecker") // Each supplier is a constructor reference.
+    private final Supplier<SourceReader> readers;
+
+    ImportFormat(Supplier<SourceReader> readers) {
+        this.readers = readers;
+    }
+
+    public SourceReader newReader() {
+        return readers.get();
+    }
+
+    /** Returns the first format that recognises a file that begins with this text. */
+    public static ImportFormat detect(String head) {
+        for (ImportFormat format : values()) {
+            if (format.newReader().recognizes(head)) {
+                return format;
+            }
+        }
+        throw new InvalidFileException("The format of the file is unknown. Name it with --format.");
+    }
+}

@@ -1,0 +1,13 @@
+package io.nexus.cli.transfer.source;
+
+import java.util.Map;
+
+/**
+ * The options of {@code nexus import} that readers use.
+ *
+ * @param columns the file's column name for each Nexus field that {@code --map} names
+ * @param isReservations whether rows that name no kind are reservations instead of allocations
+ */
+public record ReadOptions(Map<String, String> columns, boolean isReservations) {
+    public static final ReadOptions DEFAULTS = new ReadOptions(Map.of(), false);
+}

@@ -1,0 +1,33 @@
+package io.nexus.cli.transfer.source;
+
+/**
+ * Receives the rows of a file in file order. A reader calls {@link #layout} before the first row, and exactly one of
+ * {@link #row}, {@link #vacant}, {@link #skipped} and {@link #invalid} for each row, so that the counts add up.
+ */
+public interface RowSink {
+    /** Describes the following rows. A reader may call this again, for example when it meets more columns. */
+    void layout(SourceLayout layout);
+
+    /** Receives a pool, a reservation or an address that has a holder, whose lease may have expired. */
+    void row(SourceRow row);
+
+    /** Receives an address or prefix that nobody holds. In a journal, it ends the address's earlier rows. */
+    void vacant(Position position, String address, Vacancy vacancy);
+
+    /**
+     * Receives a row that describes no lease.
+     *
+     * @param reason a short phrase by which the report groups such rows, such as {@code empty row}
+     */
+    void skipped(Position position, String reason);
+
+    /**
+     * Receives a row that cannot be read. The import then changes nothing.
+     *
+     * @param column the file's name for the faulty column, or empty
+     */
+    void invalid(Position position, String column, String message);
+
+    /** Receives a sentence for the report, such as the names of further files that the reader has read. */
+    void note(String sentence);
+}

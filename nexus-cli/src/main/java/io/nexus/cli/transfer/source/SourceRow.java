@@ -1,0 +1,13 @@
+package io.nexus.cli.transfer.source;
+
+import java.util.Map;
+
+/**
+ * One row of a file, in Nexus' terms but not yet validated.
+ *
+ * <p>The keys of {@code cells} are the field names of {@code PoolSpec}, {@code Allocation} or {@code ReserveRequest},
+ * and {@code ttl_seconds}. A missing key and an empty value mean the same. The reader has removed the format's quoting,
+ * escapes and padding, so validation takes each value as it is. A reader that knows the instant of {@code expires_at}
+ * writes it as RFC 3339, and any other reader passes on the file's text.
+ */
+public record SourceRow(Position position, RowKind kind, Map<String, String> cells) {}

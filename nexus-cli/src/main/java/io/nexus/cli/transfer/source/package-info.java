@@ -1,0 +1,5 @@
+/** The contract between the readers of import formats and the stage that validates their rows. */
+@NullMarked
+package io.nexus.cli.transfer.source;
+
+import org.jspecify.annotations.NullMarked;
