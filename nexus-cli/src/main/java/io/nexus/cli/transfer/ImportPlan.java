@@ -33,7 +33,7 @@ public final class ImportPlan {
     /** Returns the ids of the pools that the rows name. */
     public Set<String> pools() {
         Set<String> pools = new TreeSet<>();
-        rows.forEach(row -> pools.add(row.allocation().getPoolId()));
+        rows.forEach(row -> pools.add(row.poolId()));
         return pools;
     }
 
@@ -62,7 +62,8 @@ public final class ImportPlan {
 
     void compare(Allocation held) {
         Parsed<Prefix> parsed = AddressText.parsePrefix(held.getIp() + "/" + held.getPrefixLength());
-        ImportRow.Holder holder = ImportRow.Holder.of(held);
+        ImportRow.Holder holder =
+                new ImportRow.Holder(held.getPoolId(), held.getSubscriberId(), held.getDuid(), held.getIaid());
         ImportRow sameUnit = byUnit.get(new ImportRow.Unit(held.getPoolId(), parsed.get()));
         ImportRow sameHolder = byHolder.get(holder);
         if (sameUnit != null && sameUnit.holder().equals(holder)) {

@@ -2,20 +2,32 @@ package io.nexus.cli.transfer;
 
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.Allocation;
+import io.nexus.api.v1.AllocationOrBuilder;
+import io.nexus.cli.transfer.source.Position;
+import io.nexus.statemachine.model.Macs;
 import io.nexus.statemachine.model.Prefix;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One allocation from an import file, and its outcome. The importing thread updates it, or the callback of its request
- * does.
+ * One allocation from an import file, and its outcome. An import holds millions of rows, so a row keeps no protobuf
+ * message and shares the strings that repeat. The importing thread updates it, or the callback of its request does.
  */
 public final class ImportRow {
+    private static final long NO_MAC = -1;
+    private static final int MAC_OCTETS = 6;
+
     /** The outcome of a row so far. */
     public enum State {
         /** The allocation is not in the cluster. */
         NEW,
         /** The cluster already has the allocation. */
         UNCHANGED,
+        /** The cluster has the allocation, and the row gives it a later end, a stronger type or another attachment. */
+        EXTENDED,
+        /** The row takes the place of a conflicting allocation. */
+        REPLACED,
         /** The allocation conflicts with the cluster's state. */
         CONFLICTING,
         /** The lease has expired. */
@@ -25,88 +37,226 @@ public final class ImportRow {
     }
 
     /** Identifies the holder of an allocation within its pool. */
-    record Holder(String poolId, String subscriber, String duid, int iaid) {
-        static Holder of(Allocation row) {
-            return new Holder(row.getPoolId(), row.getSubscriberId(), row.getDuid(), row.getIaid());
-        }
-    }
+    public record Holder(String poolId, String subscriber, String duid, int iaid) {}
 
     /** An address or prefix of a pool. */
-    record Unit(String poolId, Prefix prefix) {}
+    public record Unit(String poolId, Prefix prefix) {}
 
+    private record Conflict(String reason, String detail) {}
+
+    private final String file;
     private final long line;
-    private final Allocation allocation;
+    private final String poolId;
     private final Prefix prefix;
-    private final long ttlSeconds;
+    private final String subscriberId;
+    private final String duid;
+    private final long mac;
+    private final String gatewayId;
+    private final String circuitId;
+    private int iaid;
+    private boolean allowsAnyIaid;
+    private AllocType type;
+    private long expiresAt;
+    private int ttlSeconds;
     private volatile State state = State.NEW;
-    private volatile String reason = "";
-    private volatile String detail = "";
+    private volatile @Nullable Conflict conflict;
 
     /**
      * Creates a row in the state {@code NEW}.
      *
+     * @param allocation the validated fields in the cluster's notation; its address is ignored
      * @param ttlSeconds the lease time, or 0 to use {@code expires_at} or the pool's default
      */
-    ImportRow(long line, Allocation allocation, Prefix prefix, long ttlSeconds) {
-        this.line = line;
-        this.allocation = allocation;
+    public ImportRow(Position position, AllocationOrBuilder allocation, Prefix prefix, long ttlSeconds) {
+        this.file = position.file();
+        this.line = position.line();
+        this.poolId = allocation.getPoolId().intern();
         this.prefix = prefix;
-        this.ttlSeconds = ttlSeconds;
+        this.subscriberId = allocation.getSubscriberId();
+        this.duid = orShared(allocation.getDuid());
+        this.mac = pack(allocation.getMac());
+        this.gatewayId = orShared(allocation.getGatewayId()).intern();
+        this.circuitId = orShared(allocation.getCircuitId());
+        this.iaid = allocation.getIaid();
+        this.type = allocation.getAllocType();
+        this.expiresAt = allocation.getExpiresAt();
+        this.ttlSeconds = Math.toIntExact(ttlSeconds);
+    }
+
+    private static String orShared(String text) {
+        return text.isEmpty() ? "" : text;
+    }
+
+    private static long pack(String mac) {
+        if (mac.isEmpty()) {
+            return NO_MAC;
+        }
+        return ByteBuffer.allocate(Long.BYTES)
+                .put(Long.BYTES - MAC_OCTETS, Macs.parse(mac).get())
+                .getLong();
+    }
+
+    public Position position() {
+        return new Position(file, line);
     }
 
     public long line() {
         return line;
     }
 
-    public Allocation allocation() {
-        return allocation;
+    public String poolId() {
+        return poolId;
     }
 
-    public State state() {
-        return state;
-    }
-
-    public String reason() {
-        return reason;
-    }
-
-    public String detail() {
-        return detail;
-    }
-
-    Holder holder() {
-        return Holder.of(allocation);
-    }
-
-    Unit unit() {
-        return new Unit(allocation.getPoolId(), prefix);
+    public Prefix prefix() {
+        return prefix;
     }
 
     public String address() {
         return prefix.toString();
     }
 
-    void setState(State newState) {
-        state = newState;
+    public String subscriberId() {
+        return subscriberId;
     }
 
-    void markConflict(String reasonCode, String text) {
-        state = State.CONFLICTING;
-        reason = reasonCode;
-        detail = text;
+    public String duid() {
+        return duid;
+    }
+
+    public int iaid() {
+        return iaid;
+    }
+
+    /** Returns the octets of the MAC address, or none. */
+    byte[] macOctets() {
+        if (mac == NO_MAC) {
+            return new byte[0];
+        }
+        return Arrays.copyOfRange(
+                ByteBuffer.allocate(Long.BYTES).putLong(mac).array(), Long.BYTES - MAC_OCTETS, Long.BYTES);
+    }
+
+    /** Returns the MAC address with colons, or an empty string. */
+    public String mac() {
+        return mac == NO_MAC ? "" : Macs.format(macOctets());
+    }
+
+    public String gatewayId() {
+        return gatewayId;
+    }
+
+    public String circuitId() {
+        return circuitId;
+    }
+
+    public AllocType type() {
+        return type;
+    }
+
+    /** Returns the end of the lease in Unix seconds, or 0 if the file gives none. */
+    public long expiresAt() {
+        return expiresAt;
+    }
+
+    /** Builds a message of the row's fields, except the address. */
+    public Allocation allocation() {
+        return Allocation.newBuilder()
+                .setPoolId(poolId)
+                .setSubscriberId(subscriberId)
+                .setAllocType(type)
+                .setMac(mac())
+                .setDuid(duid)
+                .setIaid(iaid)
+                .setExpiresAt(expiresAt)
+                .setGatewayId(gatewayId)
+                .setCircuitId(circuitId)
+                .build();
+    }
+
+    public Holder holder() {
+        return new Holder(poolId, subscriberId, duid, iaid);
+    }
+
+    public Unit unit() {
+        return new Unit(poolId, prefix);
+    }
+
+    /**
+     * Lets the import choose the IAID. Call this for every row of a subscriber that has several addresses in one pool
+     * if the file does not tell them apart.
+     */
+    public void allowAnyIaid() {
+        allowsAnyIaid = true;
+    }
+
+    public boolean allowsAnyIaid() {
+        return allowsAnyIaid;
+    }
+
+    void setIaid(int chosen) {
+        iaid = chosen;
+    }
+
+    /**
+     * Takes the type and end of another row for the same allocation if that row ends later. A permanent row ends last,
+     * and a row that leaves the end to the pool's default ends before any other that has not expired.
+     */
+    public void takeLaterEnd(ImportRow other, long nowSeconds) {
+        if (other.rank(nowSeconds) > rank(nowSeconds)) {
+            type = other.type;
+            expiresAt = other.expiresAt;
+            ttlSeconds = other.ttlSeconds;
+            if (state == State.ENDED) {
+                state = State.NEW;
+            }
+        }
+    }
+
+    private long rank(long nowSeconds) {
+        Long ttl = ttl(nowSeconds);
+        if (ttl == null) {
+            return -1;
+        }
+        return type == AllocType.ALLOC_TYPE_PERMANENT ? Long.MAX_VALUE : ttl;
     }
 
     /**
      * Returns the remaining lease time in seconds, 0 for the pool's default or a permanent allocation, or null if
      * expired.
      */
-    @Nullable
-    Long ttl(long nowSeconds) {
-        boolean isLease = allocation.getAllocType() != AllocType.ALLOC_TYPE_PERMANENT;
-        if (isLease && allocation.getExpiresAt() > 0) {
-            long remaining = allocation.getExpiresAt() - nowSeconds;
+    public @Nullable Long ttl(long nowSeconds) {
+        boolean isLease = type != AllocType.ALLOC_TYPE_PERMANENT;
+        if (isLease && expiresAt > 0) {
+            long remaining = expiresAt - nowSeconds;
             return remaining > 0 ? remaining : null;
         }
         return isLease ? ttlSeconds : 0L;
+    }
+
+    public State state() {
+        return state;
+    }
+
+    public void setState(State newState) {
+        state = newState;
+        conflict = null;
+    }
+
+    public void markConflict(String reasonCode, String text) {
+        state = State.CONFLICTING;
+        conflict = new Conflict(reasonCode, text);
+    }
+
+    /** Returns the error reason of a conflicting row, or an empty string. */
+    public String reason() {
+        Conflict current = conflict;
+        return current == null ? "" : current.reason;
+    }
+
+    /** Returns the explanation for a conflicting row, or an empty string. */
+    public String detail() {
+        Conflict current = conflict;
+        return current == null ? "" : current.detail;
     }
 }

@@ -24,7 +24,7 @@ public final class ReservationPlan {
     private long unchanged;
     private long added;
 
-    ReservationPlan(List<ReservedRow> requested) {
+    public ReservationPlan(List<ReservedRow> requested) {
         this.pending = new ArrayList<>(requested);
     }
 
@@ -71,8 +71,8 @@ public final class ReservationPlan {
     }
 
     private void conflict(ReservedRow row, String reason) {
-        conflicts.add("line " + row.line() + ": " + row.address() + " of pool "
-                + row.unit().poolId() + " " + reason);
+        conflicts.add(
+                row.position() + ": " + row.address() + " of pool " + row.unit().poolId() + " " + reason);
     }
 
     /**

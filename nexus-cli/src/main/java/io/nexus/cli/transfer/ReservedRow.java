@@ -2,6 +2,7 @@ package io.nexus.cli.transfer;
 
 import io.nexus.api.v1.Reservation;
 import io.nexus.api.v1.ReserveRequest;
+import io.nexus.cli.transfer.source.Position;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Duids;
@@ -11,7 +12,7 @@ import io.nexus.statemachine.model.Parsed;
 import java.util.HexFormat;
 
 /** A reservation from an import file or from the cluster, in a form that can be compared. */
-record ReservedRow(long line, ImportRow.Unit unit, Claimant claimant) {
+public record ReservedRow(Position position, ImportRow.Unit unit, Claimant claimant) {
     private static final HexFormat OCTETS = HexFormat.ofDelimiter(":");
 
     /** Identifies a claimant within a pool. */
@@ -22,7 +23,7 @@ record ReservedRow(long line, ImportRow.Unit unit, Claimant claimant) {
         Claimant.Kind kind = Claimant.Kind.valueOf(reservation.getKind());
         String name = reservation.getName();
         return new ReservedRow(
-                0,
+                Position.ofLine(0),
                 new ImportRow.Unit(
                         poolId,
                         AddressText.parsePrefix(reservation.getIp() + "/" + reservation.getPrefixLength())

@@ -8,6 +8,7 @@ import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.PoolSpecOrBuilder;
 import io.nexus.api.v1.ReserveRequest;
+import io.nexus.cli.transfer.source.Position;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.AddressText;
@@ -103,7 +104,8 @@ final class RowParser {
         check(row);
         Prefix prefix = prefix(row);
         row.clearIp().clearPrefixLength();
-        ImportRow parsed = new ImportRow(line, row.build(), prefix, ttl(row, cells.getOrDefault(TTL_COLUMN, "")));
+        ImportRow parsed =
+                new ImportRow(Position.ofLine(line), row.build(), prefix, ttl(row, cells.getOrDefault(TTL_COLUMN, "")));
         if (parsed.ttl(nowSeconds) == null) { // Its last holder may have another address in another line.
             parsed.setState(ImportRow.State.ENDED);
             return parsed;
@@ -126,7 +128,9 @@ final class RowParser {
         Allocation.Builder location =
                 Allocation.newBuilder().setPoolId(request.getPoolId()).setIp(request.getIp());
         return new ReservedRow(
-                line, new ImportRow.Unit(request.getPoolId(), prefix(location)), ReservedRow.claimant(request));
+                Position.ofLine(line),
+                new ImportRow.Unit(request.getPoolId(), prefix(location)),
+                ReservedRow.claimant(request));
     }
 
     /** Frees the indexes for duplicate detection after the last row. */

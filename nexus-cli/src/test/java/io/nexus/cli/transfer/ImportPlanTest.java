@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.Allocation;
 import io.nexus.cli.transfer.ImportRow.State;
+import io.nexus.cli.transfer.source.Position;
 import io.nexus.statemachine.model.AddressText;
 import java.util.List;
 import java.util.Set;
@@ -20,7 +21,8 @@ class ImportPlanTest {
                 .setSubscriberId(subscriber)
                 .setExpiresAt(expiresAt)
                 .build();
-        return new ImportRow(1, wanted, AddressText.parsePrefix(ip + "/32").get(), 0);
+        return new ImportRow(
+                Position.ofLine(1), wanted, AddressText.parsePrefix(ip + "/32").get(), 0);
     }
 
     private static Allocation held(String subscriber, String ip) {
@@ -69,7 +71,7 @@ class ImportPlanTest {
         assertThat(row("a", "10.0.0.2", NOW + 5).ttl(NOW)).isEqualTo(5);
         assertThat(row("a", "10.0.0.2", 0).ttl(NOW)).isZero();
         assertThat(new ImportRow(
-                                1,
+                                Position.ofLine(1),
                                 permanent,
                                 AddressText.parsePrefix("10.0.0.2/32").get(),
                                 0)

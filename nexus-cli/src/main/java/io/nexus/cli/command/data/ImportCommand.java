@@ -2,23 +2,18 @@ package io.nexus.cli.command.data;
 
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.mapping.CsvLine;
-import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.command.option.ClusterOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Plurals;
-import io.nexus.cli.common.Responses;
-import io.nexus.cli.output.ProgressBar;
 import io.nexus.cli.output.Table;
 import io.nexus.cli.transfer.AtomicFile;
 import io.nexus.cli.transfer.ImportFile;
-import io.nexus.cli.transfer.ImportPlan;
+import io.nexus.cli.transfer.ImportResult;
 import io.nexus.cli.transfer.ImportRow;
 import io.nexus.cli.transfer.ImportRow.State;
-import io.nexus.cli.transfer.ImportRun;
-import io.nexus.cli.transfer.PoolPlan;
-import io.nexus.cli.transfer.ReservationPlan;
+import io.nexus.cli.transfer.Importer;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,13 +22,10 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.time.ZoneId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -63,11 +55,8 @@ public final class ImportCommand implements Callable<Integer> {
             description = "Output of `nexus export`, or a CSV file with a header line; - reads standard input.")
     String file = "";
 
-    @Option(names = "--apply", description = "Apply the changes. Without it, the import is a dry run.")
-    boolean apply;
-
-    @Option(names = "--drain", description = "Also drain existing pools that the file marks as draining.")
-    boolean drain;
+    @Mixin
+    ImportApplyOptions applying = new ImportApplyOptions();
 
     @Option(
             names = "--map",
@@ -102,33 +91,12 @@ public final class ImportCommand implements Callable<Integer> {
     @Nullable
     Path conflicts;
 
-    @Option(
-            names = "--in-flight",
-            paramLabel = "N",
-            defaultValue = "1024",
-            description = "Maximum number of requests in flight. Default: ${DEFAULT-VALUE}.")
-    int inFlight;
-
     @Override
     public Integer call() throws IOException {
         try (NexusClient client = cluster.client()) {
-            Map<String, PoolSpec> existing = new TreeMap<>();
-            for (Pool existingPool : Responses.await(client.listPools("")).getPoolsList()) {
-                existing.put(existingPool.getSpec().getId(), existingPool.getSpec());
-            }
-            ImportFile input = read(existing);
-            ImportPlan plan = new ImportPlan(input.rows());
-            PoolPlan pools = new PoolPlan(input.pools().values(), existing, drain);
-            compare(client, plan, existing);
-            ReservationPlan reserved = input.reservations();
-            reserved.compare(client, existing.keySet());
-            if (apply) {
-                pools.create(client);
-                reserved.apply(client);
-                allocate(client, input.rows());
-                pools.drain(client);
-            }
-            return report(input, pools, reserved, plan);
+            Importer importer = new Importer(client, applying.settings(), cluster.err());
+            ImportFile input = read(importer.existingPools());
+            return report(input, importer.run(input.pools().values(), input.reservations(), input.rows()));
         }
     }
 
@@ -159,66 +127,37 @@ public final class ImportCommand implements Callable<Integer> {
         return input;
     }
 
-    private void compare(NexusClient client, ImportPlan plan, Map<String, PoolSpec> existing) {
-        long existingCount = 0;
-        for (Pool existingPool : Responses.await(client.listPools("")).getPoolsList()) {
-            existingCount += plan.pools().contains(existingPool.getSpec().getId()) ? existingPool.getAllocated() : 0;
-        }
-        ProgressBar bar = new ProgressBar(cluster.err(), System.console() != null, "compare", existingCount);
-        plan.compare(
-                client,
-                existing.keySet(),
-                Instant.now().getEpochSecond(),
-                count -> bar.update(count, ExportCommand.rate(count, bar)));
-        bar.done("");
-    }
-
-    private void allocate(NexusClient client, List<ImportRow> rows) {
-        long newCount = rows.stream().filter(row -> row.state() == State.NEW).count();
-        ProgressBar bar = new ProgressBar(cluster.err(), System.console() != null, "import", newCount);
-        new ImportRun(client, InstantSource.system(), Math.max(1, inFlight))
-                .run(rows, count -> bar.update(count, ExportCommand.rate(count, bar)));
-        bar.done(ExportCommand.rate(newCount, bar));
-    }
-
-    private int report(ImportFile input, PoolPlan pools, ReservationPlan reserved, ImportPlan plan) throws IOException {
-        Map<State, Long> counts = plan.counts();
-        cluster.show(new Table("", apply ? "IMPORTED" : "NEW", "UNCHANGED", "CONFLICTING", "ENDED")
-                .row(
-                        "pools",
-                        pools.newCount() + pools.drainCount(),
-                        pools.unchanged(),
-                        pools.conflicts().size(),
-                        0)
-                .row(
-                        "reservations",
-                        reserved.newCount(),
-                        reserved.unchanged(),
-                        reserved.conflicts().size(),
-                        0)
-                .row(
-                        "allocations",
-                        counts.getOrDefault(apply ? State.IMPORTED : State.NEW, 0L),
-                        counts.getOrDefault(State.UNCHANGED, 0L),
-                        counts.getOrDefault(State.CONFLICTING, 0L),
-                        counts.getOrDefault(State.ENDED, 0L)));
+    private int report(ImportFile input, ImportResult result) throws IOException {
+        Table table = new Table(
+                "", applying.apply ? "IMPORTED" : "NEW", "UNCHANGED", "CONFLICTING", "ENDED", "EXTENDED", "REPLACED");
+        addRow(table, "pools", result.pools());
+        addRow(table, "reservations", result.reservations());
+        addRow(table, "allocations", result.allocations());
+        cluster.show(table);
         if (input.skipped() > 0) {
             cluster.print("Skipped " + Plurals.count(input.skipped(), "row") + " without a subscriber.");
         }
-        pools.conflicts().forEach(cluster::print);
-        reserved.conflicts().stream().limit(MAX_PROBLEMS_SHOWN).forEach(cluster::print);
-        boolean hasConflictingRows = counts.getOrDefault(State.CONFLICTING, 0L) > 0;
-        if (hasConflictingRows) {
+        result.poolConflicts().forEach(cluster::print);
+        result.reservationConflicts().stream().limit(MAX_PROBLEMS_SHOWN).forEach(cluster::print);
+        if (result.allocations().conflicting() > 0) {
             writeConflicts(input.rows());
         }
-        if (!apply) {
+        result.notes().forEach(cluster::print);
+        if (!applying.apply) {
             cluster.print("Nothing was changed. Add --apply to import the new rows.");
         }
-        return hasConflictingRows
-                        || !pools.conflicts().isEmpty()
-                        || !reserved.conflicts().isEmpty()
-                ? ExitCode.REFUSED.code()
-                : ExitCode.OK.code();
+        return result.hasConflicts() ? ExitCode.REFUSED.code() : ExitCode.OK.code();
+    }
+
+    private static void addRow(Table table, String kind, ImportResult.Counts counts) {
+        table.row(
+                kind,
+                counts.added(),
+                counts.unchanged(),
+                counts.conflicting(),
+                counts.ended(),
+                counts.extended(),
+                counts.replaced());
     }
 
     private void writeConflicts(List<ImportRow> rows) throws IOException {
