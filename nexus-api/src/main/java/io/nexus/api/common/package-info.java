@@ -1,4 +1,4 @@
-/** File utilities without domain logic. */
+/** Utilities without domain logic: files, API keys, and the parsers of typed times and durations. */
 @NullMarked
 package io.nexus.api.common;
 

@@ -1,12 +1,12 @@
 package io.nexus.statemachine.model;
 
 /** Quotes a caller's text for a message. It truncates the text and masks characters that could forge a log line. */
-final class Quoted {
+public final class Quoted {
     private static final int LENGTH_MAX = 64;
 
     private Quoted() {}
 
-    static String of(String text) {
+    public static String of(String text) {
         StringBuilder quoted = new StringBuilder(LENGTH_MAX + 5).append('\'');
         for (int i = 0; i < Math.min(text.length(), LENGTH_MAX); i++) {
             char c = text.charAt(i);
