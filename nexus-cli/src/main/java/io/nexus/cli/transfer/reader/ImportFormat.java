@@ -6,12 +6,11 @@ import java.util.function.Supplier;
 
 /** The values of {@code nexus import --format}, in the order in which detection tries them. */
 public enum ImportFormat {
-// kea, dhcpd, routeros
+    // kea, dhcpd, routeros
 
-// freeradius
+    // freeradius
 
-// json, netbox, phpipam, csv
-;
+    CSV(CsvReader::new);
 
     @SuppressWarnings("ImmutableEnumChecker") // Each supplier is a constructor reference.
     private final Supplier<SourceReader> readers;

@@ -1,0 +1,129 @@
+package io.nexus.cli.transfer.reader;
+
+import io.nexus.cli.transfer.source.ReadOptions;
+import io.nexus.cli.transfer.source.RowKind;
+import io.nexus.cli.transfer.source.RowSink;
+import io.nexus.cli.transfer.source.SourceRow;
+import io.nexus.cli.transfer.source.Vacancy;
+import io.nexus.cli.transfer.table.ColumnBinding;
+import io.nexus.cli.transfer.table.ColumnNames;
+import io.nexus.cli.transfer.table.NexusFields;
+import io.nexus.cli.transfer.table.TableColumn;
+import io.nexus.cli.transfer.table.TableDialect;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The columns of Nexus' own exports, with the names that spreadsheets and other tools commonly give them. */
+final class GenericDialect implements TableDialect {
+    private static final String STATUS = "status";
+
+    private static final TableColumn SUBSCRIBER = TableColumn.of(
+                    "subscriber_id", "subscriber_id", "subscriber", "username")
+            .orElse("user", "user_id", "login", "customer", "customer_id", "owner");
+
+    private static final List<TableColumn> ALLOCATION = List.of(
+            SUBSCRIBER.required(),
+            TableColumn.of("ip", "ip", "ip_address", "framedipaddress")
+                    .orElse("address")
+                    .orElse("ip_addr", "ipv4", "ipv4_address", "ipv6", "ipv6_address", "framed_ip")
+                    .orElse("prefix", "ipv6_prefix", "delegated_prefix")
+                    .required(),
+            TableColumn.of("pool_id", "pool_id").orElse("pool", "pool_name"),
+            TableColumn.of("space", "space"),
+            TableColumn.of("prefix_length", "prefix_length"),
+            TableColumn.of("alloc_type", "alloc_type").orElse("type"),
+            TableColumn.of("expires_at", "expires_at", "expiry_time", "expire")
+                    .orElse(
+                            "expires",
+                            "expires_on",
+                            "expiry",
+                            "expiry_date",
+                            "expiration",
+                            "expiration_date",
+                            "expiration_time",
+                            "valid_until",
+                            "lease_end",
+                            "lease_ends",
+                            "lease_expires",
+                            "lease_expiry",
+                            "lease_expiration"),
+            TableColumn.of("ttl_seconds", "ttl_seconds"),
+            TableColumn.of("mac", "mac", "hwaddr").orElse("mac_address", "mac_addr", "hardware_address", "hw_address"),
+            TableColumn.of("duid", "duid"),
+            TableColumn.of("iaid", "iaid"),
+            TableColumn.of("gateway_id", "gateway_id", "nasipaddress").orElse("bng", "bng_id"),
+            TableColumn.of("circuit_id", "circuit_id").orElse("circuit", "agent_circuit_id"),
+            TableColumn.of(STATUS, STATUS).orElse("state", "lease_state", "lease_status", "binding_state"));
+
+    private static final List<TableColumn> RESERVATION = ALLOCATION.stream()
+            .filter(column -> column.field().equals(STATUS)
+                    || NexusFields.of(RowKind.RESERVATION).contains(column.field()))
+            .map(column -> column.field().equals(SUBSCRIBER.field()) ? SUBSCRIBER : column)
+            .toList();
+
+    private static final List<TableColumn> POOL = NexusFields.of(RowKind.POOL).stream()
+            .map(field -> field.equals("id")
+                    ? TableColumn.of(field, field)
+                            .orElse("pool_id", "pool", "pool_name")
+                            .required()
+                    : TableColumn.of(field, field))
+            .toList();
+
+    private static final Set<String> FREE = Set.of(
+            "free",
+            "available",
+            "unused",
+            "unassigned",
+            "unallocated",
+            "vacant",
+            "released",
+            "expired",
+            "reclaimed",
+            "expiredreclaimed",
+            "deleted");
+    private static final Set<String> WITHHELD = Set.of("declined", "abandoned");
+
+    @Override
+    public List<TableColumn> columns(RowKind kind) {
+        return switch (kind) {
+            case POOL -> POOL;
+            case ALLOCATION -> ALLOCATION;
+            case RESERVATION -> RESERVATION;
+        };
+    }
+
+    /** A table describes pools if it has networks or ranges, unless these only accompany subscribers or addresses. */
+    @Override
+    public RowKind kind(List<String> header, ReadOptions options) {
+        RowKind other = TableDialect.super.kind(header, options);
+        ColumnBinding pools = new ColumnBinding(header, RowKind.POOL, this, options);
+        if (pools.indexOf("cidr") < 0 && pools.indexOf("range") < 0) {
+            return other;
+        }
+        Set<String> keys = ColumnNames.keys(header);
+        boolean hasSubscriber = options.columns().containsKey(SUBSCRIBER.field())
+                || SUBSCRIBER.choices().get(0).stream().anyMatch(keys::contains);
+        boolean isComplete =
+                new ColumnBinding(header, other, this, options).missingFields().isEmpty();
+        return hasSubscriber || isComplete ? other : RowKind.POOL;
+    }
+
+    @Override
+    public boolean sharesMappedColumns() {
+        return false;
+    }
+
+    @Override
+    public void accept(SourceRow row, RowSink sink) {
+        Map<String, String> cells = row.cells();
+        String status = cells.remove(STATUS);
+        String key = status == null ? "" : ColumnNames.key(status);
+        if (FREE.contains(key) || WITHHELD.contains(key)) {
+            sink.vacant(
+                    row.position(), cells.getOrDefault("ip", ""), FREE.contains(key) ? Vacancy.FREE : Vacancy.WITHHELD);
+        } else {
+            sink.row(row);
+        }
+    }
+}
