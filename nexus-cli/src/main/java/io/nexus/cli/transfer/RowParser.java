@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * Parses the cells of a line into a pool, reservation or allocation, with every check that needs no call to the
  * cluster.
  */
-final class RowParser {
+public final class RowParser {
     private static final String TTL_COLUMN = "ttl_seconds";
     private static final String EXPIRY_COLUMN = "expires_at";
     /** PostgreSQL's notation for a time that never comes. */
@@ -256,7 +256,7 @@ final class RowParser {
         return value("range", PoolRange.parse(pool.getRange(), pool.getPrefixLength()));
     }
 
-    private static AddressPlan planOf(PoolSpec pool) {
+    public static AddressPlan planOf(PoolSpec pool) {
         AddressRange range = pool.getRange().isEmpty() ? null : range(pool);
         Prefix cidr = range != null && pool.getCidr().isEmpty()
                 ? range.coveringPrefix()

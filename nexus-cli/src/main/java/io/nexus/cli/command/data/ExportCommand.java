@@ -1,11 +1,12 @@
 package io.nexus.cli.command.data;
 
 import io.nexus.api.client.NexusClient;
+import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.AsOf;
 import io.nexus.api.v1.ListAllocationsRequest;
-import io.nexus.api.v1.ListAllocationsResponse;
 import io.nexus.api.v1.ListPoolsResponse;
 import io.nexus.api.v1.Pool;
+import io.nexus.api.v1.Reservation;
 import io.nexus.cli.command.option.ClusterOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
@@ -15,6 +16,8 @@ import io.nexus.cli.output.ProgressBar;
 import io.nexus.cli.transfer.AllocationPages;
 import io.nexus.cli.transfer.AtomicFile;
 import io.nexus.cli.transfer.ExportWriter;
+import io.nexus.cli.transfer.export.LeaseExport;
+import io.nexus.cli.transfer.export.LeaseFormat;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -24,6 +27,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -31,18 +35,34 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Implements {@code nexus export}, which writes pools, reservations and allocations as JSON lines or CSV. */
+/** Implements {@code nexus export}, which writes pools, reservations and allocations to a file. */
 @Command(
         name = "export",
         description = {
             "Export pools, reservations and allocations.",
             "The output is JSON lines or CSV, for `nexus import` or other tools. A CSV file holds one"
-                    + " kind of row, allocations by default. Any node answers from its own replicas."
+                    + " kind of row, allocations by default. Any node answers from its own replicas.",
+            "The formats kea4, kea6 and radippool write leases that Kea or FreeRADIUS can load. Standard error"
+                    + " then says what to configure there."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  nexus export --to nexus.jsonl", "  nexus export --pool homes --format csv"})
+        footer = {
+            "  nexus export --to nexus.jsonl",
+            "  nexus export --pool homes --format csv",
+            "  nexus export --format kea4 --subnet-id homes=7 --to kea-leases4.csv",
+            "  nexus export --format radippool --zone Europe/Berlin --nas bng-1=192.0.2.1"
+        })
 public final class ExportCommand implements Callable<Integer> {
     private static final int CATALOGUE_SEGMENT = 0;
+
+    /** The values of {@code --format}. */
+    enum Format {
+        csv,
+        jsonl,
+        kea4,
+        kea6,
+        radippool
+    }
 
     @Mixin
     ClusterOptions cluster = new ClusterOptions();
@@ -57,8 +77,11 @@ public final class ExportCommand implements Callable<Integer> {
             names = {"-f", "--format"},
             paramLabel = "FORMAT",
             defaultValue = "jsonl",
-            description = "Output format: jsonl or csv. Default: ${DEFAULT-VALUE}.")
-    ExportWriter.Format format = ExportWriter.Format.jsonl;
+            description = "Output format: jsonl, csv, kea4, kea6 or radippool. Default: ${DEFAULT-VALUE}.")
+    Format format = Format.jsonl;
+
+    @Mixin
+    LeaseFormatOptions leaseOptions = new LeaseFormatOptions();
 
     @ArgGroup
     KindFilter filter = new KindFilter();
@@ -80,7 +103,7 @@ public final class ExportCommand implements Callable<Integer> {
     }
 
     private boolean includes(ExportWriter.Kind kind) {
-        boolean isAll = format == ExportWriter.Format.jsonl && !filter.pools && !filter.reservations;
+        boolean isAll = format == Format.jsonl && !filter.pools && !filter.reservations;
         return isAll || kind == filter.kind();
     }
 
@@ -101,9 +124,16 @@ public final class ExportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        LeaseFormat leaseFormat = leaseOptions.leaseFormat(format);
+        if (leaseFormat != null && (filter.pools || filter.reservations)) {
+            throw new CommandException(
+                    ExitCode.USAGE, "--pools-only and --reservations-only need --format jsonl or csv.");
+        }
         try (NexusClient client = cluster.client()) {
             List<Pool> selected = selectPools(client);
-            if (to == null) {
+            if (leaseFormat != null) {
+                writeLeases(new LeaseExport(leaseFormat, selected), new ClusterSource(client));
+            } else if (to == null) {
                 write(client, selected, cluster.out(), null);
                 cluster.flush();
             } else {
@@ -152,8 +182,44 @@ public final class ExportCommand implements Callable<Integer> {
         }
     }
 
+    /** Reads the contents of pools from the cluster. */
+    private final class ClusterSource implements LeaseExport.Source {
+        private final NexusClient client;
+
+        ClusterSource(NexusClient client) {
+            this.client = client;
+        }
+
+        @Override
+        public List<Reservation> reservations(String poolId) {
+            return Responses.await(client.reservations().list(poolId)).getReservationsList();
+        }
+
+        @Override
+        public void forEachAllocation(String poolId, Consumer<Allocation> visitor) {
+            ListAllocationsRequest all =
+                    ListAllocationsRequest.newBuilder().setPoolId(poolId).build();
+            requireFresh(new AllocationPages(client).forEach(all, 0, visitor).getAsOfList());
+        }
+    }
+
+    private void writeLeases(LeaseExport export, ClusterSource source) throws IOException {
+        Consumer<PrintWriter> content =
+                out -> export.write(source, line -> out.append(line).append('\n'));
+        if (to == null) {
+            content.accept(cluster.out());
+            cluster.flush();
+        } else {
+            AtomicFile.write(to, content);
+        }
+        export.notes().forEach(cluster.err()::println);
+        cluster.err().flush();
+    }
+
     private void write(NexusClient client, List<Pool> selected, PrintWriter out, @Nullable ProgressBar bar) {
-        ExportWriter export = new ExportWriter(out, format);
+        ExportWriter export =
+                new ExportWriter(out, format == Format.csv ? ExportWriter.Format.csv : ExportWriter.Format.jsonl);
+        ClusterSource source = new ClusterSource(client);
         export.header(filter.kind());
         if (includes(ExportWriter.Kind.POOL)) {
             selected.forEach(pool -> export.pool(pool.getSpec()));
@@ -161,24 +227,17 @@ public final class ExportCommand implements Callable<Integer> {
         if (includes(ExportWriter.Kind.RESERVATION)) {
             for (Pool pool : selected) {
                 String id = pool.getSpec().getId();
-                Responses.await(client.reservations().list(id))
-                        .getReservationsList()
-                        .forEach(row -> export.reservation(id, row));
+                source.reservations(id).forEach(row -> export.reservation(id, row));
             }
         }
         if (includes(ExportWriter.Kind.ALLOCATION)) {
-            AllocationPages pages = new AllocationPages(client);
             for (Pool pool : selected) {
-                ListAllocationsRequest all = ListAllocationsRequest.newBuilder()
-                        .setPoolId(pool.getSpec().getId())
-                        .build();
-                ListAllocationsResponse last = pages.forEach(all, 0, row -> {
+                source.forEachAllocation(pool.getSpec().getId(), row -> {
                     export.allocation(row);
                     if (bar != null) {
                         bar.update(export.lines(), rate(export.lines(), bar));
                     }
                 });
-                requireFresh(last.getAsOfList());
             }
         }
         if (bar != null) {

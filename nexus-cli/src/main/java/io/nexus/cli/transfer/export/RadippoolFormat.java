@@ -1,0 +1,245 @@
+package io.nexus.cli.transfer.export;
+
+import io.nexus.api.v1.AllocType;
+import io.nexus.api.v1.Allocation;
+import io.nexus.api.v1.Pool;
+import io.nexus.cli.common.CommandException;
+import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.common.Plurals;
+import io.nexus.cli.transfer.RowParser;
+import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.AddressText;
+import io.nexus.statemachine.model.Family;
+import io.nexus.statemachine.model.Macs;
+import io.nexus.statemachine.model.UnitRange;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.function.Consumer;
+
+/**
+ * Formats the {@code radippool} table of FreeRADIUS 3 as CSV, without the generated {@code id}.
+ *
+ * <p>sqlippool returns a former address only if {@code pool_name}, {@code nasipaddress} and {@code pool_key} match the
+ * login. Text is therefore written as rlm_sql stores it, with {@code =XX} for unsafe characters. Every cell is quoted,
+ * because PostgreSQL reads an unquoted empty cell as NULL.
+ */
+public final class RadippoolFormat implements LeaseFormat {
+    /** A /10. The table needs a row for every address. */
+    static final long POOL_SIZE_MAX = 1L << 22;
+
+    private static final String HEADER =
+            "pool_name,framedipaddress,nasipaddress,calledstationid,callingstationid,expiry_time,username,pool_key";
+    private static final String NEVER = "9999-12-31 00:00:00";
+    private static final String LONG_AGO = "2000-01-01 00:00:00";
+    private static final String ANY_BNG = "*";
+    private static final String SAFE_PUNCTUATION = "@.-_: /";
+    private static final String FORMULA_STARTS = "=-@ \uff1d\uff0b\uff0d\uff20";
+    private static final int MYSQL_USERNAME_MAX = 64;
+    private static final int MYSQL_NAME_MAX = 30;
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);
+
+    /** The value that identifies a lease in sqlippool. Nexus does not store the default one, NAS-Port. */
+    public enum PoolKey {
+        username("User-Name"),
+        mac("Calling-Station-Id"),
+        circuit("NAS-Port-Id");
+
+        private final String attribute;
+
+        PoolKey(String attribute) {
+            this.attribute = attribute;
+        }
+    }
+
+    private final ZoneId zone;
+    private final PoolKey poolKey;
+    private final Map<String, String> nasAddresses;
+    private final String macExample;
+    private final Set<String> keys = new HashSet<>();
+    private long unmatched;
+    private long sharedKeys;
+    private long permanent;
+    private long guardedCells;
+    private long tooWide;
+
+    /**
+     * Creates the format.
+     *
+     * @param nasAddresses NAS-IP-Address by BNG id, or by {@code *} for all other allocations
+     * @param macExample any MAC address in the notation that the BNGs use in Calling-Station-Id
+     */
+    public RadippoolFormat(ZoneId zone, PoolKey poolKey, Map<String, String> nasAddresses, String macExample) {
+        this.zone = zone;
+        this.poolKey = poolKey;
+        this.nasAddresses = nasAddresses;
+        this.macExample = macExample;
+    }
+
+    @Override
+    public Family family() {
+        return Family.IPV4;
+    }
+
+    @Override
+    public void prepare(List<Pool> pools) {
+        nasAddresses.forEach((bng, address) -> {
+            if (!isIpv4(address)) {
+                throw new CommandException(
+                        ExitCode.USAGE, "--nas " + bng + ": '" + address + "' is not an IPv4 address.");
+            }
+        });
+        if (!Macs.parse(macExample).isOk()
+                || macExample.chars().filter(HexFormat::isHexDigit).count() != 12) {
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    "--mac-format must be a MAC address with twelve digits, such as AA-BB-CC-DD-EE-FF.");
+        }
+        for (Pool pool : pools) {
+            if (pool.getSize() > POOL_SIZE_MAX) {
+                throw new CommandException(
+                        ExitCode.USAGE,
+                        "Pool " + pool.getSpec().getId() + " has "
+                                + Plurals.count(pool.getSize(), "address", "addresses")
+                                + ". radippool needs a row for each, and the limit is "
+                                + Plurals.count(POOL_SIZE_MAX, "row") + " for one pool.");
+            }
+        }
+    }
+
+    @Override
+    public String header() {
+        return HEADER;
+    }
+
+    @Override
+    public String line(Allocation allocation) {
+        String nas = nasAddress(allocation.getGatewayId());
+        String mac = inBngNotation(ClientIds.mac(allocation));
+        String username = escaped(allocation.getSubscriberId());
+        String key = switch (poolKey) {
+            case username -> username;
+            case mac -> mac;
+            case circuit -> escaped(allocation.getCircuitId());
+        };
+        if (nas.isEmpty() || key.isEmpty()) {
+            // A login without NAS-IP-Address or without the key's attribute would match an empty cell.
+            unmatched++;
+            key = key.isEmpty() ? allocation.getIp() : key;
+        } else if (!keys.add(allocation.getPoolId() + " " + nas + " " + key)) {
+            sharedKeys++;
+        }
+        boolean isTooWide = username.length() > MYSQL_USERNAME_MAX
+                || key.length() > MYSQL_NAME_MAX
+                || allocation.getPoolId().length() > MYSQL_NAME_MAX;
+        tooWide += isTooWide ? 1 : 0;
+        boolean isPermanent = allocation.getAllocType() == AllocType.ALLOC_TYPE_PERMANENT;
+        permanent += isPermanent ? 1 : 0;
+        String expiry = isPermanent
+                ? NEVER
+                : TIME.format(Instant.ofEpochSecond(allocation.getExpiresAt()).atZone(zone));
+        return row(allocation.getPoolId(), allocation.getIp(), nas, "", mac, expiry, username, key);
+    }
+
+    @Override
+    public void freeLines(Pool pool, Set<String> usedAddresses, Consumer<String> out) {
+        AddressPlan plan = RowParser.planOf(pool.getSpec());
+        for (UnitRange range : plan.ownUnits()) {
+            for (long unit = range.first(); unit <= range.last(); unit++) {
+                if (plan.isWithheld(unit)) {
+                    continue;
+                }
+                String address = plan.prefix(unit).address();
+                if (!usedAddresses.contains(address)) {
+                    out.accept(row(pool.getSpec().getId(), address, "", "", "", LONG_AGO, "", ""));
+                }
+            }
+        }
+    }
+
+    private String nasAddress(String bng) {
+        return nasAddresses.getOrDefault(bng, isIpv4(bng) ? bng : nasAddresses.getOrDefault(ANY_BNG, ""));
+    }
+
+    private static boolean isIpv4(String text) {
+        return !text.contains(":") && AddressText.parseAddress(text).isOk();
+    }
+
+    private String inBngNotation(String mac) {
+        if (mac.isEmpty()) {
+            return "";
+        }
+        String digits = mac.replace(":", "");
+        StringBuilder text = new StringBuilder(macExample);
+        for (int i = 0, next = 0; i < text.length(); i++) {
+            if (HexFormat.isHexDigit(text.charAt(i))) {
+                text.setCharAt(i, digits.charAt(next++));
+            }
+        }
+        return macExample.chars().anyMatch(Character::isUpperCase)
+                ? text.toString().toUpperCase(Locale.ROOT)
+                : text.toString();
+    }
+
+    /** Escapes as rlm_sql does with the default {@code safe_characters}. Non-ASCII characters stay. */
+    private static String escaped(String text) {
+        StringBuilder escaped = new StringBuilder(text.length());
+        for (char c : text.toCharArray()) {
+            if (c > Byte.MAX_VALUE || Character.isLetterOrDigit(c) || SAFE_PUNCTUATION.indexOf(c) >= 0) {
+                escaped.append(c);
+            } else {
+                escaped.append('=').append(HexFormat.of().withUpperCase().toHexDigits((byte) c));
+            }
+        }
+        return escaped.toString();
+    }
+
+    /** Escaped text has no apostrophe or quote, so a leading apostrophe is always a guard against a formula. */
+    private String row(String... cells) {
+        StringJoiner row = new StringJoiner("\",\"", "\"", "\"");
+        for (String cell : cells) {
+            boolean needsGuard = !cell.isEmpty() && FORMULA_STARTS.indexOf(cell.charAt(0)) >= 0;
+            guardedCells += needsGuard ? 1 : 0;
+            row.add(needsGuard ? "'" + cell : cell);
+        }
+        return row.toString();
+    }
+
+    @Override
+    public List<String> notes() {
+        List<String> notes = new ArrayList<>();
+        notes.add("Times are in " + zone + ", which must be the database's time zone (--zone).");
+        notes.add("Set pool_key = \"%{" + poolKey.attribute + "}\" in mods-available/sqlippool (--pool-key).");
+        if (unmatched > 0) {
+            notes.add(Plurals.count(unmatched, "allocation") + " without a NAS address (--nas) or a pool key: sqlippool"
+                    + " keeps these addresses until they expire, but gives their holders other ones.");
+        }
+        if (sharedKeys > 0) {
+            notes.add(
+                    "Warning: " + Plurals.count(sharedKeys, "allocation") + " with the pool key of another at the same"
+                            + " NAS. sqlippool would give both lines one address. Choose another --pool-key.");
+        }
+        if (permanent > 0) {
+            notes.add(Plurals.count(permanent, "row") + " without an end: give these users a static Framed-IP-Address,"
+                    + " because sqlippool applies lease_duration at the next login.");
+        }
+        if (tooWide > 0) {
+            notes.add("Warning: " + Plurals.count(tooWide, "allocation") + " too wide for the stock MySQL schema. Widen"
+                    + " pool_name, username and pool_key first.");
+        }
+        if (guardedCells > 0) {
+            notes.add(Plurals.count(guardedCells, "cell") + " with an apostrophe that prevents a spreadsheet formula."
+                    + " After loading, run: UPDATE radippool SET pool_name = TRIM(LEADING '''' FROM pool_name),"
+                    + " username = TRIM(LEADING '''' FROM username), pool_key = TRIM(LEADING '''' FROM pool_key);");
+        }
+        return notes;
+    }
+}
