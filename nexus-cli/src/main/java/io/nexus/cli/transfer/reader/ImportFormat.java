@@ -1,12 +1,17 @@
 package io.nexus.cli.transfer.reader;
 
+import io.nexus.cli.transfer.reader.dhcp.DhcpdReader;
+import io.nexus.cli.transfer.reader.dhcp.KeaReader;
+import io.nexus.cli.transfer.reader.dhcp.RouterOsReader;
 import io.nexus.cli.transfer.source.InvalidFileException;
 import io.nexus.cli.transfer.source.SourceReader;
 import java.util.function.Supplier;
 
 /** The values of {@code nexus import --format}, in the order in which detection tries them. */
 public enum ImportFormat {
-    // kea, dhcpd, routeros
+    KEA(KeaReader::new),
+    DHCPD(DhcpdReader::new),
+    ROUTEROS(RouterOsReader::new),
 
     // freeradius
 

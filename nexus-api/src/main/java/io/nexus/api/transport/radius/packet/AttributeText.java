@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Turns attribute values, as rlm_rest sends them, into text. A string attribute arrives with one character for each octet,
  * and an octet attribute as {@code 0x} and hex digits.
  */
-final class AttributeText {
+public final class AttributeText {
     private static final Pattern HEX = Pattern.compile("0x(?:[0-9a-fA-F]{2})++");
     private static final int DIGEST_BYTES = 12;
 
@@ -24,7 +24,7 @@ final class AttributeText {
      * Drops trailing NULs and decodes UTF-8. Other octets are read as ISO 8859-1, or written in hex where that would yield
      * control characters.
      */
-    static String decode(String value) {
+    public static String decode(String value) {
         int end = value.length();
         while (end > 0 && value.charAt(end - 1) == 0) {
             end--;
@@ -45,7 +45,7 @@ final class AttributeText {
      * Reads an opaque identifier of either attribute type: as text if it is UTF-8 without control characters, otherwise as
      * {@code 0x} and lower-case hex digits.
      */
-    static String identifier(String value) {
+    public static String identifier(String value) {
         if (HEX.matcher(value).matches()) {
             byte[] octets = HexFormat.of().parseHex(value, 2, value.length());
             int end = octets.length;
@@ -64,7 +64,7 @@ final class AttributeText {
     }
 
     /** Shortens text to a limit in UTF-8 bytes. A digest replaces the end, so different texts stay different. */
-    static String abbreviate(String text, int bytesMax) {
+    public static String abbreviate(String text, int bytesMax) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         if (bytes.length <= bytesMax) {
             return text;

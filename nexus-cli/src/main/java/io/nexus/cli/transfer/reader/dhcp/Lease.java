@@ -1,0 +1,76 @@
+package io.nexus.cli.transfer.reader.dhcp;
+
+import io.nexus.api.transport.radius.packet.AttributeText;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Ids;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Builds the cells of one held address or prefix, and chooses its holder. */
+final class Lease {
+    static final String HOLDER = "subscriber_id";
+    static final String EXPIRY = "expires_at";
+    static final String TTL = "ttl_seconds";
+    static final String TYPE = "alloc_type";
+
+    private final Map<String, String> cells = new HashMap<>();
+
+    Lease(String address) {
+        cells.put("ip", address);
+    }
+
+    /** Names the holder, such as a PPP user. */
+    Lease name(String name) {
+        return put(HOLDER, name);
+    }
+
+    /** Sets the MAC address. The holder is the first present of the MAC address, the client id and another hardware address. */
+    Lease client(String hardware, String clientId) {
+        String mac = Identifiers.mac(hardware);
+        if (!mac.isEmpty()) {
+            return put("mac", mac).put(HOLDER, mac);
+        }
+        String id = Identifiers.isAbsent(clientId) ? hardware : clientId;
+        return Identifiers.isAbsent(id)
+                ? this
+                : put(HOLDER, AttributeText.abbreviate(Identifiers.withColons(id), Ids.SUBSCRIBER_MAX));
+    }
+
+    /** Sets a DHCPv6 client, whose DUID serves as its client id. */
+    Lease client(String hardware, String duid, String iaid) {
+        client(hardware, duid);
+        return Identifiers.isAbsent(duid) ? this : put("duid", duid).put("iaid", iaid);
+    }
+
+    Lease circuit(String id) {
+        return id.isEmpty() ? this : put("circuit_id", AttributeText.abbreviate(id, Attachment.CIRCUIT_BYTES_MAX));
+    }
+
+    Lease expiresAt(String time) {
+        return put(EXPIRY, time);
+    }
+
+    Lease expiresAfter(long seconds) {
+        return put(TTL, Long.toString(seconds));
+    }
+
+    Lease permanent() {
+        return put(TYPE, "permanent");
+    }
+
+    boolean hasHolder() {
+        return cells.containsKey(HOLDER);
+    }
+
+    /** Returns the modifiable cells. */
+    Map<String, String> cells() {
+        return cells;
+    }
+
+    private Lease put(String field, String value) {
+        if (!value.isEmpty()) {
+            cells.put(field, value);
+        }
+        return this;
+    }
+}
