@@ -4,6 +4,7 @@ import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
 import io.nexus.cli.transfer.source.SourceLimits;
+import io.nexus.cli.transfer.table.ColumnNames;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -132,9 +133,9 @@ final class KeaHeader {
     }
 
     private static String keaSpelling(String name) {
-        String comparable = LeaseMapper.comparable(name);
+        String key = ColumnNames.key(name);
         return Stream.concat(ESSENTIAL.stream(), Stream.of(CONTEXT))
-                .filter(column -> column.replace("_", "").equals(comparable))
+                .filter(column -> column.replace("_", "").equals(key))
                 .findFirst()
                 .orElse(name.strip());
     }

@@ -7,6 +7,7 @@ import io.nexus.cli.transfer.source.Position;
 import io.nexus.cli.transfer.source.ReadOptions;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.SourceLayout.Trait;
+import io.nexus.cli.transfer.table.ColumnNames;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -136,7 +137,7 @@ final class KeaJournal {
             Map<String, String> columns = new LinkedHashMap<>(options.columns());
             for (String field : ADDED_FIELDS) {
                 header.names().stream()
-                        .filter(name -> LeaseMapper.comparable(name).equals(LeaseMapper.comparable(field)))
+                        .filter(name -> ColumnNames.key(name).equals(ColumnNames.key(field)))
                         .forEach(name -> columns.putIfAbsent(field, name));
             }
             mapper = new LeaseMapper(

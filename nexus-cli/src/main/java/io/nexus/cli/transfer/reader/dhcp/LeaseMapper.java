@@ -8,23 +8,22 @@ import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.SourceLayout;
 import io.nexus.cli.transfer.source.SourceLimits;
 import io.nexus.cli.transfer.source.SourceRow;
+import io.nexus.cli.transfer.table.ColumnBinding;
+import io.nexus.cli.transfer.table.ColumnNames;
+import io.nexus.cli.transfer.table.NexusFields;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 
 /**
  * Passes leases to the sink, applies {@code --map} to them, and reports the used and ignored columns. In formats without
  * a header, a column is a statement or property, and becomes known with the first lease that has it.
  */
 final class LeaseMapper {
-    private static final Pattern WORD_SEPARATORS = Pattern.compile("[\\s._-]+");
-
     /** Names a column that a reader interprets itself, and the field or other purpose that the column serves. */
     record Use(String purpose, String column) {}
 
@@ -48,11 +47,14 @@ final class LeaseMapper {
         this.uses = uses;
         this.options = options;
         this.sink = sink;
-    }
-
-    /** Returns the form in which column names are compared: without case, spaces and punctuation between words. */
-    static String comparable(String column) {
-        return WORD_SEPARATORS.matcher(column.toLowerCase(Locale.ROOT)).replaceAll("");
+        List<String> fields = NexusFields.of(RowKind.ALLOCATION);
+        for (String field : options.columns().keySet()) {
+            if (!fields.contains(field)) {
+                throw new InvalidFileException("--map names the field " + ColumnNames.shortened(field)
+                        + ", which does not exist. Write --map FIELD=COLUMN. A lease has these fields: "
+                        + String.join(", ", fields) + ".");
+            }
+        }
     }
 
     /** Registers columns of the file, and reports the layout if any is new. */
@@ -93,12 +95,7 @@ final class LeaseMapper {
 
     /** Refuses the file if {@code --map} names a column that it lacks. */
     void requireMappedColumns() {
-        options.columns().forEach((field, name) -> {
-            if (find(name).isEmpty()) {
-                throw new InvalidFileException("--map " + field + "=" + name + ": The file has no column " + name + "."
-                        + (columns.isEmpty() ? "" : " Its columns are " + String.join(", ", columns) + "."));
-            }
-        });
+        ColumnBinding.checkMappedColumns(List.copyOf(columns), options);
     }
 
     /**
@@ -129,9 +126,9 @@ final class LeaseMapper {
 
     /** Returns the file's spelling of a column, or empty. */
     private String find(String name) {
-        String wanted = comparable(name);
+        String wanted = ColumnNames.key(name);
         return columns.stream()
-                .filter(column -> comparable(column).equals(wanted))
+                .filter(column -> ColumnNames.key(column).equals(wanted))
                 .findFirst()
                 .orElse("");
     }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Turns RouterOS DHCP leases, DHCPv6 bindings and PPP secrets into rows. */
 final class RouterOsEntries {
@@ -87,6 +88,10 @@ final class RouterOsEntries {
             sink.vacant(position, address, Vacancy.WITHHELD);
         } else if (isStatic) {
             mapper.emit(position, lease(address, entry).permanent(), entry::get);
+            String active = entry.get(ACTIVE_ADDRESS);
+            if (isAddress(active) && !active.equals(address)) { // The client keeps its old address until it renews.
+                dynamicLease(position, active, entry);
+            }
         } else {
             dynamicLease(position, address, entry);
         }
@@ -95,7 +100,7 @@ final class RouterOsEntries {
     /** Reports a PPP secret: one row for its address and one for its prefix. */
     void secret(Position position, RouterOsProperties entry) {
         mapper.addColumns(position, entry.names());
-        List<String> addresses = List.of(entry.get(REMOTE_ADDRESS), entry.get(REMOTE_PREFIX)).stream()
+        List<String> addresses = Stream.of(entry.get(REMOTE_ADDRESS), entry.get(REMOTE_PREFIX))
                 .filter(address -> !NO_ADDRESS.contains(address))
                 .toList();
         if (addresses.isEmpty()) {

@@ -121,6 +121,7 @@ class KeaReaderTest {
         assertThatThrownBy(() -> read(text, Map.of("subscriber_id", "hwadr")))
                 .isInstanceOf(InvalidFileException.class)
                 .hasMessageContaining("no column hwadr");
+        assertThatThrownBy(() -> read(text, Map.of("holder", "hwaddr"))).hasMessageContaining("field holder");
     }
 
     @Test

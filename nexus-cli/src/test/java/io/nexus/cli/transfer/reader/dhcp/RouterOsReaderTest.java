@@ -117,6 +117,15 @@ class RouterOsReaderTest {
     }
 
     @Test
+    void staticLease_alsoHoldsTheAddressThatItsClientStillUses() throws IOException {
+        RecordingSink sink = read(" 0 address=10.0.0.1 mac-address=02:00:00:00:0A:01 status=bound expires-after=1m"
+                + " last-seen=1s active-address=10.0.0.9\n");
+
+        assertThat(column(sink, "ip")).containsExactly("10.0.0.1", "10.0.0.9");
+        assertThat(column(sink, "ttl_seconds")).containsExactly("", "60");
+    }
+
+    @Test
     void tableAndCutOrOverlongCommand_areRefused() {
         assertThatThrownBy(
                         () -> read("Flags: D - dynamic\n # ADDRESS MAC-ADDRESS SERVER\n 0 D 10.0.0.1 02:00:... lan\n"))
