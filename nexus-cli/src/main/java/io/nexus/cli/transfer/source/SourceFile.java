@@ -1,27 +1,46 @@
 package io.nexus.cli.transfer.source;
 
+import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.Closeable;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.Reader;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.Charset;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** The decoded text of a file or of standard input, which can be read once. */
+/**
+ * The decompressed and decoded text of a file or of standard input, which can be read once. Opening and reading throw
+ * {@link InvalidFileException} if the bytes are not text.
+ */
 public final class SourceFile implements Closeable {
     private static final int HEAD_CHARS = 1 << 16;
+    private static final int SIGNATURE_BYTES = 512;
 
     private final @Nullable Path path;
+    private final TextDecoder decoder;
     private final BufferedReader text;
     private final String head;
 
-    private SourceFile(@Nullable Path path, InputStream bytes) throws IOException {
+    private SourceFile(@Nullable Path path, InputStream raw, @Nullable Charset encoding) throws IOException {
         this.path = path;
-        this.text = new BufferedReader(new InputStreamReader(bytes, StandardCharsets.UTF_8.newDecoder()));
+        InputStream bytes = new BufferedInputStream(new SequentialStream(raw));
+        if (FileSignature.isGzip(peek(bytes))) {
+            bytes = new BufferedInputStream(new GzipStream(bytes));
+        }
+        byte[] start = peek(bytes);
+        FileSignature.checkBytes(start);
+        this.decoder = new TextDecoder(bytes, FileSignature.encoding(start, encoding));
+        this.text = new BufferedReader(decoder);
+        text.mark(1);
+        if (text.read() != '\ufeff') {
+            text.reset();
+        }
         text.mark(HEAD_CHARS);
         char[] chars = new char[HEAD_CHARS];
         int length = 0;
@@ -30,14 +49,49 @@ public final class SourceFile implements Closeable {
         }
         text.reset();
         this.head = new String(chars, 0, length);
+        FileSignature.checkText(head);
     }
 
     public static SourceFile open(Path path) throws IOException {
-        return new SourceFile(path, Files.newInputStream(path));
+        return open(path, null);
+    }
+
+    /**
+     * Opens a file.
+     *
+     * @param encoding the encoding of a file without a byte order mark, or null to detect it
+     */
+    public static SourceFile open(Path path, @Nullable Charset encoding) throws IOException {
+        if (Files.isDirectory(path)) {
+            throw new InvalidFileException(path + " is a directory. Name a file in it.");
+        }
+        InputStream bytes;
+        try {
+            bytes = Files.newInputStream(path);
+        } catch (NoSuchFileException e) {
+            throw new InvalidFileException("The file " + path + " does not exist.");
+        } catch (AccessDeniedException e) {
+            throw new InvalidFileException("The file " + path + " cannot be read: permission denied.");
+        }
+        try {
+            return new SourceFile(path, bytes, encoding);
+        } catch (IOException | RuntimeException e) {
+            bytes.close();
+            throw e;
+        }
     }
 
     public static SourceFile of(InputStream bytes) throws IOException {
-        return new SourceFile(null, bytes);
+        return of(bytes, null);
+    }
+
+    /**
+     * Reads a stream.
+     *
+     * @param encoding as in {@link #open(Path, Charset)}
+     */
+    public static SourceFile of(InputStream bytes, @Nullable Charset encoding) throws IOException {
+        return new SourceFile(null, bytes, encoding);
     }
 
     /** Returns the file's path, or null for standard input. */
@@ -55,8 +109,32 @@ public final class SourceFile implements Closeable {
         return text;
     }
 
+    /** Returns the encoding. It is final only after the whole text was read, because any byte can rule out UTF-8. */
+    public Charset encoding() {
+        return decoder.encoding();
+    }
+
     @Override
     public void close() throws IOException {
         text.close();
+    }
+
+    private static byte[] peek(InputStream bytes) throws IOException {
+        bytes.mark(SIGNATURE_BYTES);
+        byte[] start = bytes.readNBytes(SIGNATURE_BYTES);
+        bytes.reset();
+        return start;
+    }
+
+    /** Hides {@code available()}, which fails on a file channel that cannot seek, such as a named pipe. */
+    private static final class SequentialStream extends FilterInputStream {
+        SequentialStream(InputStream in) {
+            super(in);
+        }
+
+        @Override
+        public int available() {
+            return 0;
+        }
     }
 }

@@ -11,5 +11,8 @@ public final class SourceLimits {
     /** The number of columns in a row. */
     public static final int COLUMNS_MAX = 1_024;
 
+    /** The size of a gzip file's text as a multiple of its compressed size. */
+    public static final int EXPANSION_MAX = 200;
+
     private SourceLimits() {}
 }
