@@ -15,6 +15,7 @@ public enum ImportFormat {
 
     // freeradius
 
+    JSON(JsonReader::new),
     CSV(CsvReader::new);
 
     @SuppressWarnings("ImmutableEnumChecker") // Each supplier is a constructor reference.

@@ -25,6 +25,7 @@ public final class ColumnBinding {
     private final List<String> keys;
     private final RowKind kind;
     private final Map<String, int[]> indexes = new LinkedHashMap<>();
+    private final Map<String, String> usedColumns = new LinkedHashMap<>();
     private final List<String> missingFields = new ArrayList<>();
 
     public ColumnBinding(List<String> header, RowKind kind, TableDialect dialect, ReadOptions options) {
@@ -51,6 +52,9 @@ public final class ColumnBinding {
                 missingFields.add(column.field());
             }
         }
+        indexes.entrySet().stream()
+                .sorted((a, b) -> Integer.compare(a.getValue()[0], b.getValue()[0]))
+                .forEach(entry -> usedColumns.put(entry.getKey(), header.get(entry.getValue()[0])));
     }
 
     /** Refuses a {@code --map} whose field exists in no kind of row. */
@@ -95,12 +99,14 @@ public final class ColumnBinding {
         return found == null ? -1 : found[0];
     }
 
+    /** Returns the index of the column with the row's address or the pool's network, or -1. */
+    int addressIndex() {
+        return kind == RowKind.POOL ? Math.max(indexOf("cidr"), indexOf("range")) : indexOf("ip");
+    }
+
+    /** Returns the column of each field, in the header's order. */
     public Map<String, String> usedColumns() {
-        Map<String, String> used = new LinkedHashMap<>();
-        indexes.entrySet().stream()
-                .sorted((a, b) -> Integer.compare(a.getValue()[0], b.getValue()[0]))
-                .forEach(entry -> used.put(entry.getKey(), header.get(entry.getValue()[0])));
-        return used;
+        return usedColumns;
     }
 
     /** Returns the named columns that no field uses. */

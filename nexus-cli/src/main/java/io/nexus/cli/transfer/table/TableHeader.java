@@ -70,8 +70,9 @@ public record TableHeader(char separator, long line, int offset, List<String> na
             int end = lineBreak.find() ? lineBreak.end() : head.length();
             List<TableHeader> readings = new ArrayList<>();
             String text = head.substring(offset, end);
-            for (char separator : separators.toCharArray()) {
-                boolean isTried = separator == separators.charAt(0) || text.indexOf(separator) >= 0;
+            for (int i = 0; i < separators.length(); i++) {
+                char separator = separators.charAt(i);
+                boolean isTried = i == 0 || text.indexOf(separator) >= 0;
                 List<String> names = isTried && !(isDeclared && line == 1) ? cells(head, offset, separator) : List.of();
                 if (names.stream().anyMatch(name -> !name.isEmpty())) {
                     readings.add(new TableHeader(separator, line, offset, names));

@@ -4,7 +4,6 @@ import io.nexus.cli.common.Plurals;
 import io.nexus.cli.transfer.source.InvalidFileException;
 import io.nexus.cli.transfer.source.Position;
 import io.nexus.cli.transfer.source.ReadOptions;
-import io.nexus.cli.transfer.source.RowKind;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.SourceLayout;
 import java.util.ArrayList;
@@ -53,9 +52,7 @@ public final class TableMapper {
                     headerPosition + ", " + field + ": The column is missing. Name it with --map " + field + "=NAME. "
                             + ColumnNames.listing(this.header));
         }
-        addressIndex = binding.kind() == RowKind.POOL
-                ? Math.max(binding.indexOf("cidr"), binding.indexOf("range"))
-                : binding.indexOf("ip");
+        addressIndex = binding.addressIndex();
         addressKey = addressIndex < 0 ? "" : ColumnNames.key(this.header.get(addressIndex));
         ignoredColumns = new ArrayList<>(binding.ignoredColumns());
         for (int i = 0; i < header.size(); i++) {
