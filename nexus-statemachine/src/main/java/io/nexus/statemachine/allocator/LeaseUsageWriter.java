@@ -39,12 +39,16 @@ record LeaseUsageWriter(BatchTransaction transaction, CommandDeduplicator dedupl
         }
     }
 
-    /** A permanent allocation stays, and so does a lease that an API call has moved to another gateway. */
+    /**
+     * A permanent allocation stays, and so does a lease that an API call has moved to another gateway. A lease with an
+     * imported identity stays until it expires, so that its line gets it back.
+     */
     private boolean mayEnd(AllocationRow row) {
         LeaseUsage.Binding binding = row.usage().binding();
         return binding != null
                 && binding.isAt(row.attachment().gateway())
                 && row.type() != AllocType.PERMANENT
+                && !ImportedLeases.hasImportedIdentity(row)
                 && !row.usage().isInUse(transaction.clockMillis());
     }
 }

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator;
 
-import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
 import io.nexus.statemachine.model.AllocType;
@@ -31,9 +30,9 @@ public enum LineOccupancy {
         LeaseUsage.Binding binding = usage.binding();
         if (binding == null) {
             if (!mayHaveUnrecordedSession(lease)) {
-                return VACANT;
+                return isOfOtherDevice(lease, login, isNameShared) ? OTHER_LINE : VACANT;
             }
-            return isUnboundLine(lease, login, attachment) ? SAME_LINE : OTHER_LINE;
+            return isUnboundLine(lease, login, attachment, isNameShared) ? SAME_LINE : OTHER_LINE;
         }
         if (!usage.isInUse(nowMillis)) {
             return VACANT;
@@ -57,13 +56,15 @@ public enum LineOccupancy {
                 && !lease.attachment().gateway().isEmpty();
     }
 
-    /** The row's MAC address in the form of {@link AccessLine#mac}. */
-    static long mac(AllocationRow lease) {
-        long mac = 0;
-        for (byte octet : lease.mac()) {
-            mac = mac << Byte.SIZE | (octet & 0xff);
-        }
-        return mac;
+    /** A lease without a BNG goes to any line of its name, unless the name has several and this is another device's. */
+    private static boolean isOfOtherDevice(AllocationRow lease, LoginAttempt login, boolean isNameShared) {
+        long device = ImportedLeases.device(lease);
+        return isNameShared
+                && lease.type() != AllocType.PERMANENT
+                && lease.owner().duid().length == 0
+                && device != 0
+                && login.line().mac() != 0
+                && device != login.line().mac();
     }
 
     /** A request that identifies neither line nor session counts as a repetition until a session has started. */
@@ -72,17 +73,21 @@ public enum LineOccupancy {
     }
 
     /** Compares a lease that has no line binding with a login, by MAC address, gateway id and circuit id. */
-    private static boolean isUnboundLine(AllocationRow lease, LoginAttempt login, Attachment attachment) {
+    private static boolean isUnboundLine(
+            AllocationRow lease, LoginAttempt login, Attachment attachment, boolean isNameShared) {
         String circuit = lease.attachment().circuit();
         boolean isSameCircuit = circuit.equals(attachment.circuit());
-        if (mac(lease) != 0) {
-            return mac(lease) == login.line().mac()
+        long device = ImportedLeases.device(lease);
+        if (device != 0) {
+            return device == login.line().mac()
                     && (isSameCircuit
                             || circuit.isEmpty()
                             || attachment.circuit().isEmpty());
         }
-        return isSameCircuit
-                && login.bng().hasLabel(lease.attachment().gateway())
-                && (!circuit.isEmpty() || login.line().isUnknown());
+        // A pool table may record only the name and the BNG. Then the name's only lease goes to its next login there.
+        return login.bng().hasLabel(lease.attachment().gateway())
+                && (circuit.isEmpty()
+                        ? !isNameShared || (isSameCircuit && login.line().isUnknown())
+                        : isSameCircuit);
     }
 }

@@ -123,9 +123,8 @@ final class ReportHandler {
         return candidates;
     }
 
-    /** Excludes leases with a DUID, which only their DHCPv6 client may renew and release. */
     static boolean isLineLease(UnitState unitState) {
-        return unitState.isAllocated() && unitState.row().owner().duid().length == 0;
+        return unitState.isAllocated() && ImportedLeases.isOpenToRadius(unitState.row());
     }
 
     private boolean isOfSession(UnitState unitState, Reference reference) {

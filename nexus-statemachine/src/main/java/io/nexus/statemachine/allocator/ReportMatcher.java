@@ -133,10 +133,11 @@ record ReportMatcher(SessionReport report) {
     /** Matches a lease that has no line binding, by its holder, gateway id and MAC address. */
     private boolean matchesUnbound(AllocationRow lease, Reference reference, boolean isNamed) {
         boolean isAtGateway = report.bng().hasLabel(lease.attachment().gateway());
-        long mac = LineOccupancy.mac(lease);
+        long mac = ImportedLeases.device(lease);
         boolean isSameDevice = mac != 0 && mac == report.line().mac();
         if (isNamed) {
-            return isSameName(lease) || (isAtGateway && (isRelatedName(lease) || isSameDevice));
+            boolean mayBeAtGateway = isAtGateway || lease.attachment().gateway().isEmpty();
+            return isSameName(lease) || (mayBeAtGateway && (isRelatedName(lease) || isSameDevice));
         }
         String circuit = lease.attachment().circuit();
         String reportedCircuit = report.attachment().circuit();

@@ -1,5 +1,6 @@
 package io.nexus.api.service.read;
 
+import io.nexus.statemachine.allocator.ImportedLeases;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
@@ -13,8 +14,8 @@ public record StoredUnit(PoolEntry pool, long unit, UnitRow row) {
         return AddressPlan.prefix(pool.spec(), unit);
     }
 
-    /** The allocation, unless the row is only a right to return or belongs to a DHCPv6 client. */
+    /** The allocation, unless the row is only a right to return or only a DHCPv6 client may use it. */
     public @Nullable AllocationRow lineLease() {
-        return row instanceof AllocationRow lease && lease.owner().duid().length == 0 ? lease : null;
+        return row instanceof AllocationRow lease && ImportedLeases.isOpenToRadius(lease) ? lease : null;
     }
 }

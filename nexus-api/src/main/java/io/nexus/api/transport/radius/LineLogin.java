@@ -10,6 +10,7 @@ import io.nexus.api.transport.radius.packet.ClassAttribute;
 import io.nexus.api.transport.radius.packet.PacketIdentity;
 import io.nexus.api.transport.radius.packet.RadiusPacket;
 import io.nexus.api.transport.radius.packet.Subscriber;
+import io.nexus.statemachine.allocator.ImportedLeases;
 import io.nexus.statemachine.allocator.LineOccupancy;
 import io.nexus.statemachine.command.SessionCommand.RollBackLogin;
 import io.nexus.statemachine.model.Allocation;
@@ -21,8 +22,10 @@ import io.nexus.statemachine.model.RadiusAttribute;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.AllocationRow;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -139,11 +142,15 @@ final class LineLogin implements LoginTransaction {
             boolean isWanted = source.requested() == null
                     ? is(LineOccupancy.SAME_LINE, unit)
                     : unit.prefix().equals(source.requested())
-                            && unit.row().owner().duid().length == 0;
+                            && (unit.row().owner().duid().length == 0 || unit.lineLease() != null);
             if (isWanted) {
                 ordered.add(unit.row().owner());
             }
         }
+        List<AllocationRow> vacant = source.requested() == null ? vacantLeases(units, plain) : List.of();
+        vacant.stream()
+                .filter(lease -> ImportedLeases.recordsLineOf(lease, attempt(1), identity.attachment()))
+                .forEach(lease -> ordered.add(lease.owner()));
         boolean isPlainVacant =
                 units.stream().anyMatch(unit -> unit.row().owner().equals(plain) && is(LineOccupancy.VACANT, unit));
         if (!isPlainVacant
@@ -152,12 +159,29 @@ final class LineLogin implements LoginTransaction {
             ordered.add(own); // the line returns to its former address
         }
         ordered.add(plain);
+        vacant.stream()
+                .filter(lease ->
+                        lease.owner().duid().length == 0 && lease.usage().binding() == null)
+                .forEach(lease -> ordered.add(lease.owner()));
         for (int probe = 0; probe < PROBES; probe++) {
             ordered.add(identity.line().identity(subscriber.id(), identity.bng(), probe));
         }
         // Lines that send no stable attribute all derive the same IAID.
         ordered.add(identity.line().identity(subscriber.id(), identity.bng(), (int) attempt & Integer.MAX_VALUE));
         return new ArrayList<>(ordered);
+    }
+
+    /** The unused leases that an import may have created, first those on the login's circuit, then by IAID. */
+    private List<AllocationRow> vacantLeases(List<StoredUnit> units, Identity plain) {
+        String circuit = identity.attachment().circuit();
+        return units.stream()
+                .filter(unit -> is(LineOccupancy.VACANT, unit))
+                .map(unit -> Objects.requireNonNull(unit.lineLease()))
+                .filter(lease -> lease.owner().equals(plain) || ImportedLeases.hasImportedIdentity(lease))
+                .sorted(Comparator.comparing((AllocationRow lease) ->
+                                !lease.attachment().circuit().equals(circuit))
+                        .thenComparing(lease -> lease.owner().iaid()))
+                .toList();
     }
 
     @Override

@@ -192,7 +192,8 @@ public final class RadippoolFormat implements LeaseFormat {
     /** Escapes as rlm_sql does with the default {@code safe_characters}. Non-ASCII characters stay. */
     private static String escaped(String text) {
         StringBuilder escaped = new StringBuilder(text.length());
-        for (char c : text.toCharArray()) {
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
             if (c > Byte.MAX_VALUE || Character.isLetterOrDigit(c) || SAFE_PUNCTUATION.indexOf(c) >= 0) {
                 escaped.append(c);
             } else {
