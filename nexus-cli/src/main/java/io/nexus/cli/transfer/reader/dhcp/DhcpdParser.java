@@ -145,6 +145,6 @@ final class DhcpdParser {
     }
 
     private static boolean isSpace(char c) {
-        return c <= ' ' || c == ',' || c == '\uFEFF';
+        return c <= ' ' || c == ',';
     }
 }

@@ -43,7 +43,7 @@ public final class DhcpdReader implements SourceReader {
     @Override
     public boolean recognizes(String head) {
         return head.lines()
-                .map(line -> line.replace("\uFEFF", "").strip())
+                .map(String::strip)
                 .filter(line -> !line.isEmpty() && (!line.startsWith("#") || line.contains("dhcpd.leases(5)")))
                 .limit(1)
                 .anyMatch(line ->

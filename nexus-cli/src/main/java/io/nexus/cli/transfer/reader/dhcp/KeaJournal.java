@@ -32,6 +32,7 @@ final class KeaJournal {
             new Use("prefix_length", KeaHeader.PREFIX_LENGTH),
             new Use(Lease.EXPIRY, KeaHeader.EXPIRE),
             new Use("circuit_id", KeaRow.CIRCUIT_ID),
+            new Use("context", KeaHeader.CONTEXT),
             new Use("lifetime", KeaHeader.LIFETIME),
             new Use("lease type", KeaHeader.LEASE_TYPE),
             new Use("status", KeaHeader.STATE));

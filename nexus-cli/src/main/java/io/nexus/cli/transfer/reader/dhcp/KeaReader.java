@@ -1,15 +1,12 @@
 package io.nexus.cli.transfer.reader.dhcp;
 
-import io.nexus.cli.transfer.source.InvalidFileException;
 import io.nexus.cli.transfer.source.LineReader;
 import io.nexus.cli.transfer.source.ReadOptions;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.SourceFile;
 import io.nexus.cli.transfer.source.SourceReader;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,12 +78,6 @@ public final class KeaReader implements SourceReader {
 
     private static @Nullable SourceFile openRotated(Path path, String suffix) throws IOException {
         Path rotated = path.resolveSibling(path.getFileName() + suffix);
-        try {
-            return SourceFile.open(rotated);
-        } catch (NoSuchFileException e) {
-            return null;
-        } catch (AccessDeniedException e) {
-            throw new InvalidFileException("Permission to read " + rotated + ", which holds older leases, is denied.");
-        }
+        return Files.notExists(rotated) ? null : SourceFile.open(rotated);
     }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Interprets one row of a Kea lease file. Dumps of older versions have names where the memfile has numbers. */
 record KeaRow(Position position, KeaHeader header, List<String> cells) {
@@ -69,6 +70,18 @@ record KeaRow(Position position, KeaHeader header, List<String> cells) {
             lease.client(value(KeaHeader.HWADDR), value(KeaHeader.DUID), iaid());
         } else {
             lease.client(value(KeaHeader.HWADDR), value(KeaHeader.CLIENT_ID)).circuit(agentId(CIRCUIT_SUB_OPTION));
+        }
+        String context = value(KeaHeader.CONTEXT);
+        if (context.contains("\"nexus\"")) {
+            List<String> clientIds = Stream.of(KeaHeader.HWADDR, KeaHeader.CLIENT_ID, KeaHeader.DUID)
+                    .map(this::mappedValue)
+                    .toList();
+            try {
+                KeaExportContext.restore(context, clientIds, lease);
+            } catch (IllegalArgumentException e) {
+                sink.invalid(position, KeaHeader.CONTEXT, "A value under \"nexus\" has a malformed percent escape.");
+                return;
+            }
         }
         mapper.emit(position, lease, this::mappedValue);
     }

@@ -41,7 +41,7 @@ final class RouterOsListing {
         String flags = "";
         StringBuilder properties = new StringBuilder();
         for (String line = lines.next(); line != null; line = lines.next()) {
-            String text = line.replace("\uFEFF", "").strip();
+            String text = line.strip();
             Matcher entry = ENTRY.matcher(text);
             if (entry.lookingAt()) {
                 if (start != null) {

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /** Reads MikroTik RouterOS 6 and 7: the script that {@code /export} writes, or leases as {@code print} lists them. */
 public final class RouterOsReader implements SourceReader {
-    private static final Pattern BANNER = Pattern.compile("\uFEFF?#.* by RouterOS [0-9]");
+    private static final Pattern BANNER = Pattern.compile("#.* by RouterOS [0-9]");
     private static final Pattern MENU =
             Pattern.compile("/(?:ip|ipv6|ppp|interface|system|caps-man|queue|routing)(?:[ /][a-z].*)?");
     private static final Pattern PROMPT = Pattern.compile("\\[[^\\]@]+@[^\\]]+] [^>]*>");
@@ -35,7 +35,7 @@ public final class RouterOsReader implements SourceReader {
 
     private static String firstContent(String head) {
         return head.lines()
-                .map(line -> line.replace("\uFEFF", "").strip())
+                .map(String::strip)
                 .filter(line -> !line.isEmpty() && !line.startsWith("#") && !isPrompt(line))
                 .findFirst()
                 .orElse("");

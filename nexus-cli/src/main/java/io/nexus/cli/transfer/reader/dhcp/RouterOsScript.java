@@ -30,7 +30,7 @@ final class RouterOsScript {
 
     void read(LineReader lines) throws IOException {
         for (String line = lines.next(); line != null; line = lines.next()) {
-            String text = line.replace("\uFEFF", "").strip();
+            String text = line.strip();
             if (!text.isEmpty() && !text.startsWith("#") && !RouterOsReader.isPrompt(text)) {
                 command(lines.position(), withContinuations(text, lines));
             }

@@ -32,7 +32,7 @@ class DhcpdReaderTest {
 
     @Test
     void activeLease_isHeldByItsMac() throws IOException {
-        String text = "\uFEFF# comment\n\n" + LEASE;
+        String text = "# comment\n\n" + LEASE;
         RecordingSink sink = read(text);
 
         assertThat(ImportFormat.detect(text)).isEqualTo(ImportFormat.DHCPD);

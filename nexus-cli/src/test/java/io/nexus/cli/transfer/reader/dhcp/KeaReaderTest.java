@@ -110,6 +110,17 @@ class KeaReaderTest {
     }
 
     @Test
+    void contextOfAnExport_countsOnlyForTheClientThatItNames() throws IOException {
+        String context = "{ \"nexus\": { \"circuit_id\": \"K%C3%B6ln%201\"&#x2c \"client\": \"" + MAC
+                + "\"&#x2c \"subscriber_id\": \"%2Bann@isp\" } },0\n";
+
+        RecordingSink sink = read(V4 + row(1).replace(",0\n", "") + context + row(2).replace(",0\n", "") + context);
+
+        assertThat(column(sink, "subscriber_id")).containsExactly("+ann@isp", "02:00:00:00:0a:02");
+        assertThat(column(sink, "circuit_id")).containsExactly("Köln 1", "");
+    }
+
+    @Test
     void map_takesAnotherHolderAndRefusesAnUnknownColumn() throws IOException {
         String text = V4 + row(1).replace(",,0,,0", ",\"a&#x2cb&#x26#x2c,0,,0");
 
