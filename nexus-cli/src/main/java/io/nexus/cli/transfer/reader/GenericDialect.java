@@ -70,20 +70,6 @@ final class GenericDialect implements TableDialect {
                     : TableColumn.of(field, field))
             .toList();
 
-    private static final Set<String> FREE = Set.of(
-            "free",
-            "available",
-            "unused",
-            "unassigned",
-            "unallocated",
-            "vacant",
-            "released",
-            "expired",
-            "reclaimed",
-            "expiredreclaimed",
-            "deleted");
-    private static final Set<String> WITHHELD = Set.of("declined", "abandoned");
-
     @Override
     public List<TableColumn> columns(RowKind kind) {
         return switch (kind) {
@@ -118,10 +104,9 @@ final class GenericDialect implements TableDialect {
     public void accept(SourceRow row, RowSink sink) {
         Map<String, String> cells = row.cells();
         String status = cells.remove(STATUS);
-        String key = status == null ? "" : ColumnNames.key(status);
-        if (FREE.contains(key) || WITHHELD.contains(key)) {
-            sink.vacant(
-                    row.position(), cells.getOrDefault("ip", ""), FREE.contains(key) ? Vacancy.FREE : Vacancy.WITHHELD);
+        Vacancy vacancy = status == null ? null : Statuses.vacancy(status);
+        if (vacancy != null) {
+            sink.vacant(row.position(), cells.getOrDefault("ip", ""), vacancy);
         } else {
             sink.row(row);
         }

@@ -15,7 +15,9 @@ public enum ImportFormat {
 
     // freeradius
 
+    NETBOX(NetBoxReader::new),
     JSON(JsonReader::new),
+    PHPIPAM(PhpIpamReader::new),
     CSV(CsvReader::new);
 
     @SuppressWarnings("ImmutableEnumChecker") // Each supplier is a constructor reference.

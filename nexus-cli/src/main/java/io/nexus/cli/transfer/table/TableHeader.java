@@ -39,8 +39,13 @@ public record TableHeader(char separator, long line, int offset, List<String> na
      */
     public static Optional<TableHeader> find(String head, Predicate<Set<String>> isHeader) {
         return candidates(head).stream()
-                .filter(row -> isHeader.test(ColumnNames.keys(row.names)))
+                .filter(row -> isHeader.test(row.keys()))
                 .findFirst();
+    }
+
+    /** Returns the {@linkplain ColumnNames#key keys} of the names. */
+    public Set<String> keys() {
+        return ColumnNames.keys(names);
     }
 
     /** Returns words for a layout's description, such as {@code separated by semicolons}. */
