@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Writes pools, reservations and allocations, one per line, for {@link ImportFile}. A CSV file holds only one kind. */
+/** Writes pools, reservations and allocations, one per line, for {@code nexus import}. A CSV file holds only one kind. */
 public final class ExportWriter {
     /** The file format. */
     public enum Format {

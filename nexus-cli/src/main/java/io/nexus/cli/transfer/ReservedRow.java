@@ -5,10 +5,6 @@ import io.nexus.api.v1.ReserveRequest;
 import io.nexus.cli.transfer.source.Position;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Claimant;
-import io.nexus.statemachine.model.Duids;
-import io.nexus.statemachine.model.Ids;
-import io.nexus.statemachine.model.Macs;
-import io.nexus.statemachine.model.Parsed;
 import java.util.HexFormat;
 
 /** A reservation from an import file or from the cluster, in a form that can be compared. */
@@ -29,34 +25,6 @@ public record ReservedRow(Position position, ImportRow.Unit unit, Claimant claim
                         AddressText.parsePrefix(reservation.getIp() + "/" + reservation.getPrefixLength())
                                 .get()),
                 new Claimant(kind, kind == Claimant.Kind.MAC ? name.replace(":", "") : name));
-    }
-
-    /**
-     * Returns the claimant of a request.
-     *
-     * @throws RowParser.InvalidCellException unless exactly one of subscriber id, MAC address and DUID is set and valid
-     */
-    static Claimant claimant(ReserveRequest.Builder request) {
-        int identifiers = (request.getSubscriberId().isEmpty() ? 0 : 1)
-                + (request.getMac().isEmpty() ? 0 : 1)
-                + (request.getDuid().isEmpty() ? 0 : 1);
-        if (identifiers != 1) {
-            throw new RowParser.InvalidCellException(
-                    "subscriber_id", "A reservation needs exactly one of subscriber_id, mac and duid.");
-        }
-        if (!request.getMac().isEmpty()) {
-            return Claimant.mac(octets("mac", Macs.parse(request.getMac())));
-        }
-        if (!request.getDuid().isEmpty()) {
-            return Claimant.duid(octets("duid", Duids.parse(request.getDuid())), request.getIaid());
-        }
-        RowParser.reject("subscriber_id", Ids.subscriberProblem(request.getSubscriberId()));
-        return Claimant.subscriber(Ids.subscriber(request.getSubscriberId()));
-    }
-
-    private static byte[] octets(String column, Parsed<byte[]> parsed) {
-        RowParser.reject(column, parsed.problem());
-        return parsed.get();
     }
 
     ReserveRequest request() {

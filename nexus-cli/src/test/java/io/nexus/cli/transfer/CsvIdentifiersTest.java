@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.PoolSpec;
-import java.io.BufferedReader;
+import io.nexus.cli.transfer.table.DelimitedText;
+import io.nexus.cli.transfer.validation.ImportFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringReader;
@@ -49,9 +50,9 @@ final class CsvIdentifiersTest {
         export.header(ExportWriter.Kind.ALLOCATION);
         export.allocation(allocation);
 
-        Csv csv = new Csv(new BufferedReader(new StringReader(file.toString())));
+        DelimitedText csv = new DelimitedText(new StringReader(file.toString()), ',', "");
         csv.next();
-        assertThat(csv.next()).noneMatch(cell -> cell.matches("\\s*[=+@-].*"));
+        assertThat(csv.next().cells()).noneMatch(cell -> cell.matches("\\s*[=+@-].*"));
         assertThat(imported(file.toString()))
                 .isEqualTo(allocation.toBuilder().clearIp().build());
     }
@@ -78,8 +79,8 @@ final class CsvIdentifiersTest {
     }
 
     private static Allocation imported(String text) throws IOException {
-        ImportFile file = new ImportFile(new ImportFile.Settings(Map.of(), "p", false, false, null), Map.of("p", POOL));
-        file.read(new BufferedReader(new StringReader(text)));
+        ImportFile file =
+                ImportFiles.read(new ImportFile.Settings(Map.of(), "p", false, false, null), Map.of("p", POOL), text);
         assertThat(file.problems()).isEmpty();
         return file.rows().get(0).allocation();
     }

@@ -1,6 +1,7 @@
 package io.nexus.cli.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.nexus.api.mapping.CsvLine;
@@ -8,7 +9,11 @@ import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.HoldPolicy;
 import io.nexus.api.v1.PoolSpec;
-import java.io.BufferedReader;
+import io.nexus.cli.transfer.source.InvalidFileException;
+import io.nexus.cli.transfer.table.DelimitedRow;
+import io.nexus.cli.transfer.table.DelimitedText;
+import io.nexus.cli.transfer.validation.ImportFile;
+import io.nexus.cli.transfer.validation.RowCounts.Omission;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringReader;
@@ -75,9 +80,12 @@ class ImportFileTest {
 
     private static ImportFile read(String text, Map<String, PoolSpec> known, ImportFile.Settings settings)
             throws IOException {
-        ImportFile file = new ImportFile(settings, known);
-        file.read(new BufferedReader(new StringReader(text)));
+        ImportFile file = ImportFiles.read(settings, known, text);
         return file;
+    }
+
+    private static long withoutHolder(ImportFile file) {
+        return file.counts().of(Omission.FREE) + file.counts().skipped().getOrDefault(ImportFile.NO_SUBSCRIBER, 0L);
     }
 
     private static String export(ExportWriter.Format format, List<PoolSpec> pools, List<Allocation> allocations) {
@@ -141,7 +149,7 @@ class ImportFileTest {
         ImportFile mapped = read("Kunde,ip\nwalter,10.0.0.7\n", Map.of("v4", V4), "subscriber_id", "kunde");
 
         assertThat(file.problems()).isEmpty();
-        assertThat(file.skipped()).isEqualTo(1);
+        assertThat(withoutHolder(file)).isEqualTo(1);
         assertThat(file.rows()).extracting(ImportRow::line).containsExactly(2L, 5L);
         assertThat(file.rows().get(0).allocation().getGatewayId()).isEqualTo("192.0.2.1");
         assertThat(file.rows().get(0).allocation().getExpiresAt()).isEqualTo(1_893_456_000);
@@ -172,7 +180,7 @@ class ImportFileTest {
         ImportFile file = read(RADIPPOOL, Map.of("v4", V4), new ImportFile.Settings(Map.of(), "", true, false, zone));
 
         assertThat(file.problems()).isEmpty();
-        assertThat(file.skipped()).isEqualTo(2);
+        assertThat(withoutHolder(file)).isEqualTo(2);
         assertThat(file.rows())
                 .extracting(
                         row -> row.allocation().getSubscriberId(),
@@ -200,8 +208,9 @@ class ImportFileTest {
 
         assertThat(file.problems()).isEmpty();
         assertThat(file.rows())
-                .extracting(ImportRow::state)
-                .containsExactly(ImportRow.State.ENDED, ImportRow.State.NEW, ImportRow.State.ENDED);
+                .extracting(ImportRow::line, ImportRow::state)
+                .containsExactly(tuple(3L, ImportRow.State.NEW));
+        assertThat(file.counts().of(Omission.ENDED)).isEqualTo(2);
     }
 
     @Test
@@ -283,28 +292,27 @@ class ImportFileTest {
         assertThat(file.problems())
                 .extracting(problem -> problem.line() + " " + problem.column())
                 .containsExactly("1 cidr", "2 ", "4 ");
-        assertThat(file.skipped()).isEqualTo(1);
+        assertThat(withoutHolder(file)).isEqualTo(1);
     }
 
     @Test
     void csv_withoutTheColumnsThatAreNeeded_saysWhichAreThere() throws IOException {
-        ImportFile file = read("name,address\nwalter,10.0.0.7\n", Map.of("v4", V4));
-
-        assertThat(file.problems()).hasSize(1);
-        assertThat(file.problems().get(0).toString())
-                .contains("subscriber_id")
-                .contains("--map")
-                .contains("name, address");
+        assertThatThrownBy(() -> read("name,address\nwalter,10.0.0.7\n", Map.of("v4", V4)))
+                .isInstanceOf(InvalidFileException.class)
+                .hasMessageContainingAll("subscriber_id", "--map", "name, address");
     }
 
     @Test
     void quotes_surroundCommasQuotesAndLineBreaks() throws IOException {
-        Csv csv = new Csv(new BufferedReader(new StringReader("a,\"b,\"\"c\"\"\nd\",\"\"\n\ne,f\n")));
+        DelimitedText csv = new DelimitedText(new StringReader("a,\"b,\"\"c\"\"\nd\",\"\"\n\ne,f\n"), ',', "");
 
-        assertThat(csv.next()).containsExactly("a", "b,\"c\"\nd", "");
-        assertThat(csv.line()).isEqualTo(1);
-        assertThat(csv.next()).containsExactly("e", "f");
-        assertThat(csv.line()).isEqualTo(4);
+        DelimitedRow first = csv.next();
+        assertThat(first.cells()).containsExactly("a", "b,\"c\"\nd", "");
+        assertThat(first.position().line()).isEqualTo(1);
+        assertThat(csv.next().cells()).allMatch(String::isEmpty);
+        DelimitedRow last = csv.next();
+        assertThat(last.cells()).containsExactly("e", "f");
+        assertThat(last.position().line()).isEqualTo(4);
         assertThat(csv.next()).isNull();
         assertThat(CsvLine.of(List.of("a", "b,\"c\"", "d"))).isEqualTo("a,\"b,\"\"c\"\"\",d");
     }

@@ -11,12 +11,11 @@ import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.NexusCommand;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.local.EmbeddedNode;
-import java.io.BufferedReader;
+import io.nexus.cli.transfer.validation.ImportFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
-import java.io.StringReader;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -113,11 +112,10 @@ class ImportTest {
         create(pool("leased", "10.3.0.0/28"));
         Instant start = Instant.now();
         long end = start.getEpochSecond() + 600;
-        ImportFile file = new ImportFile(
+        ImportFile file = ImportFiles.read(
                 new ImportFile.Settings(Map.of(), "leased", false, false, null),
-                Map.of("leased", pool("leased", "10.3.0.0/28")));
-        file.read(new BufferedReader(
-                new StringReader("ip,subscriber_id,expires_at\n10.3.0.4,first," + end + "\n10.3.0.5,second," + end)));
+                Map.of("leased", pool("leased", "10.3.0.0/28")),
+                "ip,subscriber_id,expires_at\n10.3.0.4,first," + end + "\n10.3.0.5,second," + end);
         AtomicLong rows = new AtomicLong();
         InstantSource clock = () -> start.plusSeconds(100 * rows.getAndIncrement());
 
@@ -159,10 +157,10 @@ class ImportTest {
         assertThat(run(Arrays.copyOf(command, 6))).isZero();
         assertThat(allocated("many")).isZero();
 
-        ImportFile begun = new ImportFile(
+        ImportFile begun = ImportFiles.read(
                 new ImportFile.Settings(Map.of(), "many", false, false, null),
-                Map.of("many", pool("many", "10.4.0.0/24")));
-        begun.read(new BufferedReader(new StringReader(rows)));
+                Map.of("many", pool("many", "10.4.0.0/24")),
+                rows);
         assertThatThrownBy(() -> new ImportRun(client, InstantSource.system(), 8).run(begun.rows(), done -> {
                     if (done >= 50) {
                         throw new CancellationException("interrupted");
@@ -195,9 +193,10 @@ class ImportTest {
     void reservation_thatTheClusterCallsInvalid_conflicts_andTheRestIsEntered() throws IOException {
         create(pool("shrank", "10.1.0.0/25"));
         PoolSpec before = pool("shrank", "10.1.0.0/24"); // as the import saw it
-        ImportFile file = new ImportFile(
-                new ImportFile.Settings(Map.of(), "shrank", false, true, null), Map.of("shrank", before));
-        file.read(new BufferedReader(new StringReader("ip,subscriber_id\n10.1.0.200,late\n10.1.0.5,vip\n")));
+        ImportFile file = ImportFiles.read(
+                new ImportFile.Settings(Map.of(), "shrank", false, true, null),
+                Map.of("shrank", before),
+                "ip,subscriber_id\n10.1.0.200,late\n10.1.0.5,vip\n");
         assertThat(file.problems()).isEmpty();
 
         ReservationPlan plan = file.reservations();

@@ -3,17 +3,16 @@ package io.nexus.cli.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.v1.PoolSpec;
-import java.io.BufferedReader;
+import io.nexus.cli.transfer.validation.ImportFile;
 import java.io.IOException;
-import java.io.StringReader;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Import files with range pools and PPP pools. */
 class RangeImportTest {
     private static ImportFile read(String text) throws IOException {
-        ImportFile file = new ImportFile(new ImportFile.Settings(Map.of(), "", true, false, null), Map.of());
-        file.read(new BufferedReader(new StringReader(text.replace('\'', '"'))));
+        ImportFile file = ImportFiles.read(
+                new ImportFile.Settings(Map.of(), "", true, false, null), Map.of(), text.replace('\'', '"'));
         return file;
     }
 

@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.Reservation;
+import io.nexus.cli.transfer.validation.ImportFile;
 import io.nexus.statemachine.model.Claimant;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.StringReader;
 import java.io.StringWriter;
 import java.util.List;
 import java.util.Map;
@@ -46,8 +45,7 @@ class ReservationPlanTest {
     }
 
     private static ImportFile read(String text) throws IOException {
-        ImportFile file = new ImportFile(new ImportFile.Settings(Map.of(), "p", false, true, null), POOLS);
-        file.read(new BufferedReader(new StringReader(text)));
+        ImportFile file = ImportFiles.read(new ImportFile.Settings(Map.of(), "p", false, true, null), POOLS, text);
         return file;
     }
 

@@ -2,87 +2,76 @@ package io.nexus.cli.command.data;
 
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.mapping.CsvLine;
-import io.nexus.api.v1.PoolSpec;
+import io.nexus.api.v1.Group;
 import io.nexus.cli.command.option.ClusterOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Plurals;
-import io.nexus.cli.output.Table;
+import io.nexus.cli.common.Responses;
+import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.transfer.AtomicFile;
-import io.nexus.cli.transfer.ImportFile;
 import io.nexus.cli.transfer.ImportResult;
 import io.nexus.cli.transfer.ImportRow;
 import io.nexus.cli.transfer.ImportRow.State;
 import io.nexus.cli.transfer.Importer;
-import java.io.BufferedReader;
+import io.nexus.cli.transfer.report.ImportReport;
+import io.nexus.cli.transfer.report.PoolAdvice;
+import io.nexus.cli.transfer.source.SourceFile;
+import io.nexus.cli.transfer.validation.ImportFile;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.ZoneId;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Implements {@code nexus import}: it validates a file, compares it with the cluster and optionally applies it. */
 @Command(
         name = "import",
         description = {
             "Import pools, reservations and allocations from a file.",
-            "The command validates the whole JSON lines or CSV file and counts new, unchanged and"
-                    + " conflicting rows. Only --apply changes the cluster. An interrupted import can be run"
-                    + " again."
+            "The command detects the format: a Nexus export, other CSV or JSON, Kea or ISC dhcpd leases, a"
+                    + " FreeRADIUS pool table, or a NetBox, phpIPAM or RouterOS export. It validates the whole file,"
+                    + " assigns each address to the pool that contains it, and accounts for every row. Only --apply"
+                    + " changes the cluster. An interrupted import can be run again."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  nexus import nexus.jsonl", "  nexus import leases.csv --pool homes --zone UTC --apply"})
+        footer = {
+            "  nexus import nexus.jsonl",
+            "  nexus import /var/lib/kea/kea-leases4.csv --apply",
+            "  nexus import leases.csv --pool homes --zone UTC --apply"
+        })
 public final class ImportCommand implements Callable<Integer> {
     private static final int MAX_PROBLEMS_SHOWN = 20;
+    private static final List<String> CONNECTION_OPTIONS =
+            List.of("--server", "--profile", "--api-key-file", "--tls", "--tls-ca", "--tls-cert", "--tls-key");
 
     @Mixin
     ClusterOptions cluster = new ClusterOptions();
 
-    @Parameters(
-            paramLabel = "FILE",
-            description = "Output of `nexus export`, or a CSV file with a header line; - reads standard input.")
+    @Parameters(paramLabel = "FILE", description = "The file to import; - reads standard input.")
     String file = "";
 
     @Mixin
     ImportApplyOptions applying = new ImportApplyOptions();
 
-    @Option(
-            names = "--map",
-            split = ",",
-            paramLabel = "FIELD=COLUMN",
-            description = "Map Nexus fields to the file's columns, such as ip=framedipaddress,subscriber_id=username.")
-    Map<String, String> columns = new LinkedHashMap<>();
+    @Mixin
+    ImportReadOptions reading = new ImportReadOptions();
 
-    @Option(
-            names = {"-p", "--pool"},
-            paramLabel = "POOL",
-            description = "Pool for rows that name none.")
-    String pool = "";
-
-    @Option(names = "--skip-free", description = "Skip rows without a subscriber instead of rejecting them.")
-    boolean skipFree;
-
-    @Option(names = "--reservations", description = "Read the CSV rows as reservations instead of allocations.")
-    boolean reservations;
-
-    @Option(
-            names = "--zone",
-            paramLabel = "ZONE",
-            description = "Time zone for times without an offset, such as Europe/Berlin, UTC or +01:00.")
+    @Spec
     @Nullable
-    ZoneId zone;
+    CommandSpec spec;
 
     @Option(
             names = "--conflicts",
@@ -93,71 +82,90 @@ public final class ImportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        ImportFile.Settings settings = reading.settings();
         try (NexusClient client = cluster.client()) {
             Importer importer = new Importer(client, applying.settings(), cluster.err());
-            ImportFile input = read(importer.existingPools());
-            return report(input, importer.run(input.pools().values(), input.reservations(), input.rows()));
+            ImportFile input = new ImportFile(settings, importer.existingPools(), poolGroups(client));
+            ImportReport report = new ImportReport(input, read(input));
+            PoolAdvice advice = new PoolAdvice(input, connectionArguments());
+            refuseIfInvalid(input, report, advice);
+            ImportResult result = importer.run(input.pools().values(), input.reservations(), input.rows());
+            printResult(input, report, advice, result);
+            return result.hasConflicts() ? ExitCode.REFUSED.code() : ExitCode.OK.code();
         }
     }
 
-    private ImportFile read(Map<String, PoolSpec> existing) throws IOException {
-        ImportFile input =
-                new ImportFile(new ImportFile.Settings(columns, pool, skipFree, reservations, zone), existing);
-        try (InputStream bytes = file.equals("-") ? System.in : Files.newInputStream(Path.of(file));
-                BufferedReader in = new BufferedReader(new InputStreamReader(
-                        bytes, StandardCharsets.UTF_8.newDecoder()))) { // Rejects malformed input.
-            input.read(in);
-        } catch (CharacterCodingException e) {
-            throw new CommandException(
-                    ExitCode.USAGE,
-                    "The file is not UTF-8, so nothing was imported. Convert it, for example with `iconv -f"
-                            + " WINDOWS-1252 -t UTF-8`.");
-        } catch (java.nio.file.NoSuchFileException e) {
+    private static Map<String, List<String>> poolGroups(NexusClient client) {
+        return Responses.await(client.catalogue().listGroups()).getGroupsList().stream()
+                .collect(Collectors.toMap(Group::getId, Group::getPoolsList));
+    }
+
+    /** Reads the file and returns the name of its encoding. */
+    private String read(ImportFile input) throws IOException {
+        try (SourceFile source = file.equals("-")
+                ? SourceFile.of(System.in, reading.encoding)
+                : SourceFile.open(Path.of(file), reading.encoding)) {
+            input.read(source, reading.format);
+            return source.encoding().name();
+        } catch (NoSuchFileException e) {
             throw new CommandException(ExitCode.USAGE, "The file " + file + " does not exist.");
         }
-        if (input.problemCount() > 0) {
-            input.problems().stream()
-                    .limit(MAX_PROBLEMS_SHOWN)
-                    .forEach(problem -> cluster.err().println(problem));
-            throw new CommandException(
-                    ExitCode.USAGE,
-                    "The file has " + Plurals.count(input.problemCount(), "invalid line")
-                            + ", so nothing was imported.");
-        }
-        return input;
     }
 
-    private int report(ImportFile input, ImportResult result) throws IOException {
-        Table table = new Table(
-                "", applying.apply ? "IMPORTED" : "NEW", "UNCHANGED", "CONFLICTING", "ENDED", "EXTENDED", "REPLACED");
-        addRow(table, "pools", result.pools());
-        addRow(table, "reservations", result.reservations());
-        addRow(table, "allocations", result.allocations());
-        cluster.show(table);
-        if (input.skipped() > 0) {
-            cluster.print("Skipped " + Plurals.count(input.skipped(), "row") + " without a subscriber.");
+    /** Returns the connection options that this command was given, for the commands that it prints. */
+    private List<String> connectionArguments() {
+        List<String> arguments = new ArrayList<>();
+        for (String name : CONNECTION_OPTIONS) {
+            OptionSpec option =
+                    Objects.requireNonNull(spec).commandLine().getParseResult().matchedOption(name);
+            if (option != null) {
+                arguments.add(name);
+                if (option.arity().max() > 0) {
+                    arguments.add(String.join(",", option.originalStringValues()));
+                }
+            }
         }
-        result.poolConflicts().forEach(cluster::print);
-        result.reservationConflicts().stream().limit(MAX_PROBLEMS_SHOWN).forEach(cluster::print);
+        return arguments;
+    }
+
+    private void refuseIfInvalid(ImportFile input, ImportReport report, PoolAdvice advice) {
+        if (input.problemCount() == 0 && input.uncovered().isEmpty()) {
+            return;
+        }
+        List<String> lines = new ArrayList<>(report.source());
+        input.problems().stream().limit(MAX_PROBLEMS_SHOWN).forEach(problem -> lines.add(problem.toString()));
+        if (input.problemCount() == 0) { // An invalid line may be the definition of the missing pool.
+            lines.addAll(advice.missingPools());
+        }
+        lines.forEach(line -> cluster.err().println(TerminalText.escape(line)));
+        throw new CommandException(
+                ExitCode.USAGE,
+                "The file has "
+                        + (input.problemCount() > 0
+                                ? Plurals.count(input.problemCount(), "invalid line")
+                                : Plurals.count(input.uncovered().size(), "row") + " without a pool")
+                        + ", so nothing was imported.");
+    }
+
+    private void printResult(ImportFile input, ImportReport report, PoolAdvice advice, ImportResult result)
+            throws IOException {
+        cluster.show(report.table(result, applying.apply));
+        report.source().forEach(this::print);
+        report.rows(result, applying.apply).forEach(this::print);
+        advice.withheldAddresses().forEach(this::print);
+        result.poolConflicts().forEach(this::print);
+        result.reservationConflicts().stream().limit(MAX_PROBLEMS_SHOWN).forEach(this::print);
         if (result.allocations().conflicting() > 0) {
             writeConflicts(input.rows());
         }
-        result.notes().forEach(cluster::print);
+        result.notes().forEach(this::print);
         if (!applying.apply) {
-            cluster.print("Nothing was changed. Add --apply to import the new rows.");
+            print("Nothing was changed. Add --apply to import the new rows.");
         }
-        return result.hasConflicts() ? ExitCode.REFUSED.code() : ExitCode.OK.code();
     }
 
-    private static void addRow(Table table, String kind, ImportResult.Counts counts) {
-        table.row(
-                kind,
-                counts.added(),
-                counts.unchanged(),
-                counts.conflicting(),
-                counts.ended(),
-                counts.extended(),
-                counts.replaced());
+    private void print(String line) {
+        cluster.print(TerminalText.escape(line));
     }
 
     private void writeConflicts(List<ImportRow> rows) throws IOException {
@@ -168,12 +176,12 @@ public final class ImportCommand implements Callable<Integer> {
                     .filter(row -> row.state() == State.CONFLICTING)
                     .forEach(row -> out.println(CsvLine.of(List.of(
                             Long.toString(row.line()),
-                            row.allocation().getPoolId(),
-                            row.allocation().getSubscriberId(),
+                            row.poolId(),
+                            row.subscriberId(),
                             row.address(),
                             row.reason(),
                             row.detail()))));
         });
-        cluster.print("The conflicting rows are in " + to);
+        print("The conflicting rows are in " + to);
     }
 }

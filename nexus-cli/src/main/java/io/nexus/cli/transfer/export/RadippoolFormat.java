@@ -6,7 +6,7 @@ import io.nexus.api.v1.Pool;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Plurals;
-import io.nexus.cli.transfer.RowParser;
+import io.nexus.cli.transfer.validation.KnownPool;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Family;
@@ -151,7 +151,7 @@ public final class RadippoolFormat implements LeaseFormat {
 
     @Override
     public void freeLines(Pool pool, Set<String> usedAddresses, Consumer<String> out) {
-        AddressPlan plan = RowParser.planOf(pool.getSpec());
+        AddressPlan plan = KnownPool.of(pool.getSpec()).plan();
         for (UnitRange range : plan.ownUnits()) {
             for (long unit = range.first(); unit <= range.last(); unit++) {
                 if (plan.isWithheld(unit)) {

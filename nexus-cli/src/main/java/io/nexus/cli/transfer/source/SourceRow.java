@@ -9,5 +9,9 @@ import java.util.Map;
  * and {@code ttl_seconds}. A missing key and an empty value mean the same. The reader has removed the format's quoting,
  * escapes and padding, so validation takes each value as it is. A reader that knows the instant of {@code expires_at}
  * writes it as RFC 3339, and any other reader passes on the file's text.
+ *
+ * <p>Only generic CSV and JSON rows may lack {@code subscriber_id}, which {@code --skip-free} then covers. Every other
+ * reader names a holder or reports the address as vacant. The cell {@code space} names the address space, and
+ * {@code network} the CIDR of the address's subnet, for the pools that a refused import proposes.
  */
 public record SourceRow(Position position, RowKind kind, Map<String, String> cells) {}

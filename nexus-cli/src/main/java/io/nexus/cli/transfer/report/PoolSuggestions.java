@@ -1,0 +1,243 @@
+package io.nexus.cli.transfer.report;
+
+import io.nexus.cli.transfer.validation.KnownPool;
+import io.nexus.cli.transfer.validation.PoolDirectory;
+import io.nexus.cli.transfer.validation.UncoveredAddress;
+import io.nexus.statemachine.model.AddressRange;
+import io.nexus.statemachine.model.Family;
+import io.nexus.statemachine.model.Prefix;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Proposes pools for the addresses that no pool contains.
+ *
+ * <p>It sorts the addresses of a space and divides them into runs of neighbours. A run becomes a CIDR pool: the subnet
+ * that the file states, or else the shortest cover of whole blocks, where a block has 256 allocations. If that CIDR
+ * would overlap another pool or run, the run becomes a range pool.
+ */
+final class PoolSuggestions {
+    private static final int BLOCK_BITS = 8;
+    private static final int UNIT_BITS_MAX = 32;
+    private static final int IPV4_NEIGHBOUR_BITS = 12;
+    private static final int IPV6_NEIGHBOUR_BITS = 16;
+    private static final int IPV6_ADDRESS_BLOCK_BITS = 16;
+    private static final String LEASE_SECONDS = "3600";
+
+    /** Pool names stop separating runs if they are so interleaved that each name would get more pools than this. */
+    private static final int POOLS_PER_NAME_MAX = 8;
+
+    private final PoolDirectory directory;
+    private final Set<String> usedIds = new HashSet<>();
+    private final Map<String, Integer> suffixes = new HashMap<>();
+    private final List<List<String>> commands = new ArrayList<>();
+    private int guessedLength;
+
+    /** Neighbouring addresses that can share a pool. */
+    private static final class Run {
+        final UncoveredAddress.Hints hints;
+        final Prefix first;
+        Prefix last;
+        boolean hasLeases;
+
+        Run(UncoveredAddress.Hints hints, Prefix unit) {
+            this.hints = hints;
+            this.first = unit;
+            this.last = unit;
+        }
+    }
+
+    PoolSuggestions(List<UncoveredAddress> uncovered, PoolDirectory directory) {
+        this.directory = directory;
+        Map<String, List<UncoveredAddress>> bySpace = new TreeMap<>();
+        for (UncoveredAddress address : uncovered) {
+            bySpace.computeIfAbsent(address.hints().space(), unused -> new ArrayList<>())
+                    .add(address);
+            if (isPrefixOfUnknownLength(address)) {
+                int needed =
+                        Long.SIZE - Long.numberOfTrailingZeros(address.first().hi());
+                guessedLength = Math.max(guessedLength, needed <= 56 ? 56 : needed <= 60 ? 60 : 64);
+            }
+        }
+        bySpace.forEach(this::suggest);
+    }
+
+    /** Returns the arguments of one {@code nexus pool create} for each pool. */
+    List<List<String>> commands() {
+        return commands;
+    }
+
+    /** Returns whether a prefix length is a guess, because the file does not state it. */
+    boolean hasGuessedLength() {
+        return guessedLength > 0;
+    }
+
+    private static boolean isPrefixOfUnknownLength(UncoveredAddress address) {
+        return address.first().family() == Family.IPV6
+                && address.hints().unitLength() == 0
+                && address.first().lo() == 0;
+    }
+
+    private void suggest(String space, List<UncoveredAddress> addresses) {
+        addresses.sort(Comparator.comparing(UncoveredAddress::first));
+        NavigableMap<Prefix, AddressRange> taken = new TreeMap<>();
+        directory.all().stream()
+                .filter(pool -> pool.space().equals(space))
+                .forEach(pool -> taken.put(pool.addresses().first(), pool.addresses()));
+        List<Run> runs = runs(addresses, taken, true);
+        long names = runs.stream().map(run -> run.hints.poolName()).distinct().count();
+        if (runs.size() > names * POOLS_PER_NAME_MAX) {
+            List<Run> merged = runs(addresses, taken, false);
+            runs = merged.size() * POOLS_PER_NAME_MAX < runs.size() ? merged : runs;
+        }
+        for (int i = 0; i < runs.size(); i++) {
+            commands.add(command(runs.get(i), i + 1 < runs.size() ? runs.get(i + 1).first : null, taken));
+        }
+    }
+
+    private List<Run> runs(List<UncoveredAddress> sorted, NavigableMap<Prefix, AddressRange> taken, boolean usesNames) {
+        List<Run> runs = new ArrayList<>();
+        Run run = null;
+        for (UncoveredAddress address : sorted) {
+            Prefix unit = unit(address);
+            if (run == null || !run.last.overlaps(unit)) {
+                if (run != null
+                        && (!usesNames
+                                || run.hints.poolName().equals(address.hints().poolName()))
+                        && Objects.equals(run.hints.network(), address.hints().network())
+                        && isNeighbour(run, unit)
+                        && isFree(new AddressRange(run.last.firstAddress(), unit.lastAddress()), taken)) {
+                    run.last = unit;
+                } else {
+                    run = new Run(address.hints(), unit);
+                    runs.add(run);
+                }
+            }
+            run.hasLeases |= address.isLease();
+        }
+        return runs;
+    }
+
+    private Prefix unit(UncoveredAddress address) {
+        int length = isPrefixOfUnknownLength(address)
+                ? guessedLength
+                : address.hints().unitLength();
+        return length == 0
+                ? address.first()
+                : widened(address.first(), address.first().length() - length);
+    }
+
+    private static boolean isNeighbour(Run run, Prefix unit) {
+        if (unit.family() != run.last.family()
+                || unit.length() != run.last.length()
+                || unit.length() - run.first.commonPrefix(unit).length() > UNIT_BITS_MAX) {
+            return false;
+        }
+        if (run.hints.network() != null || (unit.family() == Family.IPV6 && unit.isAddress())) {
+            return true;
+        }
+        if (unit.family() == Family.IPV6) {
+            return widened(run.last, IPV6_NEIGHBOUR_BITS).contains(unit);
+        }
+        return widened(run.last, IPV4_NEIGHBOUR_BITS).contains(unit)
+                || (unit.lo() >> BLOCK_BITS) - (run.last.lo() >> BLOCK_BITS) == 1;
+    }
+
+    private static Prefix widened(Prefix prefix, int bits) {
+        return Prefix.masked(prefix.family(), prefix.hi(), prefix.lo(), Math.max(0, prefix.length() - bits));
+    }
+
+    private static boolean isFree(AddressRange range, NavigableMap<Prefix, AddressRange> taken) {
+        Map.Entry<Prefix, AddressRange> before = taken.floorEntry(range.last());
+        return before == null || !before.getValue().overlaps(range);
+    }
+
+    /**
+     * Returns the command for a run, and marks the pool's addresses as taken.
+     *
+     * @param next the first address of the following run, or null
+     */
+    private List<String> command(Run run, @Nullable Prefix next, NavigableMap<Prefix, AddressRange> taken) {
+        boolean isIpv4 = run.first.family() == Family.IPV4;
+        int blockBits = !isIpv4 && run.first.isAddress() ? IPV6_ADDRESS_BLOCK_BITS : BLOCK_BITS;
+        AddressRange blocks = new AddressRange(
+                widened(run.first, blockBits).firstAddress(),
+                widened(run.last, blockBits).lastAddress());
+        Prefix network = run.hints.network();
+        if (network != null
+                && (network.length() > run.first.length() || run.first.length() - network.length() > UNIT_BITS_MAX)) {
+            network = null;
+        }
+        Prefix cidr = network != null ? network : blocks.coveringPrefix();
+        AddressRange owned = AddressRange.of(cidr);
+        boolean isMostlyUnused =
+                isIpv4 && network == null && size(owned) > Math.max(1L << IPV4_NEIGHBOUR_BITS, 2 * size(blocks));
+        List<String> words = new ArrayList<>(List.of("pool", "create", id(run)));
+        if (isMostlyUnused || !isFree(owned, taken) || (next != null && cidr.overlaps(next))) {
+            owned = new AddressRange(run.first.firstAddress(), run.last.lastAddress());
+            words.addAll(List.of("--range", owned.firstToLast()));
+            if (network != null) {
+                words.addAll(List.of("--cidr", network.toString()));
+            }
+        } else {
+            words.addAll(List.of("--cidr", cidr.toString()));
+            words.addAll(optionsForSpecialAddresses(run, cidr));
+        }
+        taken.put(owned.first(), owned);
+        if (!isIpv4) {
+            words.addAll(List.of("--prefix-length", Integer.toString(run.first.length())));
+        }
+        if (!run.hints.space().equals(KnownPool.DEFAULT_SPACE)) {
+            words.add("--space=" + run.hints.space());
+        }
+        if (run.hasLeases) {
+            words.addAll(List.of("--ttl", LEASE_SECONDS));
+        }
+        return words;
+    }
+
+    private static long size(AddressRange ipv4) {
+        return ipv4.last().lo() - ipv4.first().lo() + 1;
+    }
+
+    /** Returns the options that make a pool allocate the network, broadcast or gateway addresses that the run uses. */
+    private static List<String> optionsForSpecialAddresses(Run run, Prefix cidr) {
+        if (!run.first.isAddress()) {
+            return List.of();
+        }
+        boolean isIpv4 = cidr.family() == Family.IPV4;
+        if (run.first.equals(cidr.firstAddress()) || (isIpv4 && run.last.equals(cidr.lastAddress()))) {
+            return List.of("--all-addresses");
+        }
+        if (isIpv4 && run.first.lo() == cidr.lo() + 1) { // A range pool assumes no default gateway.
+            Prefix lastHost = new Prefix(Family.IPV4, 0, cidr.lastAddress().lo() - 1, Family.IPV4.bits());
+            return List.of("--range", new AddressRange(run.first, lastHost).firstToLast());
+        }
+        return List.of();
+    }
+
+    private String id(Run run) {
+        String name = run.hints.poolName();
+        String base = !name.isEmpty() && Character.isLetterOrDigit(name.charAt(0))
+                ? name
+                : "pool-"
+                        + widened(run.first, BLOCK_BITS)
+                                .address()
+                                .replaceAll("[.:]+", "-")
+                                .replaceAll("-$", "");
+        String id = base;
+        while (directory.has(id) || !usedIds.add(id)) {
+            id = base + "-" + (suffixes.merge(base, 1, Integer::sum) + 1);
+        }
+        return id;
+    }
+}

@@ -1,0 +1,209 @@
+package io.nexus.cli.transfer.validation;
+
+import io.nexus.api.common.TimeText;
+import io.nexus.api.v1.AllocType;
+import io.nexus.api.v1.PoolSpec;
+import io.nexus.cli.common.Plurals;
+import io.nexus.cli.transfer.ImportRow;
+import io.nexus.cli.transfer.ReservationPlan;
+import io.nexus.cli.transfer.reader.ImportFormat;
+import io.nexus.cli.transfer.source.Position;
+import io.nexus.cli.transfer.source.ReadOptions;
+import io.nexus.cli.transfer.source.SourceFile;
+import io.nexus.statemachine.model.Prefix;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The validated content of an import file. The whole file is validated and held in memory before anything is applied. */
+public final class ImportFile {
+    /** The reason for which {@code --skip-free} skips a row. */
+    public static final String NO_SUBSCRIBER = "without a subscriber";
+
+    private final Settings settings;
+    private final PoolDirectory directory;
+    private final ValidRows valid;
+    private final SourceSummary summary = new SourceSummary();
+
+    /**
+     * The options for reading a file.
+     *
+     * @param columns the file's column name for each Nexus field
+     * @param poolId the pool or pool group for rows that name none, or empty to find it by address
+     * @param skipsFree whether rows without a subscriber are skipped instead of rejected
+     * @param isReservations whether rows are reservations instead of allocations
+     * @param zone the zone for times without an offset, or null to reject them
+     * @param dateOrder the order of day and month, or null to reject dates that allow both
+     * @param space the address space in which to find pools by address, or empty for all
+     */
+    public record Settings(
+            Map<String, String> columns,
+            String poolId,
+            boolean skipsFree,
+            boolean isReservations,
+            @Nullable ZoneId zone,
+            TimeText.@Nullable DateOrder dateOrder,
+            String space) {
+        public Settings(
+                Map<String, String> columns,
+                String poolId,
+                boolean skipsFree,
+                boolean isReservations,
+                @Nullable ZoneId zone) {
+            this(columns, poolId, skipsFree, isReservations, zone, null, "");
+        }
+    }
+
+    /**
+     * A validation error in one row.
+     *
+     * @param column the file's name for the faulty column, or empty
+     * @param field the Nexus field that the column holds
+     */
+    public record Problem(Position position, String column, String field, String message) {
+        private static final int COLUMN_CHARS_MAX = 64;
+        private static final int MESSAGE_CHARS_MAX = 1_000;
+
+        public Problem {
+            column = SourceSummary.truncated(column, COLUMN_CHARS_MAX);
+            field = SourceSummary.truncated(field, COLUMN_CHARS_MAX);
+            message = SourceSummary.truncated(message, MESSAGE_CHARS_MAX);
+        }
+
+        public long line() {
+            return position.line();
+        }
+
+        @Override
+        public String toString() {
+            return position + (column.isEmpty() ? "" : ", " + column) + (field.equals(column) ? "" : " (" + field + ")")
+                    + ": " + message;
+        }
+    }
+
+    /**
+     * Prepares to read one file.
+     *
+     * @param existingPools the cluster's pools by id
+     * @param groups the pool ids of each of the cluster's pool groups
+     */
+    public ImportFile(Settings settings, Map<String, PoolSpec> existingPools, Map<String, List<String>> groups) {
+        this.settings = settings;
+        this.directory = new PoolDirectory(existingPools.values(), groups);
+        this.valid = new ValidRows(directory);
+    }
+
+    /**
+     * Reads the file. Call this only once.
+     *
+     * @param format the file's format, or null to detect it
+     */
+    public void read(SourceFile file, @Nullable ImportFormat format) throws IOException {
+        if (file.head().isEmpty()) {
+            return;
+        }
+        ImportFormat actual = format != null ? format : ImportFormat.detect(file.head());
+        boolean isGeneric = actual == ImportFormat.CSV || actual == ImportFormat.JSON;
+        RowValidator validator =
+                new RowValidator(settings, isGeneric, Instant.now().getEpochSecond(), directory, valid, summary);
+        actual.newReader().read(file, new ReadOptions(settings.columns, settings.isReservations), validator);
+        validator.finish();
+    }
+
+    /** Returns the pools that the file defines, by id. */
+    public Map<String, PoolSpec> pools() {
+        return valid.pools();
+    }
+
+    /** Returns the pools of the cluster and of the file. */
+    public PoolDirectory directory() {
+        return directory;
+    }
+
+    /** Returns the allocations that have not expired. */
+    public List<ImportRow> rows() {
+        return valid.allocations();
+    }
+
+    public ReservationPlan reservations() {
+        return new ReservationPlan(valid.reservations());
+    }
+
+    /** Returns at most a thousand validation errors, by line. */
+    public List<Problem> problems() {
+        return valid.problems().byPosition();
+    }
+
+    public long problemCount() {
+        return valid.problems().count();
+    }
+
+    /** Returns the addresses that are in use and have no pool. */
+    public List<UncoveredAddress> uncovered() {
+        return valid.uncovered();
+    }
+
+    public RowCounts counts() {
+        return valid.counts();
+    }
+
+    public SourceSummary summary() {
+        return summary;
+    }
+
+    /** Returns, by pool id, the addresses that the other system gives to nobody and that Nexus may allocate. */
+    public Map<String, SortedSet<Prefix>> allocatableWithheld() {
+        Map<String, SortedSet<Prefix>> byPool = new TreeMap<>();
+        for (Prefix address : valid.withheld()) {
+            KnownPool named = directory.namedContaining(settings.poolId, address);
+            for (KnownPool pool : named != null ? List.of(named) : directory.containing(address, settings.space)) {
+                Prefix unit = pool.unitContaining(address);
+                if (!pool.withholds(unit)) {
+                    byPool.computeIfAbsent(pool.id(), unused -> new TreeSet<>()).add(unit);
+                }
+            }
+        }
+        for (ImportRow row : byPool.isEmpty() ? List.<ImportRow>of() : rows()) {
+            byPool.computeIfPresent(
+                    row.poolId(), (id, units) -> units.remove(row.prefix()) && units.isEmpty() ? null : units);
+        }
+        return byPool;
+    }
+
+    /** Returns a sentence for each way in which leases get another end than the file may intend. */
+    public List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        if (valid.aboveLimit() > 0) {
+            warnings.add(
+                    "Leases of more than ten years, the maximum lease time, are imported as permanent allocations: "
+                            + Plurals.count(valid.aboveLimit(), "row") + ".");
+        }
+        if (!summary.ignoredColumns().isEmpty()
+                && !summary.hasColumnFor(LeaseEnd.EXPIRY)
+                && !summary.hasColumnFor(LeaseEnd.TTL)) {
+            Set<String> leasing = directory.all().stream()
+                    .filter(pool -> pool.spec().getDefaultTtlSeconds() > 0)
+                    .map(KnownPool::id)
+                    .collect(Collectors.toSet());
+            long count = rows().stream()
+                    .filter(row -> row.type() != AllocType.ALLOC_TYPE_PERMANENT && row.expiresAt() == 0)
+                    .filter(row -> leasing.contains(row.poolId()))
+                    .count();
+            if (count > 0) {
+                warnings.add("No column gives the end of a lease, so the pool's default lease time applies to "
+                        + Plurals.count(count, "row")
+                        + ". If an ignored column has the end, name it with --map expires_at=COLUMN.");
+            }
+        }
+        return warnings;
+    }
+}

@@ -1,0 +1,31 @@
+package io.nexus.cli.transfer.validation;
+
+import io.nexus.statemachine.model.Parsed;
+import org.jspecify.annotations.Nullable;
+
+/** Reports an invalid cell. It carries no stack trace. */
+final class InvalidCellException extends RuntimeException {
+    private final String field;
+
+    InvalidCellException(String field, String message) {
+        super(message, null, false, false);
+        this.field = field;
+    }
+
+    String field() {
+        return field;
+    }
+
+    /** Throws unless the problem is null. */
+    static void reject(String field, @Nullable String problem) {
+        if (problem != null) {
+            throw new InvalidCellException(field, problem);
+        }
+    }
+
+    /** Returns the parsed value, or throws its problem. */
+    static <T> T require(String field, Parsed<T> parsed) {
+        reject(field, parsed.problem());
+        return parsed.get();
+    }
+}

@@ -1,0 +1,68 @@
+package io.nexus.cli.transfer.validation;
+
+import static io.nexus.cli.transfer.validation.RowParser.cell;
+
+import io.nexus.cli.transfer.source.SourceRow;
+import io.nexus.statemachine.model.AddressText;
+import io.nexus.statemachine.model.Parsed;
+import io.nexus.statemachine.model.Prefix;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Chooses the pool of a row: the one that the row names, the one that {@code --pool} names, or the one with its address. */
+final class PoolResolver {
+    private final PoolDirectory pools;
+    private final ImportFile.Settings settings;
+    private final Map<UncoveredAddress.Hints, UncoveredAddress.Hints> sharedHints = new HashMap<>();
+
+    PoolResolver(PoolDirectory pools, ImportFile.Settings settings) {
+        this.pools = pools;
+        this.settings = settings;
+    }
+
+    /**
+     * Returns the pool, or null if nothing names one and none contains the address.
+     *
+     * @param hasForeignNames whether the row's pool name counts only if that pool contains the address
+     */
+    @Nullable
+    KnownPool resolve(SourceRow row, Prefix address, boolean hasForeignNames) {
+        String name = cell(row, "pool_id");
+        if (!name.isEmpty() && !hasForeignNames) {
+            return pools.named(name, address);
+        }
+        String space = space(row);
+        KnownPool named = name.isEmpty() ? null : pools.namedContaining(name, address);
+        if (named != null && (space.isEmpty() || space.equals(named.space()))) {
+            return named;
+        }
+        return settings.poolId().isEmpty()
+                ? pools.onlyContaining(address, space)
+                : pools.named(settings.poolId(), address);
+    }
+
+    /** Returns the row's address space, unless that has no pools and {@code --space} names another. Empty means any. */
+    private String space(SourceRow row) {
+        String own = ForeignNames.toId(cell(row, "space"));
+        return pools.hasSpace(own) || settings.space().isEmpty() ? own : settings.space();
+    }
+
+    /** Describes a row for which {@link #resolve} has found no pool. */
+    UncoveredAddress uncovered(SourceRow row, StatedAddress address, boolean isLease) {
+        String space = space(row);
+        Prefix network = address.network();
+        String networkText = cell(row, "network");
+        if (!networkText.isEmpty()) {
+            Parsed<Prefix> parsed = AddressText.parsePrefix(networkText);
+            network = parsed.isOk() && parsed.get().contains(address.first()) ? parsed.get() : network;
+        }
+        var hints = new UncoveredAddress.Hints(
+                space.isEmpty() ? KnownPool.DEFAULT_SPACE : space,
+                ForeignNames.toId(cell(row, "pool_id")),
+                address.length(),
+                network);
+        return new UncoveredAddress(
+                row.position(), address.first(), sharedHints.computeIfAbsent(hints, same -> same), isLease);
+    }
+}

@@ -1,0 +1,186 @@
+package io.nexus.cli.transfer.validation;
+
+import static io.nexus.cli.transfer.validation.RowParser.SUBSCRIBER;
+import static io.nexus.cli.transfer.validation.RowParser.cell;
+
+import io.nexus.cli.transfer.ImportRow;
+import io.nexus.cli.transfer.source.Position;
+import io.nexus.cli.transfer.source.RowKind;
+import io.nexus.cli.transfer.source.RowSink;
+import io.nexus.cli.transfer.source.SourceLayout;
+import io.nexus.cli.transfer.source.SourceLayout.Trait;
+import io.nexus.cli.transfer.source.SourceRow;
+import io.nexus.cli.transfer.source.Vacancy;
+import io.nexus.cli.transfer.validation.ImportFile.Problem;
+import io.nexus.cli.transfer.validation.RowCounts.Omission;
+import io.nexus.statemachine.model.Prefix;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Validates each row as a reader delivers it, and passes the rows that count to a {@link ValidRows}. It retains no
+ * cells. The rows of a journal wait until {@link #finish}, because a later row may replace them.
+ */
+final class RowValidator implements RowSink {
+    private static final Outcome ENDED = new Outcome.Omitted(Omission.ENDED);
+    private static final Outcome FREE = new Outcome.Omitted(Omission.FREE);
+    private static final Outcome WITHHELD = new Outcome.Omitted(Omission.WITHHELD);
+
+    private final ImportFile.Settings settings;
+    private final boolean isGeneric;
+    private final long nowSeconds;
+    private final PoolResolver resolver;
+    private final ValidRows valid;
+    private final SourceSummary summary;
+    private Map<Prefix, Outcome> journal = new LinkedHashMap<>();
+    private SourceLayout layout = new SourceLayout("", Map.of(), List.of(), Set.of());
+    private int pendingProblems;
+
+    /**
+     * Creates a validator for one file.
+     *
+     * @param isGeneric whether the file is plain CSV or JSON, whose reader decides which rows are reservations
+     */
+    RowValidator(
+            ImportFile.Settings settings,
+            boolean isGeneric,
+            long nowSeconds,
+            PoolDirectory pools,
+            ValidRows valid,
+            SourceSummary summary) {
+        this.settings = settings;
+        this.isGeneric = isGeneric;
+        this.nowSeconds = nowSeconds;
+        this.resolver = new PoolResolver(pools, settings);
+        this.valid = valid;
+        this.summary = summary;
+    }
+
+    @Override
+    public void layout(SourceLayout next) {
+        layout = next;
+        summary.add(next);
+        if (has(Trait.SEVERAL_PER_SUBSCRIBER)) {
+            valid.allowSeveralPerSubscriber();
+        }
+    }
+
+    @Override
+    public void row(SourceRow row) {
+        valid.counts().countRead();
+        try {
+            if (row.kind() == RowKind.POOL) {
+                valid.addPool(PoolParser.parse(row.cells()));
+            } else if (settings.skipsFree() && hasNoHolder(row)) {
+                skipFree(row);
+            } else {
+                StatedAddress address = StatedAddress.parse(cell(row, "ip"), cell(row, "prefix_length"));
+                boolean isLease = row.kind() == RowKind.ALLOCATION || settings.isReservations();
+                accept(address.first(), outcome(row, address), isLease && has(Trait.JOURNAL));
+            }
+        } catch (InvalidCellException invalid) {
+            valid.problems().add(problem(row.position(), invalid));
+        }
+    }
+
+    private boolean hasNoHolder(SourceRow row) {
+        return cell(row, SUBSCRIBER).isEmpty()
+                && (row.kind() == RowKind.ALLOCATION
+                        || (cell(row, "mac").isEmpty() && cell(row, "duid").isEmpty()));
+    }
+
+    private void skipFree(SourceRow row) {
+        if (has(Trait.JOURNAL)) {
+            accept(StatedAddress.parse(cell(row, "ip"), "").first(), FREE, true);
+        } else {
+            valid.counts().countSkipped(ImportFile.NO_SUBSCRIBER);
+        }
+    }
+
+    private Outcome outcome(SourceRow row, StatedAddress address) {
+        try {
+            boolean isReservation = row.kind() == RowKind.RESERVATION || (settings.isReservations() && !isGeneric);
+            LeaseEnd end = LeaseEnd.parse(isReservation && isGeneric ? Map.of() : row.cells(), settings, nowSeconds);
+            if (end.isPast(nowSeconds)) {
+                return ENDED;
+            }
+            KnownPool pool = resolver.resolve(row, address.first(), has(Trait.FOREIGN_POOL_NAMES));
+            if (pool == null) {
+                return new Outcome.Uncovered(resolver.uncovered(row, address, end.isTimed()));
+            }
+            Prefix unit = pool.unit(address);
+            if (isReservation) {
+                return new Outcome.Reserved(RowParser.reservation(row, pool, unit, !isGeneric));
+            }
+            ImportRow allocation = RowParser.allocation(row, pool, unit, end);
+            if (pool.withholds(unit)) { // A holder from before the exclusion may still have it.
+                allocation.markConflict(
+                        "NOT_ALLOCATABLE", "the address is a network, broadcast, default gateway or excluded address");
+            }
+            return new Outcome.Allocated(allocation, end.isAboveLimit());
+        } catch (InvalidCellException invalid) {
+            return new Outcome.Invalid(problem(row.position(), invalid));
+        }
+    }
+
+    @Override
+    public void vacant(Position position, String address, Vacancy vacancy) {
+        valid.counts().countRead();
+        try {
+            accept(
+                    StatedAddress.parse(address, "").first(),
+                    vacancy == Vacancy.FREE ? FREE : WITHHELD,
+                    has(Trait.JOURNAL));
+        } catch (InvalidCellException invalid) {
+            valid.problems().add(problem(position, invalid));
+        }
+    }
+
+    private void accept(Prefix address, Outcome outcome, boolean isJournal) {
+        boolean isInvalid = outcome instanceof Outcome.Invalid;
+        if (!isJournal || (isInvalid && pendingProblems == Problems.KEPT_MAX)) {
+            valid.add(address, outcome);
+            return;
+        }
+        Outcome earlier = journal.put(address, outcome);
+        pendingProblems += (isInvalid ? 1 : 0) - (earlier instanceof Outcome.Invalid ? 1 : 0);
+        if (earlier != null) {
+            valid.counts().count(Omission.SUPERSEDED);
+        }
+    }
+
+    @Override
+    public void skipped(Position position, String reason) {
+        valid.counts().countRead();
+        valid.counts().countSkipped(reason);
+    }
+
+    @Override
+    public void invalid(Position position, String column, String message) {
+        valid.counts().countRead();
+        valid.problems().add(new Problem(position, column, column, message));
+    }
+
+    @Override
+    public void note(String sentence) {
+        summary.note(sentence);
+    }
+
+    /** Passes on the last row of each address of a journal. Call this after the last row. */
+    void finish() {
+        journal.forEach(valid::add);
+        journal = Map.of();
+        valid.checkDuplicates(this::problem, nowSeconds);
+    }
+
+    private boolean has(Trait trait) {
+        return layout.traits().contains(trait);
+    }
+
+    private Problem problem(Position position, InvalidCellException invalid) {
+        String column = layout.usedColumns().getOrDefault(invalid.field(), invalid.field());
+        return new Problem(position, column, invalid.field(), String.valueOf(invalid.getMessage()));
+    }
+}
