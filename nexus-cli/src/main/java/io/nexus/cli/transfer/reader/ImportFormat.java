@@ -3,6 +3,7 @@ package io.nexus.cli.transfer.reader;
 import io.nexus.cli.transfer.reader.dhcp.DhcpdReader;
 import io.nexus.cli.transfer.reader.dhcp.KeaReader;
 import io.nexus.cli.transfer.reader.dhcp.RouterOsReader;
+import io.nexus.cli.transfer.reader.freeradius.FreeRadiusReader;
 import io.nexus.cli.transfer.source.InvalidFileException;
 import io.nexus.cli.transfer.source.SourceReader;
 import java.util.function.Supplier;
@@ -13,7 +14,7 @@ public enum ImportFormat {
     DHCPD(DhcpdReader::new),
     ROUTEROS(RouterOsReader::new),
 
-    // freeradius
+    FREERADIUS(FreeRadiusReader::new),
 
     NETBOX(NetBoxReader::new),
     JSON(JsonReader::new),

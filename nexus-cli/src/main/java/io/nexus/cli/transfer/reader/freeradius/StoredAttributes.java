@@ -1,0 +1,72 @@
+package io.nexus.cli.transfer.reader.freeradius;
+
+import io.nexus.api.transport.radius.packet.RadiusPacket;
+import io.nexus.statemachine.model.Ids;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** Converts attributes as rlm_sql stored them into the values that Nexus derives from a login with those attributes. */
+final class StoredAttributes {
+    /** The punctuation in rlm_sql's default {@code safe_characters}. */
+    private static final String SAFE_PUNCTUATION = "@.-_: /";
+
+    private static final Pattern ESCAPE = Pattern.compile("=[0-9A-F]{2}");
+    /** A DHCP hardware address, or a client identifier that consists of hardware type 1 and such an address. */
+    private static final Pattern HEX_MAC = Pattern.compile("0x(?:01)?\\p{XDigit}{12}");
+
+    private static final int MAC_DIGITS = 12;
+
+    private StoredAttributes() {}
+
+    static String subscriber(String stored) {
+        return Ids.withLowerCaseRealm(Ids.subscriber(text(stored)));
+    }
+
+    /** Returns the MAC address in a Calling-Station-Id or a DHCP identifier, or empty if there is none. */
+    static String mac(String stored) {
+        if (stored.length() < MAC_DIGITS) {
+            return "";
+        }
+        String caller = HEX_MAC.matcher(stored).matches()
+                ? HexFormat.ofDelimiter(":")
+                        .formatHex(HexFormat.of().parseHex(stored, stored.length() - MAC_DIGITS, stored.length()))
+                : text(stored);
+        return packet("Calling-Station-Id", caller).mac();
+    }
+
+    /**
+     * Undoes the {@code =XX} escapes. Text that rlm_sql cannot have written stays, and so does text with control
+     * characters, which no identifier may contain.
+     */
+    static String text(String stored) {
+        if (stored.indexOf('=') < 0) {
+            return stored;
+        }
+        String escaped = new String(stored.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+        StringBuilder octets = new StringBuilder();
+        int i = 0;
+        while (i < escaped.length()) {
+            boolean isEscape =
+                    ESCAPE.matcher(escaped).region(i, escaped.length()).lookingAt();
+            int octet = isEscape ? HexFormat.fromHexDigits(escaped, i + 1, i + 3) : escaped.charAt(i);
+            if (octet <= Byte.MAX_VALUE && isSafe(octet) == isEscape) {
+                return stored;
+            }
+            octets.append((char) octet);
+            i += isEscape ? 3 : 1;
+        }
+        String text = packet("User-Name", octets.toString()).subscriber();
+        return text.chars().anyMatch(Character::isISOControl) ? stored : text;
+    }
+
+    private static boolean isSafe(int octet) {
+        return Character.isLetterOrDigit(octet) || SAFE_PUNCTUATION.indexOf(octet) >= 0;
+    }
+
+    private static RadiusPacket packet(String attribute, String value) {
+        return new RadiusPacket(Map.of(attribute, List.of(value)), "", "", 0);
+    }
+}

@@ -1,0 +1,24 @@
+package io.nexus.cli.transfer.sql;
+
+import io.nexus.cli.transfer.source.Position;
+import java.util.List;
+
+/** Selects tables and receives their rows. */
+public interface TableHandler {
+    /** The text of a cell that holds SQL's NULL. Client output does not distinguish the two. */
+    String NULL = "NULL";
+
+    /**
+     * Returns whether to read a table.
+     *
+     * @param table the name without its schema, or empty if the file does not name the table
+     * @param columns empty if the file does not name them
+     */
+    boolean accepts(String table, List<String> columns);
+
+    /** Announces the columns of the following rows. */
+    void header(Position position, String table, List<String> columns);
+
+    /** Receives a row, whose number of cells may differ from the header's. */
+    void row(Position position, List<String> cells);
+}
