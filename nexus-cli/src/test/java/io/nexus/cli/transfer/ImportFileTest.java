@@ -246,7 +246,7 @@ class ImportFileTest {
                 + "h,10.0.0.15,v4,,,,\n"
                 + "i,10.0.0.5,v4,,weekly,,\n"
                 + "j,10.0.0.6,v4,,session,tomorrow,\n"
-                + "k,10.0.0.7\n"
+                + "k,10.0.0.7,v4,,,,,surplus\n"
                 + "l,10.0.0.8,v4,,,,0x3\n"
                 + "m,10.0.0.9,v4,,,,\n"
                 + "n,10.0.0.9,v4,,,,\n"
@@ -285,13 +285,15 @@ class ImportFileTest {
     @Test
     void json_thatIsNone_isNamed() throws IOException {
         ImportFile file = read(
-                "{\"pool\":{\"id\":\"p\",\"cidr\":\"10.9.0.0/99\"}}\n{\"allocation\":\n{\"ip\":\"10.0.0.3\",\"pool_id\":\"v4\"}\n"
+                "{\"pool\":{\"id\":\"p\",\"cidr\":\"10.9.0.0/99\"}}\n\n{\"ip\":\"10.0.0.3\",\"pool_id\":\"v4\"}\n"
                         + "{\"allocation\":7}\n",
                 Map.of("v4", V4));
 
         assertThat(file.problems())
                 .extracting(problem -> problem.line() + " " + problem.column())
-                .containsExactly("1 cidr", "2 ", "4 ");
+                .containsExactly("1 cidr", "4 ");
+        assertThatThrownBy(() -> read("\n{\"allocation\":\n{\"ip\":\"10.0.0.3\"}\n{\"allocation\":7}\n", Map.of()))
+                .hasMessageContainingAll("line 2", "not valid JSON");
         assertThat(withoutHolder(file)).isEqualTo(1);
     }
 

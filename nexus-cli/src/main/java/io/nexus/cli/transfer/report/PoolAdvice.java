@@ -10,7 +10,7 @@ import io.nexus.statemachine.model.Prefix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 
 /** Writes the commands that fit the cluster's pools to a file. The caller escapes the lines for the terminal. */
 public final class PoolAdvice {
@@ -59,14 +59,14 @@ public final class PoolAdvice {
 
     /** Returns the lines that say how to exclude the addresses that the other system withholds, or none. */
     public List<String> withheldAddresses() {
-        Map<String, SortedSet<Prefix>> byPool = file.allocatableWithheld();
+        Map<String, NavigableSet<Prefix>> byPool = file.allocatableWithheld();
         if (byPool.isEmpty()) {
             return List.of();
         }
         List<List<String>> commands = new ArrayList<>();
         List<String> overfull = new ArrayList<>();
         for (KnownPool pool : file.directory().all()) {
-            SortedSet<Prefix> units = byPool.get(pool.id());
+            NavigableSet<Prefix> units = byPool.get(pool.id());
             if (units != null) {
                 List<String> exclusions = new ArrayList<>(pool.spec().getExclusionsList());
                 merged(units).forEach(range -> exclusions.add(range.toString()));
@@ -78,7 +78,7 @@ public final class PoolAdvice {
                 }
             }
         }
-        long count = byPool.values().stream().mapToLong(SortedSet::size).sum();
+        long count = byPool.values().stream().mapToLong(NavigableSet::size).sum();
         List<String> lines = new ArrayList<>();
         lines.add("Warning: Nexus may allocate " + Plurals.count(count, "address", "addresses")
                 + " that the file marks as declined, abandoned or disabled."
@@ -88,7 +88,7 @@ public final class PoolAdvice {
         return lines;
     }
 
-    private static List<AddressRange> merged(SortedSet<Prefix> units) {
+    private static List<AddressRange> merged(NavigableSet<Prefix> units) {
         List<AddressRange> ranges = new ArrayList<>();
         for (Prefix unit : units) {
             AddressRange next = AddressRange.of(unit);

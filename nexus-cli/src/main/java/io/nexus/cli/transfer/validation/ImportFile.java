@@ -17,8 +17,9 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -161,8 +162,8 @@ public final class ImportFile {
     }
 
     /** Returns, by pool id, the addresses that the other system gives to nobody and that Nexus may allocate. */
-    public Map<String, SortedSet<Prefix>> allocatableWithheld() {
-        Map<String, SortedSet<Prefix>> byPool = new TreeMap<>();
+    public Map<String, NavigableSet<Prefix>> allocatableWithheld() {
+        Map<String, NavigableSet<Prefix>> byPool = new TreeMap<>();
         for (Prefix address : valid.withheld()) {
             KnownPool named = directory.namedContaining(settings.poolId, address);
             for (KnownPool pool : named != null ? List.of(named) : directory.containing(address, settings.space)) {
@@ -187,23 +188,24 @@ public final class ImportFile {
                     "Leases of more than ten years, the maximum lease time, are imported as permanent allocations: "
                             + Plurals.count(valid.aboveLimit(), "row") + ".");
         }
-        if (!summary.ignoredColumns().isEmpty()
-                && !summary.hasColumnFor(LeaseEnd.EXPIRY)
-                && !summary.hasColumnFor(LeaseEnd.TTL)) {
-            Set<String> leasing = directory.all().stream()
-                    .filter(pool -> pool.spec().getDefaultTtlSeconds() > 0)
-                    .map(KnownPool::id)
-                    .collect(Collectors.toSet());
-            long count = rows().stream()
-                    .filter(row -> row.type() != AllocType.ALLOC_TYPE_PERMANENT && row.expiresAt() == 0)
-                    .filter(row -> leasing.contains(row.poolId()))
-                    .count();
-            if (count > 0) {
-                warnings.add("No column gives the end of a lease, so the pool's default lease time applies to "
-                        + Plurals.count(count, "row")
-                        + ". If an ignored column has the end, name it with --map expires_at=COLUMN.");
-            }
+        boolean hasEndColumn = summary.hasColumnFor(LeaseEnd.EXPIRY) || summary.hasColumnFor(LeaseEnd.TTL);
+        long withoutEnd = hasEndColumn || !summary.ignoredColumns().isEmpty() ? countLeasesWithoutEnd() : 0;
+        if (withoutEnd > 0) {
+            warnings.add("The pool's default lease time applies to " + Plurals.count(withoutEnd, "row")
+                    + " without an end."
+                    + (hasEndColumn ? "" : " If an ignored column has the end, name it with --map expires_at=COLUMN."));
         }
         return warnings;
+    }
+
+    private long countLeasesWithoutEnd() {
+        Set<String> leasing = directory.all().stream()
+                .filter(pool -> pool.spec().getDefaultTtlSeconds() > 0)
+                .map(KnownPool::id)
+                .collect(Collectors.toSet());
+        return rows().stream()
+                .filter(row -> row.type() != AllocType.ALLOC_TYPE_PERMANENT && Objects.equals(row.ttl(0), 0L))
+                .filter(row -> leasing.contains(row.poolId()))
+                .count();
     }
 }

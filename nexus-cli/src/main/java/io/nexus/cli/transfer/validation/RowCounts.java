@@ -1,6 +1,7 @@
 package io.nexus.cli.transfer.validation;
 
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -9,7 +10,7 @@ public final class RowCounts {
     private static final int REASONS_MAX = 100;
     private static final int REASON_CHARS_MAX = 200;
 
-    private final long[] counts = new long[Omission.values().length];
+    private final Map<Omission, Long> counts = new EnumMap<>(Omission.class);
     private final Map<String, Long> skipped = new LinkedHashMap<>();
     private long read;
 
@@ -32,7 +33,7 @@ public final class RowCounts {
     }
 
     void count(Omission omission) {
-        counts[omission.ordinal()]++;
+        counts.merge(omission, 1L, Long::sum);
     }
 
     void countSkipped(String reason) {
@@ -45,7 +46,7 @@ public final class RowCounts {
     }
 
     public long of(Omission omission) {
-        return counts[omission.ordinal()];
+        return counts.getOrDefault(omission, 0L);
     }
 
     /** Returns the number of rows that describe no lease, by reason. */
