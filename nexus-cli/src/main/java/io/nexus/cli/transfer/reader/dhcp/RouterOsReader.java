@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 public final class RouterOsReader implements SourceReader {
     private static final Pattern BANNER = Pattern.compile("#.* by RouterOS [0-9]");
     private static final Pattern MENU =
-            Pattern.compile("/(?:ip|ipv6|ppp|interface|system|caps-man|queue|routing)(?:[ /][a-z].*)?");
+            Pattern.compile("/(?:(?:ip|ipv6|ppp|interface|system)/[a-z].*|[a-z][a-z0-9-]*(?: [a-z].*)?)");
     private static final Pattern PROMPT = Pattern.compile("\\[[^\\]@]+@[^\\]]+] [^>]*>");
 
     @Override
