@@ -7,6 +7,7 @@ import io.nexus.cli.common.Plurals;
 import io.nexus.cli.transfer.ImportRow;
 import io.nexus.cli.transfer.ReservationPlan;
 import io.nexus.cli.transfer.reader.ImportFormat;
+import io.nexus.cli.transfer.reader.dhcp.KeaReader;
 import io.nexus.cli.transfer.source.Position;
 import io.nexus.cli.transfer.source.ReadOptions;
 import io.nexus.cli.transfer.source.SourceFile;
@@ -109,10 +110,11 @@ public final class ImportFile {
      * @param format the file's format, or null to detect it
      */
     public void read(SourceFile file, @Nullable ImportFormat format) throws IOException {
-        if (file.head().isEmpty()) {
+        boolean isEmpty = file.head().isEmpty();
+        if (isEmpty && !new KeaReader().recognizesRotatedFiles(file)) {
             return;
         }
-        ImportFormat actual = format != null ? format : ImportFormat.detect(file.head());
+        ImportFormat actual = format != null ? format : isEmpty ? ImportFormat.KEA : ImportFormat.detect(file.head());
         boolean isGeneric = actual == ImportFormat.CSV || actual == ImportFormat.JSON;
         RowValidator validator =
                 new RowValidator(settings, isGeneric, Instant.now().getEpochSecond(), directory, valid, summary);

@@ -28,6 +28,19 @@ public final class KeaReader implements SourceReader {
         return head.lines().limit(KeaJournal.HEADER_LINE_MAX).anyMatch(line -> KeaHeader.parse(line) != null);
     }
 
+    /** Returns whether the file has rotated Kea files next to it, which hold leases even if the file itself is empty. */
+    public boolean recognizesRotatedFiles(SourceFile file) throws IOException {
+        Path path = file.path();
+        for (String suffix : List.of(COMPLETED, PREVIOUS, INPUT)) {
+            try (SourceFile rotated = path == null ? null : openRotated(path, suffix)) {
+                if (rotated != null && recognizes(rotated.head())) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
     @Override
     public void read(SourceFile file, ReadOptions options, RowSink sink) throws IOException {
         KeaJournal journal = new KeaJournal(options, sink);

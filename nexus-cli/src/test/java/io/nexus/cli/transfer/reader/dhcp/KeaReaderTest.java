@@ -216,6 +216,17 @@ class KeaReaderTest {
     }
 
     @Test
+    void emptyFile_isRecognisedByItsRotatedFiles() throws IOException {
+        try (SourceFile file = SourceFile.open(Files.writeString(directory.resolve("leases.csv"), ""))) {
+            Files.writeString(directory.resolve("leases.csv.1"), "ip,subscriber_id\n");
+            assertThat(new KeaReader().recognizesRotatedFiles(file)).isFalse();
+
+            Files.writeString(directory.resolve("leases.csv.2"), V4 + row(2));
+            assertThat(new KeaReader().recognizesRotatedFiles(file)).isTrue();
+        }
+    }
+
+    @Test
     void otherTables_areNotClaimed() {
         assertThat(new KeaReader().recognizes("address,hwaddr,expire\n")).isFalse();
         assertThat(new KeaReader().recognizes("pool_id,subscriber_id,ip,duid,expires_at\n"))
