@@ -33,8 +33,15 @@ public final class NexusCommand {
     private static final char REPLACEMENT_CHARACTER = 0xfffd;
 
     public static void main(String[] args) {
-        CommandLine commandLine = commandLine().setOut(utf8(FileDescriptor.out)).setErr(utf8(FileDescriptor.err));
-        System.exit(commandLine.execute(args));
+        PrintWriter err = utf8(FileDescriptor.err);
+        try {
+            System.exit(
+                    commandLine().setOut(utf8(FileDescriptor.out)).setErr(err).execute(args));
+        } catch (OutOfMemoryError e) {
+            err.println("error: The command ran out of memory. Give it a larger heap, for example with"
+                    + " NEXUS_CLI_JAVA_OPTS=-Xmx4g.");
+            System.exit(ExitCode.FAILED.code());
+        }
     }
 
     /** Identifiers, JSON and CSV are UTF-8. The charset of the locale could turn different names into the same text. */

@@ -1,89 +1,299 @@
 package io.nexus.cli.transfer;
 
-import io.nexus.api.client.NexusClient;
+import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.Allocation;
-import io.nexus.api.v1.ListAllocationsRequest;
 import io.nexus.cli.transfer.ImportRow.State;
+import io.nexus.cli.transfer.TargetPool.Refusal;
 import io.nexus.statemachine.model.AddressText;
-import io.nexus.statemachine.model.Parsed;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Claimant;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.Prefix;
-import java.util.EnumMap;
+import io.nexus.statemachine.model.Reason;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.LongConsumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/** Compares the allocations in a file with the cluster. It streams each named pool once and retains none of it. */
-public final class ImportPlan {
-    private final List<ImportRow> rows;
-    private final Map<ImportRow.Unit, ImportRow> byUnit = new HashMap<>();
-    private final Map<ImportRow.Holder, ImportRow> byHolder = new HashMap<>();
-    private long allocationsRead;
+/**
+ * Predicts the outcome of the rows of one pool by the allocator's rules. The caller passes each allocation of the pool to
+ * {@link #compare}, and then calls {@link #decide} and {@link #applySubscriberLimit}. The plan retains only allocations
+ * that are in the way of a row. A row that it finds conflicting is never sent to the cluster.
+ */
+final class ImportPlan {
+    /**
+     * An allocation that is in the way of a row.
+     *
+     * @param isReplaceable whether it is a lease that no session has used since its import
+     */
+    record Blocker(String subscriber, String duid, int iaid, Prefix prefix, long generation, boolean isReplaceable) {}
 
-    public ImportPlan(List<ImportRow> rows) {
-        this.rows = rows;
-        rows.stream().filter(row -> row.state() != State.ENDED).forEach(row -> {
-            byUnit.put(row.unit(), row);
-            byHolder.put(row.holder(), row);
-        });
+    /** The part of a holder's identity that tells the allocations of one subscriber apart. */
+    private record Client(String duid, int iaid) {}
+
+    private final TargetPool pool;
+    private final long nowSeconds;
+    private final Predicate<Allocation> isUntouched;
+    private final List<ImportRow> rows = new ArrayList<>();
+    private final Map<Prefix, ImportRow> byAddress = new HashMap<>();
+    private final Map<String, List<ImportRow>> bySubscriber = new HashMap<>();
+    private final Map<ImportRow, Blocker> addressHolders = new HashMap<>();
+    private final Map<ImportRow, Blocker> formerAddresses = new HashMap<>();
+    /** Only for subscribers with rows that allow any IAID. */
+    private final Map<String, Set<Client>> clientsInUse = new HashMap<>();
+    /** Only in a pool with a subscriber limit. */
+    private final Map<String, Integer> allocationCounts = new HashMap<>();
+
+    private long replaceableCount;
+
+    /**
+     * Indexes the rows, and marks those that have ended.
+     *
+     * @param isUntouched whether an allocation is as an import left it
+     */
+    ImportPlan(List<ImportRow> poolRows, TargetPool pool, long nowSeconds, Predicate<Allocation> isUntouched) {
+        this.pool = pool;
+        this.nowSeconds = nowSeconds;
+        this.isUntouched = isUntouched;
+        for (ImportRow row : poolRows) {
+            if (row.state() == State.ENDED || row.ttl(nowSeconds) == null) {
+                row.setState(State.ENDED);
+                continue;
+            }
+            row.setState(State.NEW);
+            rows.add(row);
+            byAddress.put(row.prefix(), row);
+            bySubscriber
+                    .computeIfAbsent(row.subscriberId(), id -> new ArrayList<>(1))
+                    .add(row);
+            if (row.allowsAnyIaid()) {
+                clientsInUse.computeIfAbsent(row.subscriberId(), id -> new HashSet<>());
+            }
+        }
     }
 
-    /** Returns the ids of the pools that the rows name. */
-    public Set<String> pools() {
-        Set<String> pools = new TreeSet<>();
-        rows.forEach(row -> pools.add(row.poolId()));
-        return pools;
+    static Prefix prefixOf(Allocation held) {
+        return AddressText.parsePrefix(held.getIp() + "/" + held.getPrefixLength())
+                .get();
+    }
+
+    static boolean hasAttachment(Allocation held) {
+        return !held.getGatewayId().isEmpty() || !held.getCircuitId().isEmpty();
+    }
+
+    /** Compares one allocation of the pool with the rows for its address and its holder. */
+    void compare(Allocation held) {
+        Prefix prefix = prefixOf(held);
+        String subscriber = held.getSubscriberId();
+        List<ImportRow> subscriberRows = bySubscriber.getOrDefault(subscriber, List.of());
+        if (!subscriberRows.isEmpty() && pool.spec().terms().subscriberLimit() > 0) {
+            allocationCounts.merge(subscriber, 1, Integer::sum);
+        }
+        Set<Client> clients = clientsInUse.get(subscriber);
+        if (clients != null) {
+            clients.add(new Client(held.getDuid(), held.getIaid()));
+        }
+        ImportRow sameAddress = byAddress.get(prefix);
+        ImportRow match = sameAddress != null && isSameHolder(sameAddress, held) ? sameAddress : null;
+        if (match != null) {
+            compareOwn(match, held);
+        } else if (sameAddress != null) {
+            addressHolders.put(sameAddress, blocker(held, prefix, isReplaceable(held)));
+        }
+        for (ImportRow row : subscriberRows) {
+            boolean isHolder = !row.allowsAnyIaid()
+                    && row.iaid() == held.getIaid()
+                    && row.duid().equals(held.getDuid());
+            if (isHolder && !row.prefix().equals(prefix)) {
+                formerAddresses.put(row, blocker(held, prefix, match == null && isReplaceable(held)));
+            }
+        }
+    }
+
+    private boolean isSameHolder(ImportRow row, Allocation held) {
+        boolean isSameSubscriber = row.subscriberId().equals(held.getSubscriberId())
+                || Ids.spellings(row.subscriberId()).contains(held.getSubscriberId());
+        if (!isSameSubscriber || !row.duid().equals(held.getDuid())) {
+            return false;
+        }
+        // The last remaining line of a user name may be one that an earlier import or a login has numbered.
+        boolean isOnlyLine = row.duid().isEmpty()
+                && row.iaid() == 0
+                && bySubscriber.getOrDefault(row.subscriberId(), List.of()).size() == 1;
+        return row.iaid() == held.getIaid() || row.allowsAnyIaid() || isOnlyLine;
+    }
+
+    /** A login leaves no trace in a permanent allocation, so nothing shows that one is unused. */
+    private boolean isReplaceable(Allocation held) {
+        return held.getExpiresAt() != 0 && isUntouched.test(held);
+    }
+
+    private static Blocker blocker(Allocation held, Prefix prefix, boolean isReplaceable) {
+        return new Blocker(
+                held.getSubscriberId(), held.getDuid(), held.getIaid(), prefix, held.getGeneration(), isReplaceable);
+    }
+
+    private void compareOwn(ImportRow row, Allocation held) {
+        row.setHolder(held.getSubscriberId(), held.getIaid());
+        if (!changes(row, held)) {
+            row.setState(State.UNCHANGED);
+        } else if (!refuse(row, leaseRefusal(row))) {
+            row.setState(State.EXTENDED);
+        }
+    }
+
+    /** A relative lease time extends nothing, because importing the same file twice must change nothing. */
+    private boolean changes(ImportRow row, Allocation held) {
+        boolean endsLater = held.getExpiresAt() != 0 && row.expiresAt() > held.getExpiresAt();
+        boolean isStronger = row.type() != AllocType.ALLOC_TYPE_SESSION
+                && row.type().getNumber() > held.getAllocType().getNumber();
+        if (endsLater || isStronger || held.getState().equals("OFFERED")) {
+            return true;
+        }
+        // A file must not move a live session to another BNG, whose restart would then release the address.
+        Attachment current = new Attachment(held.getGatewayId(), held.getCircuitId());
+        return !current.after(new Attachment(row.gatewayId(), row.circuitId())).equals(current)
+                && (!hasAttachment(held) || isUntouched.test(held));
+    }
+
+    private @Nullable Refusal leaseRefusal(ImportRow row) {
+        Long ttl = row.ttl(nowSeconds);
+        return pool.leaseRefusal(row, ttl == null ? 0 : ttl);
+    }
+
+    private static boolean refuse(ImportRow row, @Nullable Refusal refusal) {
+        if (refusal != null) {
+            row.markConflict(refusal.reason().name(), refusal.detail());
+        }
+        return refusal != null;
     }
 
     /**
-     * Marks rows as unchanged, conflicting or ended. Blocks.
+     * Decides the rows that the cluster does not have yet.
      *
-     * @param existing the ids of the cluster's pools
-     * @param nowSeconds the current Unix time
-     * @param progress receives the number of allocations read from the cluster
+     * @param reservations the claimant of an address once the file's reservations are added, or null
+     * @param replaces whether replaceable allocations give way
      */
-    public void compare(NexusClient client, Set<String> existing, long nowSeconds, LongConsumer progress) {
-        for (String pool : pools()) {
-            if (existing.contains(pool)) {
-                ListAllocationsRequest all =
-                        ListAllocationsRequest.newBuilder().setPoolId(pool).build();
-                new AllocationPages(client).forEach(all, 0, held -> {
-                    compare(held);
-                    progress.accept(++allocationsRead);
-                });
+    void decide(Function<Prefix, @Nullable Claimant> reservations, boolean replaces) {
+        chooseIaids();
+        for (ImportRow row : rows) {
+            if (row.state() != State.NEW
+                    || refuse(row, leaseRefusal(row))
+                    || refuse(row, pool.allocationRefusal(row.prefix()))) {
+                continue;
+            }
+            Claimant claimant = reservations.apply(row.prefix());
+            if (claimant != null && !claimant.is(identity(row), row.macOctets())) {
+                refuse(row, new Refusal(Reason.ADDRESS_RESERVED, "the address is reserved for " + claimant));
+            } else {
+                decideBlocked(row, replaces);
             }
         }
-        rows.stream()
-                .filter(row -> row.state() == State.NEW && row.ttl(nowSeconds) == null)
-                .forEach(row -> row.setState(State.ENDED));
     }
 
-    void compare(Allocation held) {
-        Parsed<Prefix> parsed = AddressText.parsePrefix(held.getIp() + "/" + held.getPrefixLength());
-        ImportRow.Holder holder =
-                new ImportRow.Holder(held.getPoolId(), held.getSubscriberId(), held.getDuid(), held.getIaid());
-        ImportRow sameUnit = byUnit.get(new ImportRow.Unit(held.getPoolId(), parsed.get()));
-        ImportRow sameHolder = byHolder.get(holder);
-        if (sameUnit != null && sameUnit.holder().equals(holder)) {
-            sameUnit.setState(State.UNCHANGED);
+    private static Identity identity(ImportRow row) {
+        return new Identity(row.subscriberId(), HexFormat.of().parseHex(row.duid()), row.iaid());
+    }
+
+    /**
+     * Gives each new row that allows any IAID the lowest free one. RADIUS logins recognise such small IAIDs as imported
+     * lines and take their leases over.
+     */
+    private void chooseIaids() {
+        clientsInUse.forEach((subscriber, inUse) -> {
+            List<ImportRow> open = new ArrayList<>();
+            for (ImportRow row : bySubscriber.getOrDefault(subscriber, List.of())) {
+                if (row.allowsAnyIaid() && row.state() == State.NEW) {
+                    open.add(row);
+                } else {
+                    inUse.add(new Client(row.duid(), row.iaid()));
+                }
+            }
+            int iaid = 0;
+            for (ImportRow row : open) {
+                while (!inUse.add(new Client(row.duid(), iaid))) {
+                    iaid++;
+                }
+                row.setHolder(subscriber, iaid);
+            }
+        });
+    }
+
+    private void decideBlocked(ImportRow row, boolean replaces) {
+        Blocker holder = addressHolders.get(row);
+        Blocker former = formerAddresses.get(row);
+        String detail;
+        if (former != null && (holder == null || !former.isReplaceable)) {
+            detail = "the subscriber already holds " + former.prefix.address() + " in the pool";
+        } else if (holder != null) {
+            detail = "the address is held by " + holder.subscriber;
+        } else {
             return;
         }
-        if (sameUnit != null) {
-            sameUnit.markConflict("ADDRESS_TAKEN", "the address is held by " + held.getSubscriberId());
+        if (!blockers(row).stream().allMatch(Blocker::isReplaceable)) {
+            detail += replaces ? "; that allocation is permanent, or may be in use in Nexus" : "";
+        } else if (holder != null && pool.spec().terms().quarantineSeconds() > 0) {
+            detail += replaces ? "; the pool would quarantine the address after a release" : "";
+        } else if (replaces) {
+            row.setState(State.REPLACED);
+            return;
+        } else {
+            replaceableCount++;
         }
-        if (sameHolder != null) {
-            sameHolder.markConflict("ADDRESS_TAKEN", "the subscriber already holds " + held.getIp() + " in the pool");
+        refuse(row, new Refusal(Reason.ADDRESS_TAKEN, detail));
+    }
+
+    /** Refuses the last rows of each subscriber that would exceed the pool's limit. Call this after all other checks. */
+    void applySubscriberLimit() {
+        int limit = pool.spec().terms().subscriberLimit();
+        for (ImportRow row : limit == 0 ? List.<ImportRow>of() : rows) {
+            if (row.state() == State.NEW || row.state() == State.REPLACED) {
+                int others = allocationCounts.getOrDefault(row.subscriberId(), 0) - (isMoving(row) ? 1 : 0);
+                if (others < limit) {
+                    allocationCounts.put(row.subscriberId(), others + 1);
+                } else {
+                    refuse(row, new Refusal(Reason.SUBSCRIBER_LIMIT, "the pool's subscriber_limit is " + limit));
+                }
+            }
         }
     }
 
-    public Map<State, Long> counts() {
-        Map<State, Long> counts = new EnumMap<>(State.class);
-        for (State state : State.values()) {
-            counts.put(state, 0L);
+    /** Returns the rows that have not ended. */
+    List<ImportRow> rows() {
+        return rows;
+    }
+
+    /** Returns the allocations that are in the way of the row: none, one or two. */
+    List<Blocker> blockers(ImportRow row) {
+        List<Blocker> found = new ArrayList<>(2);
+        for (Map<ImportRow, Blocker> kind : List.of(addressHolders, formerAddresses)) {
+            Blocker blocker = kind.get(row);
+            if (blocker != null) {
+                found.add(blocker);
+            }
         }
-        rows.forEach(row -> counts.merge(row.state(), 1L, Long::sum));
-        return counts;
+        return found;
+    }
+
+    /** Returns whether another holder has the row's address. */
+    boolean isTaken(ImportRow row) {
+        return addressHolders.containsKey(row);
+    }
+
+    /** Returns whether the row's holder has another address. */
+    boolean isMoving(ImportRow row) {
+        return formerAddresses.containsKey(row);
+    }
+
+    /** Returns the number of conflicting rows whose blockers {@code --replace} could release. */
+    long replaceableCount() {
+        return replaceableCount;
     }
 }

@@ -48,7 +48,7 @@ public final class ImportRow {
     private final long line;
     private final String poolId;
     private final Prefix prefix;
-    private final String subscriberId;
+    private String subscriberId;
     private final String duid;
     private final long mac;
     private final String gatewayId;
@@ -194,8 +194,12 @@ public final class ImportRow {
         return allowsAnyIaid;
     }
 
-    void setIaid(int chosen) {
-        iaid = chosen;
+    /** Sets the spelling of the subscriber id and the IAID that the cluster has or is going to have. */
+    void setHolder(String storedId, int chosenIaid) {
+        if (!storedId.equals(subscriberId)) {
+            subscriberId = storedId;
+        }
+        iaid = chosenIaid;
     }
 
     /**

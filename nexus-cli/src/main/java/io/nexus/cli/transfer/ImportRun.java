@@ -3,131 +3,165 @@ package io.nexus.cli.transfer;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.NexusClientException;
 import io.nexus.api.client.NexusStream;
+import io.nexus.api.client.ReadAt;
 import io.nexus.api.v1.AllocateRequest;
-import io.nexus.api.v1.AllocateResponse;
 import io.nexus.api.v1.Allocation;
+import io.nexus.api.v1.LookupRequest;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Plurals;
 import io.nexus.cli.transfer.ImportRow.State;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Semaphore;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 
 /**
- * Requests the address of each new row, with many requests in flight. Each row is applied atomically, and a later run
- * finds it unchanged, so an import can be interrupted at any point and restarted.
+ * Requests the address of each row that the plan wants written, with many requests in flight. Each row is applied
+ * atomically, and a later run finds it unchanged, so an import can be interrupted at any point and restarted.
  */
 public final class ImportRun {
+    /** Receives each allocation that the run has written, on a thread of the client. */
+    interface Listener {
+        /** The allocation is unused if this run created it, or if it was untouched before. */
+        void onWritten(ImportRow row, Allocation allocation, boolean isUnused);
+    }
+
     private final NexusClient client;
     private final InstantSource clock;
     private final int maxInFlight;
-    private final Semaphore permits;
+    private final Predicate<Allocation> isUntouched;
+    private final Listener listener;
     private final AtomicLong done = new AtomicLong();
-    private final AtomicReference<@Nullable NexusClientException> firstFailure = new AtomicReference<>();
 
-    /**
-     * Prepares an import.
-     *
-     * @param clock read just before each request, so that a lease gets the time it has left then
-     * @param maxInFlight the maximum number of requests in flight
-     */
+    /** Prepares a run that knows of no earlier import. */
     public ImportRun(NexusClient client, InstantSource clock, int maxInFlight) {
-        this.client = client;
-        this.clock = clock;
-        this.maxInFlight = maxInFlight;
-        this.permits = new Semaphore(maxInFlight);
+        this(client, clock, maxInFlight, allocation -> false, (row, allocation, isUnused) -> {});
     }
 
     /**
-     * Blocks until every request has completed. Stops at the first request that the cluster could not serve.
+     * Prepares a run.
+     *
+     * @param clock read just before each request, so that a lease gets the time it has left then
+     * @param maxInFlight the maximum number of requests in flight
+     * @param isUntouched whether an allocation is as an import left it
+     */
+    ImportRun(
+            NexusClient client,
+            InstantSource clock,
+            int maxInFlight,
+            Predicate<Allocation> isUntouched,
+            Listener listener) {
+        this.client = client;
+        this.clock = clock;
+        this.maxInFlight = maxInFlight;
+        this.isUntouched = isUntouched;
+        this.listener = listener;
+    }
+
+    /** Returns whether a run sends a request for the row. */
+    static boolean isPending(ImportRow row) {
+        return row.state() == State.NEW || row.state() == State.REPLACED || row.state() == State.EXTENDED;
+    }
+
+    /**
+     * Writes the pending rows, and blocks until every request has completed. Stops at the first request that the cluster
+     * could not serve.
      *
      * @param progress receives the number of completed rows, on the calling thread
      */
     public void run(List<ImportRow> rows, LongConsumer progress) {
         try (NexusStream stream = client.stream()) {
-            sendAll(stream, rows, progress);
+            sendAll(
+                    rows.stream().filter(ImportRun::isPending).toList(),
+                    row -> row.state() == State.EXTENDED ? extend(stream, row) : create(stream, row),
+                    progress);
         }
-        NexusClientException failure = firstFailure.get();
-        if (failure != null) {
+    }
+
+    /** Requests the remaining time of rows that were written already. Blocks. */
+    void extendAgain(List<ImportRow> rows) {
+        try (NexusStream stream = client.stream()) {
+            sendAll(rows, row -> extend(stream, row), count -> {});
+        }
+    }
+
+    private void sendAll(List<ImportRow> rows, Function<ImportRow, CompletableFuture<?>> send, LongConsumer progress) {
+        RequestWindow window = new RequestWindow(maxInFlight);
+        for (ImportRow row : rows) {
+            window.submit(() -> send.apply(row), refusal -> {
+                row.markConflict(refusal.reason(), String.valueOf(refusal.getMessage()));
+                done.incrementAndGet();
+            });
+            progress.accept(done.get());
+        }
+        try {
+            window.drain();
+        } catch (NexusClientException failure) {
             throw new CommandException(
                     ExitCode.of(failure),
                     "The import stopped after " + Plurals.count(done.get(), "row") + ": " + failure.getMessage()
                             + System.lineSeparator()
                             + "Imported rows are kept. Run the same command again to continue.");
         }
-    }
-
-    private void sendAll(NexusStream stream, List<ImportRow> rows, LongConsumer progress) {
-        for (ImportRow row : rows) {
-            if (row.state() != State.NEW || firstFailure.get() != null) {
-                continue;
-            }
-            permits.acquireUninterruptibly();
-            Long ttl = row.ttl(clock.instant().getEpochSecond());
-            if (ttl == null) {
-                permits.release();
-                row.setState(State.ENDED);
-            } else {
-                send(stream, row, ttl);
-            }
-            progress.accept(done.get());
-        }
-        permits.acquireUninterruptibly(maxInFlight);
         progress.accept(done.get());
     }
 
-    private void send(NexusStream stream, ImportRow row, long ttlSeconds) {
-        Allocation allocation = row.allocation();
-        AllocateRequest request = AllocateRequest.newBuilder()
-                .setPoolId(allocation.getPoolId())
-                .setSubscriberId(allocation.getSubscriberId())
-                .setIp(row.address())
-                .setAllocType(allocation.getAllocType())
-                .setTtlSeconds(ttlSeconds)
-                .setMac(allocation.getMac())
-                .setDuid(allocation.getDuid())
-                .setIaid(allocation.getIaid())
-                .setGatewayId(allocation.getGatewayId())
-                .setCircuitId(allocation.getCircuitId())
+    private CompletableFuture<?> create(NexusStream stream, ImportRow row) {
+        return allocate(stream, row, request(row), false);
+    }
+
+    /** Reads the allocation again, because a session may have begun to use it since the comparison. */
+    private CompletableFuture<?> extend(NexusStream stream, ImportRow row) {
+        LookupRequest lookup = LookupRequest.newBuilder()
+                .setSubscriberId(row.subscriberId())
+                .setPoolId(row.poolId())
+                .setConsistency(ReadAt.OWNER.consistency())
                 .build();
-        // The callback records the outcome in the row, so the future is not needed.
-        var unused = stream.allocate(request).handle((response, thrown) -> {
-            try {
-                if (response != null) {
-                    onSuccess(row, response);
-                } else if (thrown != null) {
-                    onFailure(row, thrown);
-                }
-            } finally {
-                permits.release();
+        return stream.lookupBySubscriber(lookup).thenCompose(found -> {
+            Optional<Allocation> held = found.getAllocationsList().stream()
+                    .filter(allocation -> ImportPlan.prefixOf(allocation).equals(row.prefix()))
+                    .findFirst();
+            boolean wasUntouched = held.filter(isUntouched).isPresent();
+            AllocateRequest.Builder request = request(row);
+            if (held.isPresent() && !wasUntouched && ImportPlan.hasAttachment(held.get())) {
+                request.clearGatewayId().clearCircuitId();
             }
-            return null;
+            return allocate(stream, row, request, wasUntouched);
         });
     }
 
-    private void onSuccess(ImportRow row, AllocateResponse response) {
-        row.setState(response.getCreated() ? State.IMPORTED : State.UNCHANGED);
-        done.incrementAndGet();
+    private static AllocateRequest.Builder request(ImportRow row) {
+        return AllocateRequest.newBuilder()
+                .setPoolId(row.poolId())
+                .setSubscriberId(row.subscriberId())
+                .setIp(row.address())
+                .setAllocType(row.type())
+                .setMac(row.mac())
+                .setDuid(row.duid())
+                .setIaid(row.iaid())
+                .setGatewayId(row.gatewayId())
+                .setCircuitId(row.circuitId());
     }
 
-    private void onFailure(ImportRow row, Throwable thrown) {
-        Throwable cause =
-                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
-        if (!(cause instanceof NexusClientException failure)) {
-            throw new IllegalStateException("The client failed unexpectedly.", cause);
+    private CompletableFuture<?> allocate(
+            NexusStream stream, ImportRow row, AllocateRequest.Builder request, boolean wasUntouched) {
+        Long ttl = row.ttl(clock.instant().getEpochSecond());
+        if (ttl == null) {
+            row.setState(State.ENDED);
+            done.incrementAndGet();
+            return CompletableFuture.completedFuture(null);
         }
-        switch (ExitCode.of(failure)) {
-            case REFUSED, NOT_FOUND, USAGE -> {
-                row.markConflict(failure.reason(), String.valueOf(failure.getMessage()));
-                done.incrementAndGet();
+        return stream.allocate(request.setTtlSeconds(ttl).build()).thenAccept(response -> {
+            if (row.state() == State.NEW) {
+                row.setState(response.getCreated() ? State.IMPORTED : State.UNCHANGED);
             }
-            default -> firstFailure.compareAndSet(null, failure);
-        }
+            listener.onWritten(row, response.getAllocation(), response.getCreated() || wasUntouched);
+            done.incrementAndGet();
+        });
     }
 }

@@ -1,35 +1,59 @@
 package io.nexus.cli.transfer;
 
 import io.nexus.api.client.NexusClient;
+import io.nexus.api.client.ReadAt;
+import io.nexus.api.v1.GetPoolRequest;
+import io.nexus.api.v1.ListAllocationsRequest;
+import io.nexus.api.v1.ListPoolsRequest;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
+import io.nexus.cli.common.Plurals;
 import io.nexus.cli.common.Responses;
 import io.nexus.cli.output.ProgressBar;
 import io.nexus.cli.transfer.ImportResult.Counts;
 import io.nexus.cli.transfer.ImportRow.State;
+import io.nexus.statemachine.model.Reason;
 import java.io.PrintWriter;
-import java.time.Instant;
+import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
-/** Compares the validated rows of a file with the cluster, and applies them unless the import is a dry run. */
+/**
+ * Compares the validated rows of a file with the cluster, and applies them unless the import is a dry run. Both modes make
+ * the same plan from linearizable reads, and an import writes only what the plan accepts.
+ */
 public final class Importer {
+    /** A smaller difference may be the delay of a response. */
+    private static final long CLOCK_WARNING_SECONDS = 5;
+
     private final NexusClient client;
     private final Settings settings;
     private final PrintWriter progress;
+    private final ClusterClock clock;
+    private final ImportReceipts receipts;
+    private final List<Replacements> replacements = new ArrayList<>();
+    private long allocationsToRead;
+    private long allocationsRead;
+    private long replaceableCount;
 
     /**
      * The options of an import.
      *
      * @param applies false for a dry run
      * @param drains whether to drain existing pools that the file marks as draining
-     * @param replaces whether rows replace conflicting allocations that were never renewed
+     * @param replaces whether rows replace conflicting leases that no session has used since their import
      * @param maxInFlight the maximum number of requests in flight
+     * @param receipts the file that records which allocations imports have written
      */
-    public record Settings(boolean applies, boolean drains, boolean replaces, int maxInFlight) {}
+    public record Settings(boolean applies, boolean drains, boolean replaces, int maxInFlight, Path receipts) {}
 
     /**
      * Prepares one import.
@@ -37,6 +61,12 @@ public final class Importer {
      * @param progress receives the progress bars
      */
     public Importer(NexusClient client, Settings settings, PrintWriter progress) {
+        this(client, settings, progress, InstantSource.system());
+    }
+
+    Importer(NexusClient client, Settings settings, PrintWriter progress, InstantSource localClock) {
+        this.clock = new ClusterClock(localClock);
+        this.receipts = new ImportReceipts(settings.receipts);
         this.client = client;
         this.settings = settings;
         this.progress = progress;
@@ -45,7 +75,10 @@ public final class Importer {
     /** Returns the cluster's pools by id, which validation needs. Blocks. */
     public Map<String, PoolSpec> existingPools() {
         Map<String, PoolSpec> existing = new TreeMap<>();
-        for (Pool pool : Responses.await(client.listPools("")).getPoolsList()) {
+        ListPoolsRequest all = ListPoolsRequest.newBuilder()
+                .setConsistency(ReadAt.OWNER.consistency())
+                .build();
+        for (Pool pool : Responses.await(client.listPools(all)).getPoolsList()) {
             existing.put(pool.getSpec().getId(), pool.getSpec());
         }
         return existing;
@@ -59,21 +92,13 @@ public final class Importer {
      */
     public ImportResult run(Collection<PoolSpec> filePools, ReservationPlan reserved, List<ImportRow> rows) {
         Map<String, PoolSpec> existing = existingPools();
-        ImportPlan plan = new ImportPlan(rows);
         PoolPlan pools = new PoolPlan(filePools, existing, settings.drains);
-        plan.compare(client, existing.keySet(), Instant.now().getEpochSecond(), count -> {});
-        reserved.compare(client, existing.keySet());
-        if (settings.applies) {
-            pools.create(client);
-            reserved.apply(client);
-            long newCount = plan.counts().getOrDefault(State.NEW, 0L);
-            ProgressBar bar = new ProgressBar(progress, System.console() != null, "import", newCount);
-            new ImportRun(client, InstantSource.system(), settings.maxInFlight)
-                    .run(rows, count -> bar.update(count, ""));
-            bar.done("");
-            pools.drain(client);
+        try (receipts) {
+            compare(existing.keySet(), pools, reserved, rows);
+            if (settings.applies) {
+                apply(pools, reserved, rows);
+            }
         }
-        Map<State, Long> counts = plan.counts();
         return new ImportResult(
                 new Counts(
                         pools.newCount() + pools.drainCount(),
@@ -89,15 +114,143 @@ public final class Importer {
                         reserved.unchanged(),
                         reserved.conflicts().size(),
                         0),
-                new Counts(
-                        counts.getOrDefault(State.NEW, 0L) + counts.getOrDefault(State.IMPORTED, 0L),
-                        counts.getOrDefault(State.EXTENDED, 0L),
-                        counts.getOrDefault(State.REPLACED, 0L),
-                        counts.getOrDefault(State.UNCHANGED, 0L),
-                        counts.getOrDefault(State.CONFLICTING, 0L),
-                        counts.getOrDefault(State.ENDED, 0L)),
+                count(rows),
                 pools.conflicts(),
                 reserved.conflicts(),
-                List.of());
+                notes(rows));
+    }
+
+    private void compare(Set<String> existing, PoolPlan pools, ReservationPlan reserved, List<ImportRow> rows) {
+        Map<String, List<ImportRow>> rowsByPool = new TreeMap<>();
+        rows.forEach(row -> rowsByPool
+                .computeIfAbsent(row.poolId(), id -> new ArrayList<>())
+                .add(row));
+        reserved.pools().forEach(id -> rowsByPool.putIfAbsent(id, List.of()));
+        Set<String> toRead = new HashSet<>(rowsByPool.keySet());
+        toRead.retainAll(existing);
+
+        Map<String, TargetPool> targets = new TreeMap<>();
+        pools.newPools()
+                .forEach(spec -> targets.put(
+                        spec.getId(),
+                        new TargetPool(Pool.newBuilder().setSpec(spec).build())));
+        for (String id : toRead) {
+            Pool pool = Responses.await(client.getPool(GetPoolRequest.newBuilder()
+                    .setId(id)
+                    .setConsistency(ReadAt.OWNER.consistency())
+                    .build()));
+            allocationsToRead += pool.getAllocated();
+            targets.put(id, new TargetPool(pool));
+        }
+        reserved.compare(client, toRead);
+        reserved.compare(targets);
+
+        ProgressBar bar = bar("compare", allocationsToRead);
+        rowsByPool.forEach((id, poolRows) -> {
+            TargetPool pool = targets.get(id);
+            if (pool != null) {
+                comparePool(pool, toRead.contains(id), poolRows, reserved, bar);
+            } else {
+                poolRows.stream()
+                        .filter(row -> row.state() != State.ENDED)
+                        .forEach(row -> row.markConflict(Reason.NO_SUCH_POOL.name(), "the pool cannot be created"));
+            }
+        });
+        reserved.keepAccepted();
+        bar.done("");
+    }
+
+    private void comparePool(
+            TargetPool pool, boolean exists, List<ImportRow> rows, ReservationPlan reserved, ProgressBar bar) {
+        String id = pool.spec().id();
+        long nowSeconds = clock.instant().getEpochSecond();
+        ImportPlan plan = new ImportPlan(rows, pool, nowSeconds, receipts::isUntouched);
+        if (exists) {
+            ListAllocationsRequest all = ListAllocationsRequest.newBuilder()
+                    .setPoolId(id)
+                    .setConsistency(ReadAt.OWNER.consistency())
+                    .build();
+            new AllocationPages(client).forEach(all, 0, held -> {
+                plan.compare(held);
+                reserved.compare(held);
+                bar.update(++allocationsRead, "");
+            });
+        }
+        plan.decide(address -> reserved.claimantOf(new ImportRow.Unit(id, address)), settings.replaces);
+        replaceableCount += plan.replaceableCount()
+                + new HoldCheck(client, pool, plan, nowSeconds, settings.replaces).run(settings.maxInFlight);
+        plan.applySubscriberLimit();
+        replacements.add(new Replacements(client, pool, plan, receipts::isUntouched));
+    }
+
+    private void apply(PoolPlan pools, ReservationPlan reserved, List<ImportRow> rows) {
+        pools.create(client);
+        reserved.removePlaceholders(client);
+        // Reserving an address changes its hold, and the plan has judged each row by the hold as it is now.
+        Set<ImportRow.Unit> afterAllocation = new HashSet<>();
+        rows.stream()
+                .filter(ImportRun::isPending)
+                .map(ImportRow::unit)
+                .filter(reserved::adds)
+                .forEach(afterAllocation::add);
+        reserved.apply(client, unit -> !afterAllocation.contains(unit));
+        replacements.forEach(replacement -> replacement.apply(settings.maxInFlight));
+        allocate(rows);
+        reserved.apply(client);
+        pools.drain(client);
+    }
+
+    private void allocate(List<ImportRow> rows) {
+        long total = rows.stream().filter(ImportRun::isPending).count();
+        ProgressBar bar = bar("import", total);
+        ImportRun run =
+                new ImportRun(client, clock, settings.maxInFlight, receipts::isUntouched, (row, written, isUnused) -> {
+                    if (isUnused) {
+                        receipts.add(written);
+                    }
+                    clock.observe(row, written);
+                });
+        run.run(rows, count -> bar.update(count, ""));
+        List<ImportRow> shortRows = clock.takeShortRows();
+        if (!shortRows.isEmpty()) {
+            receipts.reload();
+            run.extendAgain(shortRows);
+        }
+        bar.done(String.format(Locale.ROOT, "%,.0f/s", total / Math.max(0.001, bar.seconds())));
+    }
+
+    @SuppressWarnings("SystemConsoleNull")
+    private ProgressBar bar(String label, long total) {
+        return new ProgressBar(progress, System.console() != null, label, total);
+    }
+
+    private static Counts count(List<ImportRow> rows) {
+        Map<State, Long> counts = new EnumMap<>(State.class);
+        rows.forEach(row -> counts.merge(row.state(), 1L, Long::sum));
+        return new Counts(
+                counts.getOrDefault(State.NEW, 0L) + counts.getOrDefault(State.IMPORTED, 0L),
+                counts.getOrDefault(State.EXTENDED, 0L),
+                counts.getOrDefault(State.REPLACED, 0L),
+                counts.getOrDefault(State.UNCHANGED, 0L),
+                counts.getOrDefault(State.CONFLICTING, 0L),
+                counts.getOrDefault(State.ENDED, 0L));
+    }
+
+    private List<String> notes(List<ImportRow> rows) {
+        List<String> notes = new ArrayList<>();
+        if (replaceableCount > 0) {
+            notes.add("Add --replace to let the file win for " + Plurals.count(replaceableCount, "conflicting row")
+                    + ". It releases only imported leases that no session has used since.");
+        } else if (rows.stream().anyMatch(row -> row.reason().equals(Reason.ADDRESS_TAKEN.name()))) {
+            notes.add("--replace cannot resolve these conflicts. If the file is right, end the allocations in the way"
+                    + " with `nexus release` and import again.");
+        }
+        if (clock.leadSeconds() >= CLOCK_WARNING_SECONDS) {
+            notes.add("This machine's clock is about " + clock.leadSeconds() + " seconds ahead of the cluster's. The"
+                    + " imported leases have the right end, but rows that count as ended may still be in use. Correct"
+                    + " the clock and import again.");
+        }
+        receipts.warning().ifPresent(notes::add);
+        return notes;
     }
 }

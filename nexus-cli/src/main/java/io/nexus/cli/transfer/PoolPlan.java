@@ -2,14 +2,20 @@ package io.nexus.cli.transfer;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.nexus.api.client.NexusClient;
+import io.nexus.api.error.ProblemException;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.UpdatePoolRequest;
 import io.nexus.cli.common.Responses;
+import io.nexus.statemachine.model.Prefix;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the pools in a file with the cluster, and applies the difference.
@@ -22,6 +28,7 @@ public final class PoolPlan {
     private final List<PoolSpec> missing = new ArrayList<>();
     private final List<PoolSpec> toDrain = new ArrayList<>();
     private final List<String> conflicts = new ArrayList<>();
+    private final Map<String, NavigableMap<Prefix, io.nexus.statemachine.model.PoolSpec>> bySpace = new HashMap<>();
     private final int requestedCount;
 
     /**
@@ -32,10 +39,18 @@ public final class PoolPlan {
      */
     public PoolPlan(Collection<PoolSpec> requested, Map<String, PoolSpec> existing, boolean drain) {
         this.requestedCount = requested.size();
+        if (!requested.isEmpty()) {
+            existing.values().forEach(pool -> index(TargetPool.validate(pool)));
+        }
         for (PoolSpec pool : requested) {
             PoolSpec current = existing.get(pool.getId());
             if (current == null) {
-                missing.add(pool);
+                String problem = admit(pool);
+                if (problem == null) {
+                    missing.add(pool);
+                } else {
+                    conflicts.add("Pool " + pool.getId() + " cannot be created: " + problem);
+                }
             } else if (!matches(withoutDraining(pool), current)) {
                 conflicts.add("Pool " + pool.getId() + " exists with different settings and is left unchanged.");
             } else if (pool.getDraining() && !current.getDraining() && drain) {
@@ -46,6 +61,32 @@ public final class PoolPlan {
                         + " interrupted. Add --drain to drain it.");
             }
         }
+    }
+
+    /** Returns why the cluster would not create the pool, or else records its addresses and returns null. */
+    private @Nullable String admit(PoolSpec pool) {
+        try {
+            var spec = TargetPool.validate(pool);
+            var before = bySpace.getOrDefault(spec.space(), new TreeMap<>())
+                    .floorEntry(spec.addresses().last());
+            if (before != null && before.getValue().addresses().overlaps(spec.addresses())) {
+                return "it overlaps pool " + before.getValue().id() + ".";
+            }
+            index(spec);
+            return null;
+        } catch (ProblemException invalid) {
+            return String.valueOf(invalid.getMessage());
+        }
+    }
+
+    private void index(io.nexus.statemachine.model.PoolSpec spec) {
+        bySpace.computeIfAbsent(spec.space(), space -> new TreeMap<>())
+                .put(spec.addresses().first(), spec);
+    }
+
+    /** Returns the pools that {@link #create} creates, as they are until {@link #drain}. */
+    List<PoolSpec> newPools() {
+        return missing.stream().map(PoolPlan::withoutDraining).toList();
     }
 
     /** Creates the missing pools. Blocks. */

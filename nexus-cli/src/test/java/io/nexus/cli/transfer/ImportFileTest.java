@@ -8,6 +8,7 @@ import io.nexus.api.mapping.CsvLine;
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.HoldPolicy;
+import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.transfer.source.InvalidFileException;
 import io.nexus.cli.transfer.table.DelimitedRow;
@@ -203,7 +204,8 @@ class ImportFileTest {
                         + "10.0.0.3,walter,2099-06-01T10:00:00Z\n"
                         + "10.0.0.4,walter,2025-07-01T10:00:00Z\n",
                 Map.of("v4", V4));
-        ImportPlan plan = new ImportPlan(file.rows());
+        ImportPlan plan = new ImportPlan(
+                file.rows(), new TargetPool(Pool.newBuilder().setSpec(V4).build()), 0, held -> false);
         plan.compare(LEASE.toBuilder().setSubscriberId("jane").setIp("10.0.0.2").build());
 
         assertThat(file.problems()).isEmpty();

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.Allocation;
+import io.nexus.api.v1.Pool;
+import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.transfer.ImportRow.State;
 import io.nexus.cli.transfer.source.Position;
 import io.nexus.statemachine.model.AddressText;
 import java.util.List;
-import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** What a file asks for against what a cluster has. */
@@ -41,13 +43,17 @@ class ImportPlanTest {
         ImportRow taken = row("late", "10.0.0.4", 0);
         ImportRow moved = row("moved", "10.0.0.5", 0);
         ImportRow over = row("over", "10.0.0.6", NOW - 1);
-        ImportPlan plan = new ImportPlan(List.of(fresh, same, taken, moved, over));
+        List<ImportRow> rows = List.of(fresh, same, taken, moved, over);
+        TargetPool pool = new TargetPool(Pool.newBuilder()
+                .setSpec(PoolSpec.newBuilder().setId("p").setCidr("10.0.0.0/24"))
+                .build());
+        ImportPlan plan = new ImportPlan(rows, pool, NOW, held -> false);
 
         plan.compare(held("same", "10.0.0.3"));
         plan.compare(held("somebody", "10.0.0.4"));
         plan.compare(held("moved", "10.0.0.99"));
         plan.compare(held("of no interest", "10.0.0.100"));
-        plan.compare(null, Set.of(), NOW, count -> {});
+        plan.decide(address -> null, false);
 
         assertThat(fresh.state()).isEqualTo(State.NEW);
         assertThat(fresh.ttl(NOW)).isEqualTo(60);
@@ -55,7 +61,7 @@ class ImportPlanTest {
         assertThat(taken.detail()).contains("somebody");
         assertThat(moved.detail()).contains("10.0.0.99");
         assertThat(over.state()).isEqualTo(State.ENDED);
-        assertThat(plan.counts())
+        assertThat(rows.stream().collect(Collectors.groupingBy(ImportRow::state, Collectors.counting())))
                 .containsEntry(State.NEW, 1L)
                 .containsEntry(State.UNCHANGED, 1L)
                 .containsEntry(State.CONFLICTING, 2L)

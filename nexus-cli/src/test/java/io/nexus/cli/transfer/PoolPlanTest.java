@@ -28,7 +28,8 @@ class PoolPlanTest {
         assertThat(plan(asked.setCidr("10.0.0.0/24"), THERE).unchanged()).isEqualTo(1);
         assertThat(plan(asked.setCidr("10.0.0.0/25"), THERE).conflicts()).hasSize(1);
         assertThat(plan(THERE.toBuilder().setHoldSeconds(1), THERE).conflicts()).hasSize(1);
-        assertThat(plan(asked.setId("new"), THERE).newCount()).isEqualTo(1);
+        assertThat(plan(asked.setId("new").setCidr("10.0.1.0/24"), THERE).newCount())
+                .isEqualTo(1);
     }
 
     @Test

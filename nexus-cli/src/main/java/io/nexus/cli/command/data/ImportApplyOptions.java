@@ -1,6 +1,9 @@
 package io.nexus.cli.command.data;
 
 import io.nexus.cli.transfer.Importer;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options of {@code nexus import} that control how the rows are applied to the cluster. */
@@ -12,6 +15,21 @@ final class ImportApplyOptions {
     boolean drain;
 
     @Option(
+            names = "--replace",
+            description =
+                    "Let the file win over conflicting leases that an earlier import wrote and that no session has"
+                            + " renewed or logged in to since. Also lifts holds. Never releases a permanent allocation.")
+    boolean replace;
+
+    @Option(
+            names = "--receipts",
+            paramLabel = "FILE",
+            description = "File in which imports record what they wrote, for a later --replace. Default:"
+                    + " ~/.local/state/nexus/import-receipts.")
+    @Nullable
+    Path receipts;
+
+    @Option(
             names = "--in-flight",
             paramLabel = "N",
             defaultValue = "1024",
@@ -19,6 +37,13 @@ final class ImportApplyOptions {
     int inFlight;
 
     Importer.Settings settings() {
-        return new Importer.Settings(apply, drain, false, Math.max(1, inFlight));
+        return new Importer.Settings(
+                apply, drain, replace, Math.max(1, inFlight), receipts != null ? receipts : defaultReceipts());
+    }
+
+    private static Path defaultReceipts() {
+        String home = Objects.requireNonNullElse(System.getenv("HOME"), "");
+        return Path.of(
+                home.isEmpty() ? System.getProperty("user.home") : home, ".local", "state", "nexus", "import-receipts");
     }
 }
