@@ -32,7 +32,7 @@ public final class SqlDump {
     /** The first of these marks decides the dialect. Group 1 holds those of MySQL. */
     private static final Pattern DIALECT = Pattern.compile(
             "(^-- .{0,20}(?:MySQL|MariaDB|phpMyAdmin)|^/\\*M?!|(?:TABLE|EXISTS|INTO) `)"
-                    + "|^-- .{0,20}PostgreSQL|standard_conforming_strings|^PRAGMA |^COPY |\\$\\$|(?:TABLE|INTO) public\\.",
+                    + "|^-- .{0,20}PostgreSQL|standard_conforming_strings|^PRAGMA |^BEGIN TRANSACTION|^COPY |\\$\\$|(?:TABLE|INTO) public\\.",
             Pattern.MULTILINE);
     /** The first comment of the tools that also end a dump with a comment. */
     private static final Pattern OPENING_COMMENT = Pattern.compile(
@@ -61,15 +61,11 @@ public final class SqlDump {
 
     /** Returns whether a file that begins with this text is a dump. */
     public static boolean recognizes(String head) {
-        return head.startsWith("PGDMP") || SIGNATURE.matcher(head).find();
+        return SIGNATURE.matcher(head).find();
     }
 
     /** Reads the file, and returns false if it lacks the closing comment that the tool which wrote it always adds. */
     public static boolean read(SourceFile file, TableHandler handler) throws IOException {
-        if (file.head().startsWith("PGDMP")) {
-            throw new InvalidFileException(
-                    "The file is a pg_dump archive. Convert it with `pg_restore --file dump.sql FILE`.");
-        }
         SqlDump dump = new SqlDump(file, handler);
         dump.readStatements();
         return !OPENING_COMMENT.matcher(file.head()).find()

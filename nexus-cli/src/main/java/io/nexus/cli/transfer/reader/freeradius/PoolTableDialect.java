@@ -118,7 +118,9 @@ final class PoolTableDialect implements TableDialect {
         boolean isReleased = isKeyedByOwner && cells.getOrDefault(POOL_KEY, "").equals("0");
         boolean isNamed = !isReleased && !cells.getOrDefault(SUBSCRIBER, "").isEmpty();
         boolean isHeld = nameHolder(cells, address) && !isReleased;
-        if (status.equals("declined") || status.equals("disabled") || (isStatic && !isHeld)) {
+        if (address.isEmpty() && !isHeld) {
+            sink.skipped(row.position(), "empty row");
+        } else if (status.equals("declined") || status.equals("disabled") || (isStatic && !isHeld)) {
             sink.vacant(row.position(), address, Vacancy.WITHHELD);
         } else if (!isStatic && (!isHeld || isUnset(expiry) || (!isNamed && expiry.isEmpty()))) {
             sink.vacant(row.position(), address, Vacancy.FREE);
@@ -173,12 +175,6 @@ final class PoolTableDialect implements TableDialect {
         } else if (isKeyedByOwner && hasMac && !isHolderMapped) {
             notes.add("Some owners are MAC addresses. RADIUS logins find their leases only with"
                     + " subscriber_id=%{Calling-Station-Id} in both URIs of mods-config/nexus/requests.");
-        }
-        if (!hasMac
-                && cells.containsKey(EXPIRY)
-                && !cells.getOrDefault(GATEWAY, "").isEmpty()) {
-            notes.add("Some rows have a BNG but no MAC address. Until such a session has sent an accounting report to"
-                    + " Nexus, a new login counts as a second line and gets another address.");
         }
     }
 

@@ -14,6 +14,8 @@ final class StoredAttributes {
     private static final String SAFE_PUNCTUATION = "@.-_: /";
 
     private static final Pattern ESCAPE = Pattern.compile("=[0-9A-F]{2}");
+    /** SQL-User-Name, which the PostgreSQL queries store, has a backslash before each backslash and double quote. */
+    private static final Pattern QUOTED = Pattern.compile("=5C(=5C|=22)");
     /** A DHCP hardware address, or a client identifier that consists of hardware type 1 and such an address. */
     private static final Pattern HEX_MAC = Pattern.compile("0x(?:01)?\\p{XDigit}{12}");
 
@@ -45,7 +47,8 @@ final class StoredAttributes {
         if (stored.indexOf('=') < 0) {
             return stored;
         }
-        String escaped = new String(stored.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+        String plain = QUOTED.matcher(stored).replaceAll("$1");
+        String escaped = new String(plain.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
         StringBuilder octets = new StringBuilder();
         int i = 0;
         while (i < escaped.length()) {

@@ -147,8 +147,7 @@ class DatabaseOutputTest {
                 Arguments.of(INSERT + "(" + ",".repeat(2_000) + ");", "more than 1024 columns"),
                 Arguments.of(COPY + "10.1.0.2\tann\t\\N\n", "cut off"),
                 Arguments.of(COPY + TOO_LONG + "\n\\.\n", "line 2: The row is longer"),
-                Arguments.of(" framedipaddress | pool_key\n---+---\n 10.1.0.2 | 4\n(2 rows)\n", "row count is 2"),
-                Arguments.of("PGDMP", "pg_restore"));
+                Arguments.of(" framedipaddress | pool_key\n---+---\n 10.1.0.2 | 4\n(2 rows)\n", "row count is 2"));
     }
 
     @ParameterizedTest(name = "{index}: {1}")

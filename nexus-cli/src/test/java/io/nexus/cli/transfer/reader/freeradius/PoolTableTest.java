@@ -77,13 +77,15 @@ class PoolTableTest {
         RecordingSink sink = read(RADIPPOOL + "dsl,10.1.0.2,192.0.2.7," + caller + "," + LATE + ",ann,4\n");
 
         assertThat(sink.cells().get(0)).doesNotContainKey("mac");
-        assertThat(sink.notes).anyMatch(note -> note.contains("no MAC address"));
     }
 
     @ParameterizedTest
     @CsvSource({
         "a=2Bb=23c@X.test, a+b#c@x.test",
         "a=3D2B, a=2B",
+        "corp=5Cann, corp\\ann",
+        "corp=5C=5Cann, corp\\ann",
+        "a=5C=22b, a\"b",
         "j=C3=B6rg, jörg",
         "j=F6rg, jörg",
         "jörg=21, jörg!",
