@@ -63,11 +63,7 @@ final class GenericDialect implements TableDialect {
             .toList();
 
     private static final List<TableColumn> POOL = NexusFields.of(RowKind.POOL).stream()
-            .map(field -> field.equals("id")
-                    ? TableColumn.of(field, field)
-                            .orElse("pool_id", "pool", "pool_name")
-                            .required()
-                    : TableColumn.of(field, field))
+            .map(GenericDialect::poolColumn)
             .toList();
 
     @Override
@@ -110,5 +106,16 @@ final class GenericDialect implements TableDialect {
         } else {
             sink.row(row);
         }
+    }
+
+    /** The HTTP API has shorter names for two fields. */
+    private static TableColumn poolColumn(String field) {
+        TableColumn column = TableColumn.of(field, field);
+        return switch (field) {
+            case "id" -> column.orElse("pool_id", "pool", "pool_name").required();
+            case "prefix_length" -> column.orElse("prefix");
+            case "default_ttl_seconds" -> column.orElse("ttl", "ttl_seconds");
+            default -> column;
+        };
     }
 }
