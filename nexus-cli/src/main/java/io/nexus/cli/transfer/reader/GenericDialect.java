@@ -10,9 +10,11 @@ import io.nexus.cli.transfer.table.ColumnNames;
 import io.nexus.cli.transfer.table.NexusFields;
 import io.nexus.cli.transfer.table.TableColumn;
 import io.nexus.cli.transfer.table.TableDialect;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The columns of Nexus' own exports, with the names that spreadsheets and other tools commonly give them. */
 final class GenericDialect implements TableDialect {
@@ -65,6 +67,15 @@ final class GenericDialect implements TableDialect {
     private static final List<TableColumn> POOL = NexusFields.of(RowKind.POOL).stream()
             .map(GenericDialect::poolColumn)
             .toList();
+
+    /** Returns whether a header has a column that shows it to list leases, even beside an IPAM system's columns. */
+    static boolean hasLeaseColumns(Set<String> keys) {
+        Stream<Set<String>> terms = ALLOCATION.stream()
+                .filter(column -> Set.of("pool_id", "expires_at", "ttl_seconds").contains(column.field()))
+                .flatMap(column -> column.choices().stream());
+        return Stream.concat(terms, Stream.of(SUBSCRIBER.choices().get(0)))
+                .anyMatch(names -> !Collections.disjoint(names, keys));
+    }
 
     @Override
     public List<TableColumn> columns(RowKind kind) {

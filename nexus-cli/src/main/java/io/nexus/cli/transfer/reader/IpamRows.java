@@ -10,7 +10,6 @@ import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Macs;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.Prefix;
-import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -24,19 +23,11 @@ final class IpamRows {
     static final String STATUS = "status";
     static final String NETWORK = "network";
 
-    /** The keys of columns that show a table to be a list of leases, although it has an IPAM system's columns. */
-    private static final Set<String> LEASE_COLUMNS = Set.of(
-            "subscriberid", "subscriber", "username", "poolid", "expiresat", "expirytime", "expire", "ttlseconds");
-
     private static final Set<String> IN_USE = Set.of("", "active", "used", "online");
     private static final int NOTED_STATUSES_MAX = 10;
 
     private final Map<String, Long> otherStatuses = new TreeMap<>();
     private long unnamed;
-
-    static boolean hasLeaseColumns(Set<String> keys) {
-        return !Collections.disjoint(keys, LEASE_COLUMNS);
-    }
 
     /** Reports the row with exactly one call to the sink. */
     void accept(SourceRow row, RowSink sink) {

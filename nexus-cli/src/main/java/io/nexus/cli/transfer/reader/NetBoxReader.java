@@ -37,7 +37,8 @@ final class NetBoxReader implements SourceReader {
                     && !head.contains("\"subscriber");
         }
         return TableHeader.find(head, NetBoxReader::isHeader)
-                .filter(header -> ADDRESS_WITH_LENGTH.matcher(head).find(header.offset()))
+                .filter(header -> header.keys().containsAll(Set.of("vrf", "tenant", "dnsname"))
+                        || ADDRESS_WITH_LENGTH.matcher(head).find(header.offset()))
                 .isPresent();
     }
 
@@ -56,7 +57,7 @@ final class NetBoxReader implements SourceReader {
         return (keys.contains("ipaddress") || keys.contains("address"))
                 && (keys.contains("tenant") || keys.contains("vrf") || keys.contains("dnsname"))
                 && !keys.contains("section") // phpIPAM has a VRF column too.
-                && !IpamRows.hasLeaseColumns(keys);
+                && !GenericDialect.hasLeaseColumns(keys);
     }
 
     private static final class Dialect implements TableDialect {

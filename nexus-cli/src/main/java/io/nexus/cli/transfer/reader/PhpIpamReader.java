@@ -38,7 +38,7 @@ final class PhpIpamReader implements SourceReader {
 
     @Override
     public boolean recognizes(String head) {
-        return TableHeader.find(head, keys -> keys.contains("ipaddress") && !IpamRows.hasLeaseColumns(keys))
+        return TableHeader.find(head, keys -> keys.contains("ipaddress") && !GenericDialect.hasLeaseColumns(keys))
                 .filter(header -> hasOwnColumns(header.keys())
                         || (hasCommonColumns(header.keys())
                                 && SUBNET_TITLE

@@ -42,7 +42,7 @@ public final class DelimitedTable {
         }
         String description = format + ", " + header.separatorDescription();
         TableMapper mapper = new TableMapper(description, names.position(), names.cells(), dialect, options, sink);
-        reportTitles(file.head(), header, dialect, sink);
+        reportTitles(file.head(), header, mapper.addressIndex(), dialect, sink);
         new DelimitedTable(mapper, header.separator())
                 .readRows(text, names.cells().size());
     }
@@ -58,8 +58,9 @@ public final class DelimitedTable {
             if (binding.missingFields().isEmpty() && known > 1) {
                 return candidate;
             }
-            long named = names.stream().filter(name -> !name.isEmpty()).count();
-            int score = (binding.missingFields().isEmpty() ? 1_000_000 : 0) + known * 10 + (named > 1 ? 20 : 1);
+            int score = (binding.missingFields().isEmpty() ? 1_000_000 : 0)
+                    + known * 10
+                    + (countValues(names) > 1 ? 20 : 1);
             if (score > bestScore && (bestScore == 0 || !candidate.isData())) {
                 best = candidate;
                 bestScore = score;
@@ -68,18 +69,37 @@ public final class DelimitedTable {
         return best;
     }
 
-    private static void reportTitles(String head, TableHeader header, TableDialect dialect, RowSink sink) {
+    private static void reportTitles(
+            String head, TableHeader header, int addressIndex, TableDialect dialect, RowSink sink) {
         long line = 0;
         for (String text : head.substring(0, header.offset()).lines().toList()) {
             line++;
             List<String> cells = TableHeader.cells(text, 0, header.separator());
             boolean isEmpty =
                     text.isBlank() || (!cells.isEmpty() && cells.stream().allMatch(String::isEmpty));
+            if (!text.startsWith("#") && isData(cells, header, addressIndex)) {
+                throw new InvalidFileException(
+                        Position.ofLine(line),
+                        "This row has an address but stands above the header in line " + header.line()
+                                + ". Move the header up, or delete the row.");
+            }
             if (!isEmpty && !cells.isEmpty()) {
                 dialect.acceptTitle(cells);
             }
             sink.skipped(Position.ofLine(line), isEmpty ? "empty row" : text.startsWith("#") ? "comment" : "title row");
         }
+    }
+
+    /** A title may name an address too, as in {@code Gateway,100.64.0.1}, but has fewer values than a row. */
+    private static boolean isData(List<String> cells, TableHeader header, int addressIndex) {
+        return addressIndex >= 0
+                && addressIndex < cells.size()
+                && AddressShape.matches(cells.get(addressIndex))
+                && countValues(cells) >= Math.min(3, countValues(header.names()));
+    }
+
+    private static long countValues(List<String> cells) {
+        return cells.stream().filter(cell -> !cell.isEmpty()).count();
     }
 
     private void readRows(DelimitedText text, int columns) throws IOException {

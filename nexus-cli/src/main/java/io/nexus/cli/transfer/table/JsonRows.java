@@ -120,10 +120,6 @@ final class JsonRows {
                 body = new Body(inner, kind);
             }
         }
-        if (body.fields.get("spec") instanceof Map<?, ?> spec
-                && (spec.containsKey("cidr") || spec.containsKey("range"))) {
-            return new Body(spec, RowKind.POOL);
-        }
         return body.kind == RowKind.RESERVATION ? new Body(withClaimant(body.fields), body.kind) : body;
     }
 

@@ -32,13 +32,14 @@ public record TableHeader(char separator, long line, int offset, List<String> na
     private static final Pattern LINE_BREAK = Pattern.compile("\r\n|[\r\n]");
 
     /**
-     * Returns the first row of a file that the test accepts as a header with any separator.
+     * Returns the first row of a file that the test accepts as a header with any separator, unless data precedes it.
      *
      * @param head the beginning of the file
      * @param isHeader receives the {@linkplain ColumnNames#key keys} of a row's cells
      */
     public static Optional<TableHeader> find(String head, Predicate<Set<String>> isHeader) {
         return candidates(head).stream()
+                .takeWhile(row -> !row.isData())
                 .filter(row -> isHeader.test(row.keys()))
                 .findFirst();
     }
@@ -60,10 +61,7 @@ public record TableHeader(char separator, long line, int offset, List<String> na
                 };
     }
 
-    /**
-     * Returns every reading of the first rows in file order, and those of one row with the most cells first. The list
-     * ends with the first row that has an address among several values, because no header can follow data unnoticed.
-     */
+    /** Returns every reading of the first rows in file order, and those of one row with the most cells first. */
     static List<TableHeader> candidates(String head) {
         Matcher declaration = DECLARATION.matcher(head);
         boolean isDeclared = declaration.lookingAt();
@@ -85,9 +83,6 @@ public record TableHeader(char separator, long line, int offset, List<String> na
             }
             readings.sort((a, b) -> Integer.compare(b.names.size(), a.names.size()));
             candidates.addAll(readings);
-            if (readings.stream().anyMatch(TableHeader::isData)) {
-                break;
-            }
             offset = end;
         }
         return candidates;
