@@ -11,7 +11,8 @@ import java.util.stream.Collectors;
 
 /**
  * Converts protobuf fields to cell text. Enums lose their prefix, times use RFC 3339, lists are separated by
- * semicolons (escaped with a backslash inside a value), and map entries are {@code key=value}. An unset field is empty.
+ * semicolons (escaped with a backslash inside a value), and map entries are {@code key=value}, with any {@code =} in the
+ * key escaped too. An unset field is empty.
  */
 final class FieldText {
     private static final Set<String> TIME_FIELDS = Set.of("allocated_at", "expires_at", "last_renewed");
@@ -23,10 +24,7 @@ final class FieldText {
         Object value = message.getField(field);
         if (field.isMapField()) {
             return ((List<?>) value)
-                    .stream()
-                            .map(entry -> escaped(pair((Message) entry)))
-                            .sorted()
-                            .collect(joined());
+                    .stream().map(entry -> pair((Message) entry)).sorted().collect(joined());
         }
         if (field.isRepeated()) {
             return ((List<?>) value)
@@ -46,7 +44,8 @@ final class FieldText {
 
     private static String pair(Message entry) {
         var type = entry.getDescriptorForType();
-        return entry.getField(type.findFieldByNumber(1)) + "=" + entry.getField(type.findFieldByNumber(2));
+        return escaped((String) entry.getField(type.findFieldByNumber(1))).replace("=", "\\=") + "="
+                + escaped((String) entry.getField(type.findFieldByNumber(2)));
     }
 
     private static String scalar(FieldDescriptor field, Object value) {

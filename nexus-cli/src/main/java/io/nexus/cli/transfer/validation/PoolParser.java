@@ -44,15 +44,17 @@ final class PoolParser {
     private static void put(PoolSpec.Builder pool, FieldDescriptor field, String text) {
         if (field.getNumber() == PoolSpec.METADATA_FIELD_NUMBER) {
             for (String pair : split(text)) {
-                int equals = pair.indexOf('=');
+                int equals = indexOfUnescaped(pair, '=', 0);
                 if (equals <= 0) {
                     throw new InvalidCellException(
                             field.getName(), TerminalText.quote(pair) + " is not of the form key=value.");
                 }
-                pool.putMetadata(pair.substring(0, equals), pair.substring(equals + 1));
+                pool.putMetadata(unescaped(pair.substring(0, equals)), unescaped(pair.substring(equals + 1)));
             }
         } else if (field.isRepeated()) {
-            split(text).forEach(part -> pool.addRepeatedField(field, value(field, part.strip())));
+            split(text)
+                    .forEach(part -> pool.addRepeatedField(
+                            field, value(field, unescaped(part).strip())));
         } else {
             pool.setField(field, value(field, text));
         }
@@ -71,19 +73,25 @@ final class PoolParser {
 
     private static List<String> split(String text) {
         List<String> parts = new ArrayList<>();
-        StringBuilder part = new StringBuilder();
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c == '\\' && i + 1 < text.length()) {
-                part.append(text.charAt(++i));
-            } else if (c == ';') {
-                parts.add(part.toString());
-                part.setLength(0);
-            } else {
-                part.append(c);
+        int start = 0;
+        for (int end = indexOfUnescaped(text, ';', 0); end >= 0; end = indexOfUnescaped(text, ';', start)) {
+            parts.add(text.substring(start, end));
+            start = end + 1;
+        }
+        parts.add(text.substring(start));
+        return parts;
+    }
+
+    private static int indexOfUnescaped(String text, char wanted, int start) {
+        for (int i = start; i < text.length(); i += text.charAt(i) == '\\' ? 2 : 1) {
+            if (text.charAt(i) == wanted) {
+                return i;
             }
         }
-        parts.add(part.toString());
-        return parts;
+        return -1;
+    }
+
+    private static String unescaped(String text) {
+        return text.replaceAll("(?s)\\\\(.)", "$1");
     }
 }
