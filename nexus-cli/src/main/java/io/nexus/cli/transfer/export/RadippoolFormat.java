@@ -1,5 +1,6 @@
 package io.nexus.cli.transfer.export;
 
+import io.nexus.api.mapping.CsvLine;
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.Pool;
@@ -42,7 +43,6 @@ public final class RadippoolFormat implements LeaseFormat {
     private static final String LONG_AGO = "2000-01-01 00:00:00";
     private static final String ANY_BNG = "*";
     private static final String SAFE_PUNCTUATION = "@.-_: /";
-    private static final String FORMULA_STARTS = "=-@ \uff1d\uff0b\uff0d\uff20";
     private static final int MYSQL_USERNAME_MAX = 64;
     private static final int MYSQL_NAME_MAX = 30;
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);
@@ -203,11 +203,11 @@ public final class RadippoolFormat implements LeaseFormat {
         return escaped.toString();
     }
 
-    /** Escaped text has no apostrophe or quote, so a leading apostrophe is always a guard against a formula. */
+    /** Escaped text has no apostrophe or quote, so a leading apostrophe is always a guard against a formula or NULL. */
     private String row(String... cells) {
         StringJoiner row = new StringJoiner("\",\"", "\"", "\"");
         for (String cell : cells) {
-            boolean needsGuard = !cell.isEmpty() && FORMULA_STARTS.indexOf(cell.charAt(0)) >= 0;
+            boolean needsGuard = CsvLine.isEscaped("'" + cell) || cell.equals("NULL");
             guardedCells += needsGuard ? 1 : 0;
             row.add(needsGuard ? "'" + cell : cell);
         }
@@ -237,7 +237,8 @@ public final class RadippoolFormat implements LeaseFormat {
                     + " pool_name, username and pool_key first.");
         }
         if (guardedCells > 0) {
-            notes.add(Plurals.count(guardedCells, "cell") + " with an apostrophe that prevents a spreadsheet formula."
+            notes.add(Plurals.count(guardedCells, "cell")
+                    + " with an apostrophe that keeps the text from being read as a formula or NULL."
                     + " After loading, run: UPDATE radippool SET pool_name = TRIM(LEADING '''' FROM pool_name),"
                     + " username = TRIM(LEADING '''' FROM username), pool_key = TRIM(LEADING '''' FROM pool_key);");
         }

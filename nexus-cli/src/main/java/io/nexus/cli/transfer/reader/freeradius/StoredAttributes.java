@@ -44,6 +44,9 @@ final class StoredAttributes {
      * characters, which no identifier may contain.
      */
     static String text(String stored) {
+        if (stored.equals("'NULL")) { // The spelling of this name in `nexus export`.
+            return "NULL";
+        }
         if (stored.indexOf('=') < 0) {
             return stored;
         }
