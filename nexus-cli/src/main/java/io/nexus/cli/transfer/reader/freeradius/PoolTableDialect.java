@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The meaning of a row of {@code radippool} (3.x), {@code dhcpippool} (3.2) or {@code fr_ippool} (4). */
 final class PoolTableDialect implements TableDialect {
@@ -38,10 +39,6 @@ final class PoolTableDialect implements TableDialect {
                     .orElse("address", "ip", "ip_address")
                     .orElse(ADDRESS_COLUMNS.toArray(String[]::new))
                     .required(),
-            TableColumn.of(SUBSCRIBER, SUBSCRIBER, "subscriber")
-                    .orElse("username")
-                    .orElse("owner")
-                    .orElse(POOL_KEY),
             TableColumn.of("pool_id", "pool_id").orElse("pool_name", "pool"),
             TableColumn.of(EXPIRY, "expiry_time").orElse(EXPIRY, "expire"),
             TableColumn.of(GATEWAY, GATEWAY).orElse("nasipaddress").orElse("gateway"),
@@ -89,12 +86,19 @@ final class PoolTableDialect implements TableDialect {
         if (!Collections.disjoint(keys, ADDRESS_COLUMNS)) {
             return keys.contains("poolkey") || (hasExpiry && (keys.contains("username") || keys.contains("poolname")));
         }
-        return hasExpiry && keys.containsAll(Set.of("address", "owner", "poolname"));
+        return hasExpiry
+                && keys.containsAll(Set.of("address", "owner"))
+                && !Collections.disjoint(keys, Set.of("poolname", STATUS, "statusid"));
     }
 
     @Override
     public List<TableColumn> columns(RowKind kind) {
-        return COLUMNS;
+        TableColumn named = TableColumn.of(SUBSCRIBER, SUBSCRIBER, "subscriber")
+                .orElse("username")
+                .orElse("owner");
+        // The pool_key of radippool is a NAS port by default, which names no subscriber.
+        return Stream.concat(Stream.of(isKeyedByOwner ? named.orElse(POOL_KEY) : named), COLUMNS.stream())
+                .toList();
     }
 
     @Override

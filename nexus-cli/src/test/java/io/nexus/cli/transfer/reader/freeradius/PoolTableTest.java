@@ -151,6 +151,14 @@ class PoolTableTest {
     }
 
     @Test
+    void selectionOfColumns_keepsTheMeaningOfTheRest() throws IOException {
+        assertThat(only("address,owner,expiry_time,status\n10.1.0.2,ann,2020-01-01 00:00:00,static\n"))
+                .containsEntry("alloc_type", "permanent");
+        assertThat(only("framedipaddress,nasipaddress,pool_key,expiry_time\n10.1.0.2,192.0.2.7,4," + LATE + "\n"))
+                .containsEntry("subscriber_id", "192.0.2.7/4");
+    }
+
+    @Test
     void addedNexusColumns_areRead() throws IOException {
         assertThat(only("framedipaddress,username,expiry_time,circuit_id,iaid\n10.1.0.2,ann,,olt3,7\n"))
                 .containsEntry("circuit_id", "olt3")
