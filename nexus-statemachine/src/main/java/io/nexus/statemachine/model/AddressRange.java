@@ -17,7 +17,7 @@ public record AddressRange(Prefix first, Prefix last) {
         return new AddressRange(prefix.firstAddress(), prefix.lastAddress());
     }
 
-    /** Parses a single address, a prefix, or {@code first-last}. */
+    /** Parses a single address, a subnet, {@code first-last}, or a short range such as {@code 10.0.0.1-20}. */
     public static Parsed<AddressRange> parse(String text) {
         int dash = text.indexOf('-');
         if (dash < 0) {
@@ -25,7 +25,7 @@ public record AddressRange(Prefix first, Prefix last) {
             return whole.isOk() ? Parsed.ok(of(whole.get())) : whole.recast();
         }
         Parsed<Prefix> first = AddressText.parseAddress(text.substring(0, dash));
-        Parsed<Prefix> last = AddressText.parseAddress(text.substring(dash + 1));
+        Parsed<Prefix> last = AddressText.parseAddress(lastAddress(text.substring(0, dash), text.substring(dash + 1)));
         if (!first.isOk() || !last.isOk()) {
             return (first.isOk() ? last : first).recast();
         }
@@ -36,6 +36,16 @@ public record AddressRange(Prefix first, Prefix last) {
             return Parsed.bad("%s ends before it starts", Quoted.of(text));
         }
         return Parsed.ok(new AddressRange(first.get(), last.get()));
+    }
+
+    /**
+     * Completes a short range, whose end replaces the last octet or group of its start. A start that ends with {@code ::}
+     * is left alone, because the end could also mean the last group that is written.
+     */
+    private static String lastAddress(String first, String end) {
+        int separator = Math.max(first.lastIndexOf('.'), first.lastIndexOf(':'));
+        boolean isShort = !end.isEmpty() && end.indexOf('.') < 0 && end.indexOf(':') < 0;
+        return isShort && separator < first.length() - 1 ? first.substring(0, separator + 1) + end : end;
     }
 
     public boolean isInside(Prefix prefix) {

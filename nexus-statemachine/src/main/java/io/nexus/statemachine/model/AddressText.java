@@ -45,9 +45,31 @@ public final class AddressText {
                 : Parsed.bad("%s has host bits set; did you mean %s?", Quoted.of(text), masked);
     }
 
-    /** Parses a prefix, or an address as a full-length prefix. */
+    /**
+     * Parses a prefix as {@link #parsePrefix} does, or an IPv4 network with a netmask, such as {@code
+     * 100.64.0.0/255.255.0.0}. It serves requests only: a replicated command holds the resulting prefix, so replicas of
+     * every version read it alike.
+     */
+    public static Parsed<Prefix> parseSubnet(String text) {
+        int slash = text.indexOf('/');
+        if (slash < 0 || text.indexOf('.', slash) < 0 || text.indexOf(':') >= 0) {
+            return parsePrefix(text);
+        }
+        String maskText = text.substring(slash + 1);
+        Parsed<Prefix> mask = parseAddress(maskText);
+        if (!mask.isOk()) {
+            return Parsed.bad("%s is not a netmask such as 255.255.255.0", Quoted.of(maskText));
+        }
+        int bits = (int) mask.get().lo();
+        int length = Integer.bitCount(bits);
+        return Integer.numberOfLeadingZeros(~bits) == length
+                ? parsePrefix(text.substring(0, slash + 1) + length)
+                : Parsed.bad("netmask %s is not contiguous; its one bits must all come first", Quoted.of(maskText));
+    }
+
+    /** Parses a subnet, or an address as a full-length prefix. */
     public static Parsed<Prefix> parseAddressOrPrefix(String text) {
-        return text.indexOf('/') < 0 ? address(text) : parsePrefix(text);
+        return text.indexOf('/') < 0 ? address(text) : parseSubnet(text);
     }
 
     /** Formats the base address in canonical form, without the prefix length. */

@@ -127,6 +127,6 @@ final class PoolAddressParser {
     }
 
     private static Prefix prefix(String cidr) {
-        return RequestValidator.value("cidr", AddressText.parsePrefix(cidr));
+        return RequestValidator.value("cidr", AddressText.parseSubnet(cidr));
     }
 }
