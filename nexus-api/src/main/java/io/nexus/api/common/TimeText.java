@@ -39,16 +39,24 @@ public final class TimeText {
             this.kind = kind;
         }
 
+        private InvalidTimeException(InvalidTimeException refusal, String advice) {
+            super(refusal.getMessage() + " " + advice);
+            this.kind = refusal.kind;
+        }
+
         public Kind kind() {
             return kind;
         }
     }
 
-    private static final int LENGTH_MAX = 128;
+    public static final int LENGTH_MAX = 128;
+
+    private static final String EXAMPLE = "2026-03-01T10:00:00Z";
     private static final int UNIX_SECONDS_DIGITS = 10;
     private static final Pattern NUMBER = Pattern.compile("(@?)(\\d+)(?:[.,](\\d+))?");
     private static final Pattern COMPACT_MINUTES =
             Pattern.compile("(19|2[01])\\d\\d(0[1-9]|1[0-2])([0-2]\\d|3[01])([01]\\d|2[0-3])[0-5]\\d");
+    private static final Pattern SMALL_NUMBER = Pattern.compile("(?!0$)\\d{1,4}([.,]\\d+)?");
     private static final Pattern YEAR = Pattern.compile("(19[7-9]|20\\d)\\d");
 
     private TimeText() {}
@@ -72,6 +80,42 @@ public final class TimeText {
         return parse(text, zone, order, true);
     }
 
+    /**
+     * Parses a time that must name its time of day and its zone by itself, as a history query needs it. No option can
+     * settle a refusal, so the message says how to write the time.
+     */
+    public static Instant parseExact(String text) {
+        if (isDate(text)) {
+            throw new InvalidTimeException(
+                    Kind.NO_ZONE, text, "needs a time of day and a time zone, as in " + EXAMPLE + ".");
+        }
+        Instant time;
+        try {
+            time = parse(text, null, null);
+        } catch (InvalidTimeException e) {
+            throw e.kind() == Kind.MALFORMED
+                    ? e
+                    : new InvalidTimeException(
+                            e,
+                            e.kind() == Kind.NO_ZONE
+                                    ? "Write UTC or an offset such as +01:00 after the time."
+                                    : "Write the year first, as in " + EXAMPLE + ".");
+        }
+        if (SMALL_NUMBER.matcher(text.strip()).matches() || Math.abs(time.getEpochSecond()) >= Long.MAX_VALUE / 1000) {
+            throw malformed(text);
+        }
+        return time;
+    }
+
+    /** Returns true if the text is a valid date without a time of day. */
+    public static boolean isDate(String text) {
+        try {
+            return !parse(text, ZoneOffset.UTC, null).equals(parseEnd(text, ZoneOffset.UTC, null));
+        } catch (InvalidTimeException e) {
+            return false;
+        }
+    }
+
     private static Instant parse(String text, @Nullable ZoneId zone, @Nullable DateOrder order, boolean endOfDay) {
         if (text.length() > LENGTH_MAX) {
             throw malformed(text);
@@ -88,8 +132,7 @@ public final class TimeText {
     }
 
     static InvalidTimeException malformed(String text) {
-        return new InvalidTimeException(
-                Kind.MALFORMED, text, "is not a time such as 2026-03-01T10:00:00Z or Unix seconds.");
+        return new InvalidTimeException(Kind.MALFORMED, text, "is not a time such as " + EXAMPLE + " or Unix seconds.");
     }
 
     static Instant resolve(LocalDateTime local, ZoneId zone) {
@@ -183,7 +226,7 @@ public final class TimeText {
                         Kind.MALFORMED,
                         text,
                         "is too small for Unix seconds and may be a spreadsheet's serial number or a shortened date."
-                                + " Write it as a date, such as 2026-03-01T10:00:00Z.");
+                                + " Write it as a date, such as " + EXAMPLE + ".");
             }
         }
         return switch (length) {

@@ -24,10 +24,12 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
 /**
- * Parses a YAML configuration file, which consists of sections with keys. It reports all errors in one pass, each with
+ * Parses a YAML configuration file, which consists of sections with keys. It reports up to 100 errors in one pass, each with
  * its line and column.
  */
 final class ConfigFile {
+    private static final int ERRORS_MAX = 100;
+
     private final String file;
     private final String text;
     private final List<String> errors;
@@ -172,7 +174,11 @@ final class ConfigFile {
     }
 
     private void error(Node node, String path, String message) {
-        errors.add(position(node.getStartMark()) + (path.isEmpty() ? " " : " " + path + ": ") + message);
+        if (errors.size() < ERRORS_MAX) {
+            errors.add(position(node.getStartMark()) + (path.isEmpty() ? " " : " " + path + ": ") + message);
+        } else if (errors.size() == ERRORS_MAX) {
+            errors.add(file + ": further errors are not shown");
+        }
     }
 
     private String position(Optional<Mark> mark) {

@@ -3,7 +3,6 @@ package io.nexus.api.config;
 import io.nexus.api.cluster.PeerAddresses;
 import io.nexus.statemachine.model.Parsed;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,7 +89,12 @@ public final class ConfigLoader {
 
     private void applyFile(Path file) {
         try {
-            new ConfigFile(file.toString(), Files.readString(file), errors)
+            Parsed<String> text = ConfigText.read(file);
+            if (!text.isOk()) {
+                errors.add(file + ": " + text.problem());
+                return;
+            }
+            new ConfigFile(file.toString(), text.get(), errors)
                     .read()
                     .forEach((key, value) ->
                             set(key, key.kind().isFile() ? besideFile(file, (Path) value) : value, file.toString()));

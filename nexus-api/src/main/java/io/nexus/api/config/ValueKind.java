@@ -1,6 +1,7 @@
 package io.nexus.api.config;
 
 import io.nexus.api.common.ApiKeys;
+import io.nexus.api.common.DurationText;
 import io.nexus.statemachine.model.Parsed;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -157,10 +158,10 @@ public record ValueKind(String description, boolean list, boolean number, Functi
     }
 
     static ValueKind duration(String min, String max) {
-        long minMillis = parseAmount(min, MILLIS_BY_UNIT);
-        long maxMillis = parseAmount(max, MILLIS_BY_UNIT);
+        long minMillis = parseMillis(min);
+        long maxMillis = parseMillis(max);
         return new ValueKind("duration from " + min + " to " + max, false, false, text -> {
-            long millis = parseAmount(text, MILLIS_BY_UNIT);
+            long millis = parseMillis(text);
             if (millis < 0) {
                 return expected("a duration like 5s (units ms, s, m, h)", text);
             }
@@ -171,10 +172,10 @@ public record ValueKind(String description, boolean list, boolean number, Functi
     }
 
     static ValueKind bytes(String min, String max) {
-        long minBytes = parseAmount(min, BYTES_BY_UNIT);
-        long maxBytes = parseAmount(max, BYTES_BY_UNIT);
+        long minBytes = parseBytes(min);
+        long maxBytes = parseBytes(max);
         return new ValueKind("size from " + min + " to " + max, false, false, text -> {
-            long size = parseAmount(text, BYTES_BY_UNIT);
+            long size = parseBytes(text);
             if (size < 0) {
                 return expected("a size like 64MiB (units B, KiB, MiB, GiB)", text);
             }
@@ -206,10 +207,17 @@ public record ValueKind(String description, boolean list, boolean number, Functi
                         : expected(description, text));
     }
 
-    /** Parses a number with a unit into the base unit. Returns -1 if the text is malformed. */
-    private static long parseAmount(String text, Map<String, Long> units) {
+    /** Parses a duration, whose amounts are integers like those of a size. Returns -1 if the text is malformed. */
+    private static long parseMillis(String text) {
+        return text.contains(".")
+                ? -1
+                : DurationText.parse(text).map(Duration::toMillis).orElse(-1L);
+    }
+
+    /** Parses a size into bytes. Returns -1 if the text is malformed. */
+    private static long parseBytes(String text) {
         Matcher matcher = AMOUNT.matcher(text);
-        Long unit = matcher.matches() ? units.get(matcher.group(2)) : null;
+        Long unit = matcher.matches() ? BYTES_BY_UNIT.get(matcher.group(2)) : null;
         if (unit == null) {
             return -1;
         }

@@ -2,12 +2,11 @@ package io.nexus.api.mapping;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.nexus.api.common.TimeText;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.record.RecordField;
 import io.nexus.api.service.record.RecordService.View;
-import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.util.Map;
 import java.util.Set;
 
@@ -47,13 +46,12 @@ public final class RecordJson {
         }
     }
 
-    /** Parses an RFC 3339 time to Unix seconds. An empty text yields 0. */
+    /** Parses a time to Unix seconds. An empty text yields 0. */
     public static long seconds(String field, String time) {
         try {
-            return time.isEmpty() ? 0 : OffsetDateTime.parse(time).toEpochSecond();
-        } catch (DateTimeException e) {
-            throw Problem.field(field, "The value must be an RFC 3339 time, such as 2026-01-31T12:00:00Z.")
-                    .exception();
+            return time.isEmpty() ? 0 : TimeText.parseExact(time).getEpochSecond();
+        } catch (TimeText.InvalidTimeException e) {
+            throw Problem.field(field, "%s", e.getMessage()).exception();
         }
     }
 }

@@ -367,6 +367,10 @@ paths:
       operationId: whoHad
       tags: [allocations]
       summary: Get the allocation and reservation history of an address
+      description: >-
+        A time must name its zone. Besides RFC 3339, the route reads other ISO 8601 forms, mail and web log dates, and
+        Unix seconds or milliseconds. An unknown parameter, a repeated or empty time, and `at` together with `from` or
+        `to` are refused with 400.
       parameters:
         - $ref: '#/components/parameters/Ip'
         - name: at
@@ -1828,7 +1832,7 @@ components:
       name: max_staleness_ms
       in: query
       schema: {type: integer}
-      description: Fail if the data may be older than this many milliseconds.
+      description: Fail if the data may be older than this many milliseconds. A unit, as in `2s`, is also accepted.
     PageSize:
       name: page_size
       in: query
@@ -1899,7 +1903,7 @@ components:
       name: within
       in: query
       schema: {type: string}
-      description: Return only leases that expire within this duration, such as `90s`, `30m`, `12h` or `7d`.
+      description: Return only leases that expire within this duration, such as `90s`, `1h30m`, `7d` or `PT12H`.
 
   responses:
     AllocationConflict:

@@ -133,6 +133,21 @@ class TimeTextTest {
         assertRefused(text, kind, message);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            2026-03-01 UTC             | needs a time of day
+            20260301                   | needs a time of day
+            2026-03-01 10:00           | has no time zone. Write UTC
+            03/01/2026 10:00Z          | Write the year first
+            1000                       | is not a time
+            +999999999-01-01T00:00:00Z | is not a time
+            """)
+    void exactTimeNamesItsTimeOfDayAndZone(String text, String message) {
+        assertThatExceptionOfType(InvalidTimeException.class)
+                .isThrownBy(() -> TimeText.parseExact(text))
+                .withMessageContaining(message);
+    }
+
     @Test
     void optionsSettleAmbiguity() {
         assertThat(TimeText.parse("03/01/2034", ZoneOffset.UTC, DateOrder.DMY)).isEqualTo("2034-01-03T00:00:00Z");

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  * Explains why a connection failed before it could carry a call. Netty, BoringSSL and the JDK report most causes only as
  * text, so the diagnosis affects messages and never the decision to retry.
  */
-final class HandshakeDiagnosis {
+public final class HandshakeDiagnosis {
     private final List<Throwable> causes = new ArrayList<>();
     private final String text;
 
-    HandshakeDiagnosis(Status status) {
+    public HandshakeDiagnosis(Status status) {
         StringBuilder all = new StringBuilder(String.valueOf(status.getDescription()));
         for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
             causes.add(cause);
@@ -32,9 +32,12 @@ final class HandshakeDiagnosis {
     /** Returns the explanation for a client without TLS, or null if no handshake began. */
     @Nullable
     String forPlaintext(String node) {
+        if (isHttpResponse()) {
+            return node + " is an HTTP port. " + HandshakeException.WRONG_PORT_ADVICE;
+        }
         return wasClosed() || mentions("first received frame was not settings", "http2 exception")
                 ? node + " ended the plaintext connection without a gRPC response. If the node requires TLS, enable TLS"
-                        + " with the cluster's CA certificate. Otherwise check that this is its gRPC port."
+                        + " with the cluster's CA certificate. Otherwise check that this is its gRPC address, not its HTTP address."
                 : null;
     }
 
@@ -71,14 +74,22 @@ final class HandshakeDiagnosis {
             return node + " rejected the client certificate. Use one that has not expired or been revoked, from a CA"
                     + " that the node trusts for clients. The node's log has the exact cause.";
         }
+        if (isHttpResponse() || mentions("failed alpn negotiation", "no_application_protocol")) {
+            return node + " speaks TLS but not gRPC, as an HTTPS port does. " + HandshakeException.WRONG_PORT_ADVICE;
+        }
         if (has(SSLException.class)) {
             return "The TLS handshake with " + node + " failed (" + rootMessage() + "). Check that this is the node's"
-                    + " gRPC port, and that the node accepts the client certificate, if there is one.";
+                    + " gRPC address, and that the node accepts the client certificate, if there is one.";
         }
         return wasClosed()
                 ? node + " closed the connection during the TLS handshake. Check that the node uses TLS, and that it"
                         + " accepts the client certificate, if there is one."
                 : null;
+    }
+
+    /** Netty reports the first bytes of an unexpected response in hex. These spell {@code HTTP/}. */
+    public boolean isHttpResponse() {
+        return mentions("first 5 bytes: 485454502f");
     }
 
     private boolean wasClosed() {

@@ -5,6 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A node accepted the TCP connection, but the TLS or HTTP/2 handshake failed. The message names cause and remedy. */
 public final class HandshakeException extends IOException {
+    /** Ends the message if the address is an HTTP port, which no TLS setting can correct. */
+    public static final String WRONG_PORT_ADVICE = "Use the node's gRPC address, whose port is 9000 by default.";
+
     HandshakeException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

@@ -2,6 +2,7 @@ package io.nexus.api.cluster.bootstrap;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.nexus.api.client.security.HandshakeDiagnosis;
 import io.nexus.api.cluster.identity.ImmutableSettings;
 import io.nexus.api.cluster.identity.JoinInstruction;
 import io.nexus.api.peer.RpcFailureText;
@@ -100,6 +101,9 @@ final class JoinClient {
         Optional<String> rejectedHandshake = TlsFailures.describe(cause);
         if (rejectedHandshake.isPresent()) {
             return Optional.of(rejectedHandshake.get() + ". See \"Join with TLS\" in docs/operations/membership.md");
+        }
+        if (new HandshakeDiagnosis(Status.fromThrowable(cause)).isHttpResponse()) {
+            return Optional.of(address() + " is an HTTP port. Join with the node's gRPC address");
         }
         if (!hasCertificate && wasClosedWithoutReply(cause) && TlsProbe.speaksTls(address())) {
             return Optional.of("the node at " + address()

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
 import io.nexus.api.access.AccessControl.Admission;
+import io.nexus.api.common.DurationText;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.error.Problems;
@@ -21,6 +22,7 @@ import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.Credential;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -133,16 +135,30 @@ public final class Exchange {
      * would be ignored and widen the change.
      */
     void rejectParametersExcept(String... known) {
+        rejectUnknownParameters(List.of(known));
+        rejectEmpty(known);
+    }
+
+    void rejectUnknownParameters(List<String> known) {
         for (String name : new TreeSet<>(context.queryParamMap().keySet())) {
-            if (!List.of(known).contains(name)) {
+            if (!known.contains(name)) {
                 throw Problem.field(
                                 name,
                                 "is not a parameter of this route%s",
-                                known.length == 0 ? "" : "; the known parameters are " + String.join(", ", known))
+                                known.isEmpty() ? "" : "; the known parameters are " + String.join(", ", known))
                         .exception();
             }
         }
-        rejectEmpty(known);
+    }
+
+    /** Returns a query parameter, or null if it is missing. Rejects one that is empty or repeated. */
+    @Nullable
+    String singleQuery(String name) {
+        if (context.queryParams(name).size() > 1) {
+            throw Problem.field(name, "must be given only once").exception();
+        }
+        rejectEmpty(name);
+        return query(name);
     }
 
     /** Rejects a parameter without a value, which would otherwise count as missing against the caller's intent. */
@@ -170,6 +186,16 @@ public final class Exchange {
             throw Problem.field(name, "must be a whole number").exception();
         }
         return value == null ? 0 : Long.parseLong(value);
+    }
+
+    /** Returns a duration parameter as a count of its unit, or 0 if it is missing. */
+    long duration(String name, ChronoUnit unit) {
+        String value = query(name);
+        return value == null
+                ? 0
+                : DurationText.parseCount(value, unit)
+                        .orElseThrow(() -> Problem.field(name, "must be a duration such as %s", DurationText.EXAMPLES)
+                                .exception());
     }
 
     /**
@@ -220,7 +246,8 @@ public final class Exchange {
      */
     Requests.Freshness freshness() {
         rejectEmpty("token", "max_staleness_ms", "owner");
-        if (query("max_staleness_ms") != null && integer("max_staleness_ms") == 0) {
+        long maxStalenessMillis = duration("max_staleness_ms", ChronoUnit.MILLIS);
+        if (query("max_staleness_ms") != null && maxStalenessMillis == 0) {
             throw Problem.field("max_staleness_ms", "must be at least 1; for a linearizable read, use owner=true")
                     .exception();
         }
@@ -235,7 +262,7 @@ public final class Exchange {
                     .exception();
         }
         String token = parameter == null ? header : parameter;
-        return new Requests.Freshness(token == null ? "" : token, integer("max_staleness_ms"), flag("owner"));
+        return new Requests.Freshness(token == null ? "" : token, maxStalenessMillis, flag("owner"));
     }
 
     /** The time since the caller sent its first attempt; 0 if the header {@value #RETRY_AGE_HEADER} is missing. */

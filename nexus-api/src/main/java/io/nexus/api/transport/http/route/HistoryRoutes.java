@@ -3,6 +3,8 @@ package io.nexus.api.transport.http.route;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.nexus.api.common.TimeText;
+import io.nexus.api.common.TimeText.InvalidTimeException;
 import io.nexus.api.error.Problem;
 import io.nexus.api.mapping.HistoryMapper;
 import io.nexus.api.mapping.HistoryTable;
@@ -14,8 +16,6 @@ import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.v1.ExplainRequest;
 import io.nexus.api.v1.WhoHadResponse;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -27,6 +27,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HistoryRoutes {
     private static final Map<String, String> FIELD_NAMES = Map.of("from_ms", "from", "to_ms", "to");
+    // A misspelt or misplaced time parameter would be ignored, and the response would name today's holder.
+    private static final List<String> HISTORY_PARAMETERS =
+            List.of("at", "from", "to", "space", "format", "reservations", "token", "max_staleness_ms", "owner");
+    private static final List<String> EXPLAIN_PARAMETERS = List.of(
+            "subscriber_id",
+            "ip",
+            "space",
+            "pool_id",
+            "mac",
+            "duid",
+            "iaid",
+            "prefix",
+            "token",
+            "max_staleness_ms",
+            "owner");
 
     private final Scoped<LookupService> lookups;
     private final Scoped<DryRunService> dryRuns;
@@ -43,6 +58,7 @@ public final class HistoryRoutes {
     }
 
     private void explain(Exchange exchange) {
+        exchange.rejectUnknownParameters(EXPLAIN_PARAMETERS);
         if (exchange.query("pool_id") != null) {
             dryRun(exchange);
             return;
@@ -74,6 +90,7 @@ public final class HistoryRoutes {
     }
 
     private void history(Exchange exchange) {
+        exchange.rejectUnknownParameters(HISTORY_PARAMETERS);
         Long at = time(exchange, "at");
         Long from = time(exchange, "from");
         Long to = time(exchange, "to");
@@ -106,15 +123,29 @@ public final class HistoryRoutes {
     }
 
     private static @Nullable Long time(Exchange exchange, String name) {
-        String text = exchange.query(name);
+        String text = exchange.singleQuery(name);
         try {
-            // A plus sign that the client did not percent-encode arrives as a space.
-            return text == null
-                    ? null
-                    : OffsetDateTime.parse(text.replace(' ', '+')).toInstant().toEpochMilli();
-        } catch (DateTimeParseException e) {
-            throw Problem.field(name, "must be a time such as 2026-03-01T10:00:00Z")
-                    .exception();
+            return text == null ? null : parseTime(text).toEpochMilli();
+        } catch (InvalidTimeException e) {
+            throw Problem.field(name, "%s", e.getMessage()).exception();
+        }
+    }
+
+    /** A plus sign that the client did not percent-encode arrives as a space, so any one space may have been one. */
+    private static Instant parseTime(String text) {
+        try {
+            return TimeText.parseExact(text);
+        } catch (InvalidTimeException refusal) {
+            if (refusal.kind() == TimeText.Kind.MALFORMED && text.length() <= TimeText.LENGTH_MAX) {
+                for (int space = text.lastIndexOf(' '); space >= 0; space = text.lastIndexOf(' ', space - 1)) {
+                    try {
+                        return TimeText.parseExact(text.substring(0, space) + '+' + text.substring(space + 1));
+                    } catch (InvalidTimeException e) {
+                        refusal.addSuppressed(e);
+                    }
+                }
+            }
+            throw refusal;
         }
     }
 

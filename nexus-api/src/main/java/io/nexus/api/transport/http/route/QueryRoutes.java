@@ -22,12 +22,11 @@ import io.nexus.api.transport.http.json.JsonFields;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +39,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class QueryRoutes {
     private static final Logger LOG = LoggerFactory.getLogger(QueryRoutes.class);
-    private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})([smhd]?)");
     private static final Map<String, String> FIELD_NAMES = Map.of("expiring_within_seconds", "within");
 
     private final Scoped<AllocationQueryService> queries;
@@ -77,22 +75,12 @@ public final class QueryRoutes {
     }
 
     private static long withinSeconds(Exchange exchange) {
-        String text = exchange.query("within");
-        if (text == null) {
-            return 0;
-        }
-        Matcher matcher = DURATION.matcher(text);
-        if (!matcher.matches() || Long.parseLong(matcher.group(1)) == 0) {
-            throw Problem.field("within", "must be a duration such as 90s, 30m, 12h or 7d")
+        long seconds = exchange.duration("within", ChronoUnit.SECONDS);
+        if (seconds == 0 && exchange.query("within") != null) {
+            throw Problem.field("within", "must be a duration of at least one second")
                     .exception();
         }
-        long unitSeconds = switch (matcher.group(2)) {
-            case "m" -> 60;
-            case "h" -> 3_600;
-            case "d" -> 86_400;
-            default -> 1;
-        };
-        return Long.parseLong(matcher.group(1)) * unitSeconds;
+        return seconds;
     }
 
     private void list(Exchange exchange, String poolId, long withinSeconds) {
