@@ -7,6 +7,7 @@ import io.nexus.api.common.ApiKeys;
 import io.nexus.cli.command.option.ConnectionOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.common.Version;
 import io.nexus.cli.output.Colors;
 import java.io.FileDescriptor;
@@ -56,8 +57,7 @@ public final class NexusCommand {
         commandLine.setExecutionExceptionHandler((failure, command, parsed) -> report(failure, command));
         commandLine.setParameterExceptionHandler((failure, arguments) -> {
             CommandLine command = failure.getCommandLine();
-            command.getErr()
-                    .println(Colors.detect().red("error: ") + ApiKeys.redact(String.valueOf(failure.getMessage())));
+            printError(command, ApiKeys.redact(String.valueOf(failure.getMessage())));
             CommandLine.UnmatchedArgumentException.printSuggestions(failure, command.getErr());
             command.getErr().println("Run `" + command.getCommandSpec().qualifiedName() + " --help` for usage.");
             command.getErr().flush();
@@ -84,11 +84,11 @@ public final class NexusCommand {
     }
 
     private static int report(Exception failure, CommandLine command) {
-        PrintWriter err = command.getErr();
+        PrintWriter err = TerminalText.escaping(command.getErr());
         if (failure instanceof NexusClientException clientError) {
             ExitCode code = ExitCode.of(clientError);
             String reason = clientError.reason().isEmpty() ? "" : " [" + clientError.reason() + "]";
-            err.println(Colors.detect().red("error: ") + clientError.getMessage() + reason);
+            printError(command, clientError.getMessage() + reason);
             String next = securityAdvice(code, failure, command).orElseGet(() -> nextStep(code, clientError));
             if (!next.isEmpty()) {
                 err.println(next);
@@ -97,21 +97,28 @@ public final class NexusCommand {
             return code.code();
         }
         if (failure instanceof CommandException commandError) {
-            err.println(Colors.detect().red("error: ") + commandError.getMessage());
+            printError(command, String.valueOf(commandError.getMessage()));
             securityAdvice(commandError.code(), failure, command).ifPresent(err::println);
             err.flush();
             return commandError.code().code();
         }
-        err.println(Colors.detect().red("error: ") + failure);
+        printError(command, failure.toString());
         failure.printStackTrace(err);
         err.flush();
         return ExitCode.FAILED.code();
+    }
+
+    private static void printError(CommandLine command, String message) {
+        command.getErr().println(Colors.detect().red("error: ") + TerminalText.escapeLines(message));
     }
 
     /** Says what the command sent and how to send something else, if the handshake or the credentials failed. */
     private static Optional<String> securityAdvice(ExitCode code, Exception failure, CommandLine command) {
         if (code != ExitCode.DENIED && !(code == ExitCode.UNAVAILABLE && HandshakeException.isCauseOf(failure))) {
             return Optional.empty();
+        }
+        if (String.valueOf(failure.getMessage()).contains(HandshakeException.WRONG_PORT_ADVICE)) {
+            return Optional.of("Pass that address with --server HOST:PORT.");
         }
         String advice = code == ExitCode.DENIED
                 ? "Pass credentials with --profile FILE, --api-key-file FILE, $NEXUS_API_KEY, or --tls-cert FILE and --tls-key FILE."

@@ -1,5 +1,6 @@
 package io.nexus.cli;
 
+import io.nexus.api.common.DurationText;
 import io.nexus.cli.command.allocation.AllocateCommand;
 import io.nexus.cli.command.allocation.AllocationsCommand;
 import io.nexus.cli.command.allocation.ConfirmCommand;
@@ -33,6 +34,7 @@ import io.nexus.cli.command.data.BackupCommand;
 import io.nexus.cli.command.data.ExportCommand;
 import io.nexus.cli.command.data.ImportCommand;
 import io.nexus.cli.command.data.RestoreCommand;
+import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.command.pool.GroupCommand;
 import io.nexus.cli.command.pool.IspCommand;
 import io.nexus.cli.command.pool.PoolCommand;
@@ -42,6 +44,7 @@ import io.nexus.cli.command.record.SessionCommand;
 import io.nexus.cli.command.record.SubscriberCommand;
 import io.nexus.cli.command.setup.CertCommand;
 import io.nexus.cli.command.setup.InitCommand;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.AutoComplete;
@@ -154,7 +157,22 @@ public final class Subcommands {
 
     private static void addHelpOptions(CommandLine command) {
         command.getCommandSpec().mixinStandardHelpOptions(true);
+        if (command.getCommandSpec().options().stream()
+                .anyMatch(option -> option.paramLabel().equals(DurationConverter.LABEL))) {
+            explainDurations(command.getCommandSpec().usageMessage());
+        }
         command.getSubcommands().values().forEach(Subcommands::addHelpOptions);
+    }
+
+    private static void explainDurations(UsageMessageSpec usage) {
+        List<String> sections = new ArrayList<>(usage.sectionKeys());
+        sections.add(sections.indexOf(UsageMessageSpec.SECTION_KEY_FOOTER_HEADING), DurationConverter.LABEL);
+        usage.sectionKeys(sections);
+        usage.sectionMap()
+                .put(
+                        DurationConverter.LABEL,
+                        help -> String.format(
+                                "%nA DURATION is a number of seconds, or has units: %s.%n", DurationText.EXAMPLES));
     }
 
     /** Renders one line per command. The summary of a command is the first element of its description. */

@@ -1,5 +1,6 @@
 package io.nexus.cli.common;
 
+import java.io.PrintWriter;
 import java.util.HexFormat;
 
 /**
@@ -33,6 +34,26 @@ public final class TerminalText {
     /** Abbreviates a value and puts it in single quotes. */
     public static String quote(String text) {
         return "'" + abbreviate(text) + "'";
+    }
+
+    /** Returns a writer that passes everything through {@link #escapeLines}, and holds nothing back. */
+    public static PrintWriter escaping(PrintWriter target) {
+        return new PrintWriter(target, true) {
+            @Override
+            public void write(int c) {
+                write(String.valueOf((char) c));
+            }
+
+            @Override
+            public void write(char[] text, int offset, int length) {
+                write(new String(text, offset, length));
+            }
+
+            @Override
+            public void write(String text, int offset, int length) {
+                target.write(escapeLines(text.substring(offset, offset + length)));
+            }
+        };
     }
 
     private static String escape(String text, boolean keepLayout) {

@@ -1,5 +1,6 @@
 package io.nexus.cli.output;
 
+import io.nexus.cli.common.TerminalText;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,7 @@ public final class Table {
     public Table row(Object... cells) {
         List<String> row = new ArrayList<>();
         for (Object cell : cells) {
-            row.add(String.valueOf(cell));
+            row.add(TerminalText.escape(String.valueOf(cell)));
         }
         rows.add(row);
         return this;

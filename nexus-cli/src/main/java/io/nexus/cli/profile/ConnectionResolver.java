@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,11 +59,23 @@ public final class ConnectionResolver {
      * @throws CommandException if a file or variable is invalid
      */
     public Connection resolve(List<String> named) {
-        loadProfile(named);
+        List<String> namedHosts = hostsAndPorts(named);
+        loadProfile(namedHosts);
         List<String> servers =
                 !named.isEmpty() ? named : profile.servers().isEmpty() ? DEFAULT_SERVERS : profile.servers();
-        ClientSecurity security = security(apiKey(named));
-        return new Connection(servers, security, security + describeSources());
+        // A URL in the profile also demands TLS when --server names the same node without a scheme.
+        List<String> hosts = hostsAndPorts(servers);
+        boolean urlRequiresTls = Stream.concat(servers.stream(), profile.servers().stream())
+                .map(ServerAddress::parse)
+                .anyMatch(server -> server.requiresTls() && hosts.contains(server.hostAndPort()));
+        ClientSecurity security = security(apiKey(namedHosts), urlRequiresTls);
+        return new Connection(hosts, security, security + describeSources());
+    }
+
+    private static List<String> hostsAndPorts(List<String> servers) {
+        return servers.stream()
+                .map(server -> ServerAddress.parse(server).hostAndPort())
+                .toList();
     }
 
     private String describeSources() {
@@ -99,7 +112,7 @@ public final class ConnectionResolver {
         boolean isOtherLocalCluster = !named.isEmpty()
                 && named.stream()
                         .allMatch(server -> LOOPBACK.matcher(server).matches()
-                                && !read.servers().contains(server));
+                                && !hostsAndPorts(read.servers()).contains(server));
         if (chosen == null && isOtherLocalCluster) {
             return;
         }
@@ -128,7 +141,7 @@ public final class ConnectionResolver {
             return null;
         }
         boolean usesProfileCa = profile.tlsCa() != null && options.ca == null && !options.tls;
-        if (!usesProfileCa && !profile.servers().containsAll(named)) {
+        if (!usesProfileCa && !hostsAndPorts(profile.servers()).containsAll(named)) {
             warnings.accept("The API key in " + profileFile + " is not sent, because the profile does not list the"
                     + " address and its " + Profile.TLS_CA + " is not in use. Pass a key with --api-key-file or $"
                     + API_KEY_ENV + ".");
@@ -137,7 +150,7 @@ public final class ConnectionResolver {
         return new ApiKey(key, inProfile(Profile.API_KEY));
     }
 
-    private ClientSecurity security(@Nullable ApiKey apiKey) {
+    private ClientSecurity security(@Nullable ApiKey apiKey, boolean urlRequiresTls) {
         boolean fromOptions = options.certificate != null || options.key != null;
         Path certificate = fromOptions ? options.certificate : profile.tlsCert();
         Path key = fromOptions ? options.key : profile.tlsKey();
@@ -149,19 +162,20 @@ public final class ConnectionResolver {
         if (fromOptions) {
             credentialSources.add("the certificate from " + certificate);
         }
-        ClientSecurity transport = transport(certificate != null || apiKey != null || profile.apiKey() != null);
+        ClientSecurity transport =
+                transport(urlRequiresTls || certificate != null || apiKey != null || profile.apiKey() != null);
         ClientSecurity identified = certificate == null || key == null
                 ? transport
                 : from(source, () -> transport.withCertificate(certificate, key));
         return apiKey == null ? identified : from(apiKey.source, () -> identified.withApiKey(apiKey.value));
     }
 
-    private ClientSecurity transport(boolean hasCredentials) {
+    private ClientSecurity transport(boolean requiresTls) {
         Path ca = options.ca != null || options.tls ? options.ca : profile.tlsCa();
         if (ca != null) {
             return from(options.ca != null ? "--tls-ca" : inProfile(Profile.TLS_CA), () -> ClientSecurity.tls(ca));
         }
-        return options.tls || hasCredentials ? ClientSecurity.tls() : ClientSecurity.plaintext();
+        return options.tls || requiresTls ? ClientSecurity.tls() : ClientSecurity.plaintext();
     }
 
     private void warnIfReadableByOthers(Path file) {

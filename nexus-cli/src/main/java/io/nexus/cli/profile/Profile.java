@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The addresses of a cluster and the credentials for it, as stored in a YAML file. Every part is optional.
  *
- * @param servers gRPC addresses as {@code host:port}
+ * @param servers gRPC addresses in the forms of {@link ServerAddress}
  * @param tlsCa the PEM file with the CA certificates that verify the nodes
  * @param tlsCert the PEM file with the client certificate
  * @param tlsKey the PEM file with the private key of the client certificate

@@ -1,6 +1,5 @@
 package io.nexus.cli.profile;
 
-import io.nexus.api.client.node.HostAndPort;
 import io.nexus.api.common.ApiKeys;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
@@ -80,7 +79,7 @@ final class ProfileParser {
         List<String> servers = new ArrayList<>();
         for (Node server : list.getValue()) {
             try {
-                servers.add(HostAndPort.parse(text(Profile.SERVERS, server)).toString());
+                servers.add(ServerAddress.parse(text(Profile.SERVERS, server)).toString());
             } catch (IllegalArgumentException e) {
                 throw error(server.getStartMark(), Profile.SERVERS + ": " + e.getMessage());
             }

@@ -59,8 +59,8 @@ public final class AllocationsCommand implements Callable<Integer> {
 
     @Option(
             names = "--expiring",
-            paramLabel = "TIME",
-            converter = DurationConverter.class,
+            paramLabel = DurationConverter.LABEL,
+            converter = DurationConverter.Seconds.class,
             description = "List only leases that expire within this time, such as 90s, 30m, 12h or 7d.")
     long expiringSeconds;
 

@@ -1,11 +1,16 @@
 package io.nexus.cli.command.allocation;
 
+import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.command.option.IaidConverter;
 import picocli.CommandLine.Option;
 
 /** The options that {@code allocate}, {@code confirm} and {@code renew} share. */
 final class LeaseOptions {
-    @Option(names = "--ttl", paramLabel = "SECONDS", description = "Lease time from now. Default: the pool's.")
+    @Option(
+            names = "--ttl",
+            paramLabel = DurationConverter.LABEL,
+            converter = DurationConverter.Seconds.class,
+            description = "Lease time from now. Default: the pool's.")
     long ttlSeconds;
 
     @Option(names = "--duid", paramLabel = "HEX", description = "DHCPv6 client id (DUID).")

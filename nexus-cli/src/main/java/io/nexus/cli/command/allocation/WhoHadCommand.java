@@ -8,22 +8,19 @@ import io.nexus.api.v1.WhoHadResponse;
 import io.nexus.cli.command.option.FreshnessOptions;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
+import io.nexus.cli.command.option.TimeConverter;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.Table;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.TypeConversionException;
 
 /** Implements {@code nexus whohad}, which queries the history of an address. */
 @Command(
@@ -32,7 +29,8 @@ import picocli.CommandLine.TypeConversionException;
             "Show who held an address at a time or during a period.",
             "Reservations are listed separately, because a reserved address may never have been"
                     + " allocated. Any node answers from its own replicas.",
-            "Write times as 2026-03-01T10:00Z or 2026-03-01T10:00:30+01:00."
+            "A TIME needs its zone: 2026-03-01T10:00Z, '2026-03-01 11:00:30 +0100', a mail or web log"
+                    + " date, or Unix seconds."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -74,19 +72,11 @@ public final class WhoHadCommand implements Callable<Integer> {
     @Mixin
     FreshnessOptions freshness = new FreshnessOptions();
 
-    static final class TimeConverter implements ITypeConverter<Instant> {
-        @Override
-        public Instant convert(String value) {
-            try {
-                return OffsetDateTime.parse(value).toInstant();
-            } catch (DateTimeParseException e) {
-                throw new TypeConversionException("'" + value + "' is not a time such as 2026-03-01T10:00Z.");
-            }
-        }
-    }
-
     @Override
     public Integer call() {
+        if (at != null && (from != null || to != null)) {
+            server.warn("--from and --to are ignored, because --at is given.");
+        }
         long first = at != null ? at.toEpochMilli() : from != null ? from.toEpochMilli() : 0;
         long end = at != null ? first + 1 : to != null ? to.toEpochMilli() : Long.MAX_VALUE;
         WhoHadResponse response = server.call(client -> client.whoHad(WhoHadRequest.newBuilder()
@@ -99,7 +89,7 @@ public final class WhoHadCommand implements Callable<Integer> {
         boolean predatesHistory = (at != null || from != null) && first < response.getKnownFromMs();
         if (reservationsCsv || csv) {
             HistoryTable rows = reservationsCsv ? HistoryTable.reservations(response) : HistoryTable.holders(response);
-            rows.lines().forEach(server::print);
+            rows.lines().forEach(server::printExact);
             notes(response, predatesHistory).forEach(server.err()::println);
             server.err().flush();
         } else if (server.json()) {

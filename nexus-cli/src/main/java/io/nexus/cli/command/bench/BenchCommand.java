@@ -12,6 +12,7 @@ import io.nexus.cli.bench.report.ReportText;
 import io.nexus.cli.bench.workload.WorkloadPlan;
 import io.nexus.cli.bench.workload.Workloads;
 import io.nexus.cli.command.cluster.DemoCommand;
+import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
@@ -85,13 +86,15 @@ public final class BenchCommand implements Callable<Integer> {
 
     @Option(
             names = "--duration",
-            paramLabel = "SECONDS",
+            paramLabel = DurationConverter.LABEL,
+            converter = DurationConverter.FractionalSeconds.class,
             description = "Maximum length of each phase. Default: 10, or 900 for storm")
     double durationSeconds;
 
     @Option(
             names = "--warmup",
-            paramLabel = "SECONDS",
+            paramLabel = DurationConverter.LABEL,
+            converter = DurationConverter.FractionalSeconds.class,
             description = "Warm-up time, which is not reported. Default: ${DEFAULT-VALUE}")
     double warmupSeconds = 5;
 
@@ -168,7 +171,8 @@ public final class BenchCommand implements Callable<Integer> {
                     ExitCode.USAGE, "Name one of these workloads: " + List.of(Workloads.values()) + ".");
         }
         WorkloadPlan plan = plan(workload);
-        ProgressLine progress = new ProgressLine(server.err(), Colors.detect().on());
+        ProgressLine progress =
+                new ProgressLine(server.rawErr(), Colors.detect().on());
         BenchReport report = measure(workload, plan, progress);
         progress.clear();
         show(report);

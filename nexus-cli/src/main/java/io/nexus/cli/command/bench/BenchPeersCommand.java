@@ -8,6 +8,7 @@ import io.nexus.cli.bench.RivalBenchmarks;
 import io.nexus.cli.bench.RivalBenchmarks.ComparedSystem;
 import io.nexus.cli.bench.RivalBenchmarks.PeersOptions;
 import io.nexus.cli.command.cluster.DemoCommand;
+import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.Colors;
 import java.nio.file.Path;
@@ -47,14 +48,16 @@ public final class BenchPeersCommand implements Callable<Integer> {
 
     @Option(
             names = "--warmup",
-            paramLabel = "SECONDS",
+            paramLabel = DurationConverter.LABEL,
+            converter = DurationConverter.FractionalSeconds.class,
             description = "Warm-up time per system. The echo server gets at most 60 seconds, and other systems than"
                     + " Nexus at most 20. Default: ${DEFAULT-VALUE}")
     double warmupSeconds = 60;
 
     @Option(
             names = "--duration",
-            paramLabel = "SECONDS",
+            paramLabel = DurationConverter.LABEL,
+            converter = DurationConverter.FractionalSeconds.class,
             description = "Maximum length of each round. Default: ${DEFAULT-VALUE}")
     double durationSeconds = 20;
 

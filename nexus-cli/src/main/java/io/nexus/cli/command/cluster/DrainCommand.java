@@ -3,6 +3,7 @@ package io.nexus.cli.command.cluster;
 import io.nexus.api.v1.ClusterServiceGrpc;
 import io.nexus.api.v1.DrainNodeRequest;
 import io.nexus.api.v1.NodeChange;
+import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.command.option.RequestIdOption;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
@@ -39,9 +40,10 @@ public final class DrainCommand implements Callable<Integer> {
 
     @Option(
             names = "--wait",
-            paramLabel = "SECONDS",
+            paramLabel = DurationConverter.LABEL,
+            converter = DurationConverter.FractionalSeconds.class,
             defaultValue = "30",
-            description = "Maximum time to wait for leadership transfer, in seconds. Default: ${DEFAULT-VALUE}.")
+            description = "Maximum time to wait for leadership transfer. Default: ${DEFAULT-VALUE}.")
     double waitSeconds;
 
     @Override

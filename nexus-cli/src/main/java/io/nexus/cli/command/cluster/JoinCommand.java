@@ -4,7 +4,9 @@ import io.nexus.api.cluster.identity.JoinInstruction;
 import io.nexus.api.cluster.identity.JoinInstructionFile;
 import io.nexus.api.config.NodeConfig;
 import io.nexus.cli.command.option.NodeAddressConverter;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.profile.ServerAddress;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +30,7 @@ public final class JoinCommand implements Callable<Integer> {
             paramLabel = "HOST:PORT",
             converter = NodeAddressConverter.class,
             description = "gRPC address of any node in the cluster.")
-    String address = "";
+    ServerAddress address = new ServerAddress("", "");
 
     @Option(
             names = "--token",
@@ -53,8 +55,14 @@ public final class JoinCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         NodeConfig config = ServeCommand.configuration(file);
+        if (address.requiresTls() && config.security().tls() == null) {
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    address
+                            + " requires TLS, but the configuration has no certificate. Configure TLS in its security section.");
+        }
         Path directory = config.node().dataDir().toAbsolutePath();
-        new JoinInstructionFile(directory).write(new JoinInstruction(address, token.strip()));
+        new JoinInstructionFile(directory).write(new JoinInstruction(address.hostAndPort(), token.strip()));
         return prepareOnly ? ExitCode.OK.code() : ServeCommand.serve(config);
     }
 }

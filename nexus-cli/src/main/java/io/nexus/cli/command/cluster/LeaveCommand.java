@@ -3,6 +3,7 @@ package io.nexus.cli.command.cluster;
 import io.nexus.api.v1.ClusterServiceGrpc;
 import io.nexus.api.v1.LeaveNodeRequest;
 import io.nexus.api.v1.NodeChange;
+import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.command.option.RequestIdOption;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
@@ -36,9 +37,10 @@ public final class LeaveCommand implements Callable<Integer> {
 
     @Option(
             names = "--wait",
-            paramLabel = "SECONDS",
+            paramLabel = DurationConverter.LABEL,
+            converter = DurationConverter.FractionalSeconds.class,
             defaultValue = "600",
-            description = "Maximum time to wait for the node to leave, in seconds. Default: ${DEFAULT-VALUE}.")
+            description = "Maximum time to wait for the node to leave. Default: ${DEFAULT-VALUE}.")
     double waitSeconds;
 
     @Override

@@ -12,6 +12,7 @@ import io.nexus.api.tls.TlsFileException;
 import io.nexus.api.tls.TlsSettings;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.common.Version;
 import io.nexus.statemachine.storage.StorageFailure;
 import java.io.IOException;
@@ -64,7 +65,8 @@ public final class ServeCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (checkOnly) {
-            PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
+            PrintWriter out = TerminalText.escaping(
+                    Objects.requireNonNull(spec).commandLine().getOut());
             checkTlsFiles(configuration(file, out::println));
             return ExitCode.OK.code();
         }

@@ -4,6 +4,7 @@ import io.nexus.api.client.NexusClientException;
 import io.nexus.api.v1.NodeStatus;
 import io.nexus.api.v1.SegmentStatus;
 import io.nexus.api.v1.StatusResponse;
+import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.command.option.NodeNames;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.ExitCode;
@@ -36,8 +37,9 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Option(
             names = "--wait",
-            paramLabel = "SECONDS",
-            description = "Maximum time to wait for the node to become ready, in seconds.")
+            paramLabel = DurationConverter.LABEL,
+            converter = DurationConverter.FractionalSeconds.class,
+            description = "Maximum time to wait for the node to become ready.")
     double waitSeconds;
 
     @Option(names = "--watch", description = "Refresh every second until interrupted.")
@@ -69,7 +71,7 @@ public final class StatusCommand implements Callable<Integer> {
                 server.show(status);
                 return;
             }
-            server.print(Colors.detect().on() ? CLEAR_SCREEN : "");
+            server.printExact(Colors.detect().on() ? CLEAR_SCREEN : "");
             print(status);
         } catch (NexusClientException e) {
             if (ExitCode.of(e) == ExitCode.DENIED) {

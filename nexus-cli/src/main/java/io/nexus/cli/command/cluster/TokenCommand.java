@@ -6,6 +6,7 @@ import io.nexus.api.v1.CreateJoinTokenRequest;
 import io.nexus.api.v1.CreateJoinTokenResponse;
 import io.nexus.api.v1.NodeStatus;
 import io.nexus.api.v1.StatusResponse;
+import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.ExitCode;
 import java.time.Instant;
@@ -39,7 +40,8 @@ public final class TokenCommand {
 
         @Option(
                 names = "--ttl",
-                paramLabel = "SECONDS",
+                paramLabel = DurationConverter.LABEL,
+                converter = DurationConverter.Seconds.class,
                 defaultValue = "3600",
                 description = "Lifetime of the token. Default: ${DEFAULT-VALUE}.")
         long ttlSeconds;

@@ -11,6 +11,7 @@ import io.nexus.api.v1.NodeFeatureLevel;
 import io.nexus.api.v1.NodeStatus;
 import io.nexus.api.v1.UpgradeServiceGrpc;
 import io.nexus.api.v1.UpgradeStatus;
+import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
@@ -85,7 +86,8 @@ public final class UpgradeCommand {
 
         @Option(
                 names = "--wait",
-                paramLabel = "SECONDS",
+                paramLabel = DurationConverter.LABEL,
+                converter = DurationConverter.FractionalSeconds.class,
                 defaultValue = "30",
                 description =
                         "Maximum time to wait until every node has stored the new level. Default: ${DEFAULT-VALUE}.")

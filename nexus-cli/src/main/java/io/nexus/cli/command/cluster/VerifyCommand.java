@@ -13,6 +13,7 @@ import io.nexus.api.v1.VerifyReport;
 import io.nexus.api.v1.VerifyRequest;
 import io.nexus.api.v1.VerifyResponse;
 import io.nexus.api.v1.Violation;
+import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.command.option.NodeChannel;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
@@ -60,6 +61,7 @@ public final class VerifyCommand implements Callable<Integer> {
     @Option(
             names = "--limit-minutes",
             paramLabel = "MINUTES",
+            converter = DurationConverter.Minutes.class,
             defaultValue = "60",
             description = "Timeout for the audit, which takes minutes on a large cluster. Default: ${DEFAULT-VALUE}.")
     long limitMinutes;

@@ -67,7 +67,7 @@ final class KeyCreateCommand implements Callable<Integer> {
             names = "--expires",
             paramLabel = "WHEN",
             converter = ExpiryConverter.class,
-            description = "A duration (90d), a date (00:00 UTC) or an RFC 3339 time. Default: never.")
+            description = "A duration (90d), a date (00:00 UTC) or a time with its zone. Default: never.")
     Expiry expiry = Expiry.NEVER;
 
     @Option(

@@ -40,7 +40,7 @@ final class KeyExpireCommand implements Callable<Integer> {
 
     @Option(
             names = "--in",
-            paramLabel = "DURATION",
+            paramLabel = "DELAY",
             converter = ExpiryConverter.class,
             description = "Expire after this time, such as 12h or 7d.")
     @Nullable
@@ -50,7 +50,7 @@ final class KeyExpireCommand implements Callable<Integer> {
             names = "--at",
             paramLabel = "DATE",
             converter = ExpiryConverter.class,
-            description = "Expire on this date (00:00 UTC) or at this RFC 3339 time.")
+            description = "Expire on this date (00:00 UTC) or at this time, which needs a zone.")
     @Nullable
     Expiry at;
 

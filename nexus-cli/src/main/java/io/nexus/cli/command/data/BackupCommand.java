@@ -10,6 +10,7 @@ import io.nexus.cli.backup.BackupChain;
 import io.nexus.cli.backup.BackupException;
 import io.nexus.cli.backup.BackupRun;
 import io.nexus.cli.backup.Manifest;
+import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.command.option.NodeChannel;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
@@ -57,7 +58,8 @@ public final class BackupCommand implements Callable<Integer> {
 
     @Option(
             names = "--max-age",
-            paramLabel = "SECONDS",
+            paramLabel = DurationConverter.LABEL,
+            converter = DurationConverter.Seconds.class,
             defaultValue = "60",
             description = "Fail if a replica may be staler than this, as on a partitioned node or without a leader."
                     + " Default: ${DEFAULT-VALUE}.")

@@ -8,6 +8,7 @@ import io.nexus.api.v1.ListPoolsResponse;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.Reservation;
 import io.nexus.cli.command.option.ClusterOptions;
+import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Plurals;
@@ -116,7 +117,8 @@ public final class ExportCommand implements Callable<Integer> {
 
     @Option(
             names = "--max-age",
-            paramLabel = "SECONDS",
+            paramLabel = DurationConverter.LABEL,
+            converter = DurationConverter.Seconds.class,
             defaultValue = "60",
             description = "Exit with code 5 if the node's data may be staler than this; 0 accepts any staleness, even"
                     + " an unknown one. Default: ${DEFAULT-VALUE}.")

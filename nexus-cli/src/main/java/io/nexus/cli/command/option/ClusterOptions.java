@@ -11,7 +11,8 @@ public final class ClusterOptions extends ConnectionOptions {
 
     @Option(
             names = "--timeout",
-            paramLabel = "SECONDS",
+            paramLabel = DurationConverter.LABEL,
+            converter = DurationConverter.FractionalSeconds.class,
             defaultValue = "20",
             description = "Timeout for each call, including retries. Default: ${DEFAULT-VALUE}.")
     double timeoutSeconds;

@@ -3,11 +3,13 @@ package io.nexus.cli.command.option;
 import io.nexus.api.client.ClientSecurity;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.output.Colors;
 import io.nexus.cli.output.Table;
 import io.nexus.cli.profile.Connection;
 import io.nexus.cli.profile.ConnectionResolver;
 import io.nexus.cli.profile.SecurityOptions;
+import io.nexus.cli.profile.ServerAddress;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Objects;
@@ -28,7 +30,7 @@ public abstract class ConnectionOptions {
             defaultValue = "${env:NEXUS_SERVER}",
             description = "gRPC addresses of one or more nodes, tried in order. Default: $NEXUS_SERVER, the"
                     + " profile's servers, or 127.0.0.1:9000.")
-    List<String> serverOption = List.of();
+    List<ServerAddress> serverOption = List.of();
 
     @ArgGroup(validate = false, heading = "%nTLS and credentials:%n")
     SecurityOptions securityOptions = new SecurityOptions();
@@ -55,12 +57,13 @@ public abstract class ConnectionOptions {
     /** Reads the profile on first use, so that a command that starts its own cluster never does. */
     private Connection connection() {
         if (connection == null) {
-            connection = new ConnectionResolver(securityOptions, System.getenv(), this::warn).resolve(serverOption);
+            connection = new ConnectionResolver(securityOptions, System.getenv(), this::warn)
+                    .resolve(serverOption.stream().map(ServerAddress::toString).toList());
         }
         return connection;
     }
 
-    private void warn(String warning) {
+    public void warn(String warning) {
         err().println("warning: " + warning);
         err().flush();
     }
@@ -78,7 +81,13 @@ public abstract class ConnectionOptions {
         return Objects.requireNonNull(spec).commandLine().getOut();
     }
 
+    /** Returns standard error, on which control characters appear as escapes. */
     public PrintWriter err() {
+        return TerminalText.escaping(rawErr());
+    }
+
+    /** Returns standard error for output that moves the cursor. */
+    public PrintWriter rawErr() {
         return Objects.requireNonNull(spec).commandLine().getErr();
     }
 
@@ -86,7 +95,13 @@ public abstract class ConnectionOptions {
         table.print(out(), Colors.detect());
     }
 
+    /** Prints text for people, or JSON, in which the escapes of {@link TerminalText} keep their meaning. */
     public void print(String line) {
+        printExact(TerminalText.escapeLines(line));
+    }
+
+    /** Prints a line that escapes would falsify, such as CSV. */
+    public void printExact(String line) {
         out().println(line);
         out().flush();
     }

@@ -1,7 +1,10 @@
 package io.nexus.cli.command.option;
 
 import io.nexus.api.client.ReadAt;
+import io.nexus.api.common.DurationText;
 import io.nexus.api.v1.Consistency;
+import io.nexus.cli.common.TerminalText;
+import java.time.temporal.ChronoUnit;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
@@ -19,8 +22,8 @@ public final class FreshnessOptions {
             names = "--max-staleness",
             paramLabel = "MS",
             converter = StalenessConverter.class,
-            description =
-                    "Maximum staleness in milliseconds. The node asks the leader if its own replica may be older.")
+            description = "Maximum staleness in milliseconds or with a unit, such as 2s."
+                    + " The node asks the leader if its own replica may be older.")
     long maxStalenessMillis;
 
     @Option(names = "--owner", description = "Make a linearizable read at the segment's leader.")
@@ -30,11 +33,11 @@ public final class FreshnessOptions {
     static final class StalenessConverter implements ITypeConverter<Long> {
         @Override
         public Long convert(String text) {
-            if (!text.matches("[0-9]{1,18}") || Long.parseLong(text) == 0) {
-                throw new TypeConversionException("'" + text
-                        + "' is not a number of milliseconds, 1 or more. Use --owner to read the latest state.");
-            }
-            return Long.parseLong(text);
+            return DurationText.parseCount(text, ChronoUnit.MILLIS)
+                    .filter(millis -> millis > 0)
+                    .orElseThrow(() -> new TypeConversionException(TerminalText.quote(text)
+                            + " is not a duration such as 2s or a number of milliseconds, 1 or more."
+                            + " Use --owner to read the latest state."));
         }
     }
 

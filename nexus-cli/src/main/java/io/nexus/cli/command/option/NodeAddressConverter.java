@@ -1,15 +1,15 @@
 package io.nexus.cli.command.option;
 
-import io.nexus.api.client.node.HostAndPort;
+import io.nexus.cli.profile.ServerAddress;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Validates a {@code HOST:PORT} argument, so that a mistake is reported before any connection is made. */
-public final class NodeAddressConverter implements ITypeConverter<String> {
+/** Parses a node address, so that a mistake is reported before any connection is made. */
+public final class NodeAddressConverter implements ITypeConverter<ServerAddress> {
     @Override
-    public String convert(String value) {
+    public ServerAddress convert(String value) {
         try {
-            return HostAndPort.parse(value.strip()).toString();
+            return ServerAddress.parse(value);
         } catch (IllegalArgumentException e) {
             throw new TypeConversionException(e.getMessage());
         }

@@ -27,7 +27,8 @@ public final class ServerOptions extends ConnectionOptions {
 
     @Option(
             names = "--timeout",
-            paramLabel = "SECONDS",
+            paramLabel = DurationConverter.LABEL,
+            converter = DurationConverter.FractionalSeconds.class,
             defaultValue = "5",
             description = "Timeout for the request, including retries. Default: ${DEFAULT-VALUE}.")
     public double timeoutSeconds;

@@ -3,6 +3,7 @@ package io.nexus.cli.command.pool;
 import io.nexus.api.v1.AllocPolicy;
 import io.nexus.api.v1.HoldPolicy;
 import io.nexus.api.v1.PoolSpec;
+import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Plurals;
@@ -44,23 +45,33 @@ final class LeasePolicyOptions {
 
     @Option(
             names = "--hold",
-            paramLabel = "SECONDS",
+            paramLabel = DurationConverter.LABEL,
+            converter = DurationConverter.Seconds.class,
             description = "Time that a released address stays on hold for its last holder.")
     @Nullable
     Long holdSeconds;
 
     @Option(
             names = "--quarantine",
-            paramLabel = "SECONDS",
+            paramLabel = DurationConverter.LABEL,
+            converter = DurationConverter.Seconds.class,
             description = "Quarantine time after the hold, during which no other subscriber gets the address.")
     @Nullable
     Long quarantineSeconds;
 
-    @Option(names = "--decline", paramLabel = "SECONDS", description = "Time that a declined address is blocked.")
+    @Option(
+            names = "--decline",
+            paramLabel = DurationConverter.LABEL,
+            converter = DurationConverter.Seconds.class,
+            description = "Time that a declined address is blocked.")
     @Nullable
     Long declineSeconds;
 
-    @Option(names = "--offer", paramLabel = "SECONDS", description = "Default lifetime of an offer.")
+    @Option(
+            names = "--offer",
+            paramLabel = DurationConverter.LABEL,
+            converter = DurationConverter.Seconds.class,
+            description = "Default lifetime of an offer.")
     @Nullable
     Long offerSeconds;
 
@@ -71,7 +82,11 @@ final class LeasePolicyOptions {
     @Nullable
     Integer limit;
 
-    @Option(names = "--history", paramLabel = "SECONDS", description = "Retention time of the address history.")
+    @Option(
+            names = "--history",
+            paramLabel = DurationConverter.LABEL,
+            converter = DurationConverter.Seconds.class,
+            description = "Retention time of the address history.")
     @Nullable
     Long historySeconds;
 

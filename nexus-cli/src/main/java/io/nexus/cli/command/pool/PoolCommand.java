@@ -8,6 +8,7 @@ import io.nexus.api.v1.ListPoolsResponse;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.Shrinking;
+import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.command.option.FreshnessOptions;
 import io.nexus.cli.command.option.RequestIdOption;
 import io.nexus.cli.command.option.ServerOptions;
@@ -96,7 +97,11 @@ public final class PoolCommand {
         @Option(names = "--space", paramLabel = "SPACE", description = "Address space (VRF). Default: default.")
         String space = "";
 
-        @Option(names = "--ttl", paramLabel = "SECONDS", description = "Default lease time; 0 means permanent.")
+        @Option(
+                names = "--ttl",
+                paramLabel = DurationConverter.LABEL,
+                converter = DurationConverter.Seconds.class,
+                description = "Default lease time; 0 means permanent.")
         long ttlSeconds;
 
         @Option(

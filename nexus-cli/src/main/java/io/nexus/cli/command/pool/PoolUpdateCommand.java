@@ -3,6 +3,7 @@ package io.nexus.cli.command.pool;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.UpdatePoolRequest;
+import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.command.option.RequestIdOption;
 import io.nexus.cli.command.option.ServerOptions;
 import java.util.ArrayList;
@@ -62,7 +63,11 @@ final class PoolUpdateCommand implements Callable<Integer> {
     @Nullable
     List<String> dns;
 
-    @Option(names = "--ttl", paramLabel = "SECONDS", description = "Default lease time; 0 means permanent.")
+    @Option(
+            names = "--ttl",
+            paramLabel = DurationConverter.LABEL,
+            converter = DurationConverter.Seconds.class,
+            description = "Default lease time; 0 means permanent.")
     @Nullable
     Long ttlSeconds;
 

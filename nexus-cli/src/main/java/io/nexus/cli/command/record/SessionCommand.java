@@ -1,6 +1,7 @@
 package io.nexus.cli.command.record;
 
 import io.nexus.api.v1.SubscriberSession;
+import io.nexus.cli.command.option.TimeConverter;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -73,11 +74,19 @@ public final class SessionCommand {
         @Nullable
         String state;
 
-        @Option(names = "--started-at", paramLabel = "UNIX-SECONDS", description = "Start time of the session.")
+        @Option(
+                names = "--started-at",
+                paramLabel = "TIME",
+                converter = TimeConverter.UnixSeconds.class,
+                description = "Start time of the session.")
         @Nullable
         Long startedAt;
 
-        @Option(names = "--last-seen-at", paramLabel = "UNIX-SECONDS", description = "Time of the last activity.")
+        @Option(
+                names = "--last-seen-at",
+                paramLabel = "TIME",
+                converter = TimeConverter.UnixSeconds.class,
+                description = "Time of the last activity.")
         @Nullable
         Long lastSeenAt;
 

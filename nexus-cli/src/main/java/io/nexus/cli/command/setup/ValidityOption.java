@@ -1,5 +1,6 @@
 package io.nexus.cli.command.setup;
 
+import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.pki.CertificateStore;
@@ -12,6 +13,7 @@ final class ValidityOption {
     @Option(
             names = "--days",
             paramLabel = "DAYS",
+            converter = DurationConverter.Days.class,
             defaultValue = "" + CertificateStore.DEFAULT_DAYS,
             description = "Validity of new certificates, 1 to " + DAYS_MAX
                     + ". It ends no later than the CA's. Default: ${DEFAULT-VALUE}.")
