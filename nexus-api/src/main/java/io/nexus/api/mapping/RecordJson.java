@@ -51,7 +51,7 @@ public final class RecordJson {
         try {
             return time.isEmpty() ? 0 : TimeText.parseExact(time).getEpochSecond();
         } catch (TimeText.InvalidTimeException e) {
-            throw Problem.field(field, "%s", e.getMessage()).exception();
+            throw Problem.field(field, "%s", String.valueOf(e.getMessage())).exception();
         }
     }
 }

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 public record ServerAddress(String scheme, String hostAndPort) {
     private static final Pattern FORM = Pattern.compile("(?i)(?:(https?|grpcs?)://)?([^/?#@]*)/?");
 
-    /** @throws IllegalArgumentException if the text has neither form */
+    /** Parses either form, and throws {@link IllegalArgumentException} for any other text. */
     public static ServerAddress parse(String text) {
         Matcher url = FORM.matcher(text.strip());
         if (!url.matches()) {

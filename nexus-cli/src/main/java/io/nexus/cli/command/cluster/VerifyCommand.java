@@ -119,7 +119,7 @@ public final class VerifyCommand implements Callable<Integer> {
         }
         ProgressBar currentBar = bar;
         if (currentBar == null) {
-            currentBar = new ProgressBar(server.err(), System.console() != null, "audits", progress.getAudits());
+            currentBar = new ProgressBar(server.rawErr(), System.console() != null, "audits", progress.getAudits());
             bar = currentBar;
         }
         currentBar.update(progress.getAuditsDone(), Plurals.count(progress.getRows(), "row"));

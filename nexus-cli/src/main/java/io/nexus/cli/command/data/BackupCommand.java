@@ -132,7 +132,7 @@ public final class BackupCommand implements Callable<Integer> {
         @Override
         public void update(long rows, long expected, String note) {
             if (bar == null) {
-                bar = new ProgressBar(server.err(), System.console() != null, label, expected);
+                bar = new ProgressBar(server.rawErr(), System.console() != null, label, expected);
             }
             if (rows >= expected) {
                 bar.done(note);

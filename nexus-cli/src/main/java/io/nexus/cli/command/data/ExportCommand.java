@@ -142,7 +142,7 @@ public final class ExportCommand implements Callable<Integer> {
                 long allocated = selected.stream().mapToLong(Pool::getAllocated).sum();
                 boolean terminal = System.console() != null;
                 ProgressBar bar = new ProgressBar(
-                        cluster.err(),
+                        cluster.rawErr(),
                         terminal,
                         "export",
                         selected.size() + (includes(ExportWriter.Kind.ALLOCATION) ? allocated : 0));

@@ -84,7 +84,7 @@ public final class ImportCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         ImportFile.Settings settings = reading.settings();
         try (NexusClient client = cluster.client()) {
-            Importer importer = new Importer(client, applying.settings(), cluster.err());
+            Importer importer = new Importer(client, applying.settings(), cluster.rawErr());
             ImportFile input = new ImportFile(settings, importer.existingPools(), poolGroups(client));
             ImportReport report = new ImportReport(input, read(input));
             PoolAdvice advice = new PoolAdvice(input, connectionArguments());

@@ -85,7 +85,7 @@ final class PhpIpamReader implements SourceReader {
                 return false;
             }
             String firstWord = values.get(0).split(" ", 2)[0];
-            if (firstWord.indexOf('/') > 0 && AddressText.parsePrefix(firstWord).isOk()) {
+            if (firstWord.indexOf('/') > 0 && AddressText.parseSubnet(firstWord).isOk()) {
                 subnet = firstWord;
                 return true;
             }

@@ -31,7 +31,7 @@ public record KnownPool(PoolSpec spec, AddressRange addresses, int unitLength, A
                 : require("range", PoolRange.parse(pool.getRange(), pool.getPrefixLength()));
         Prefix cidr = range != null && pool.getCidr().isEmpty()
                 ? range.coveringPrefix()
-                : require("cidr", AddressText.parsePrefix(pool.getCidr()));
+                : require("cidr", AddressText.parseSubnet(pool.getCidr()));
         if (range != null && !range.isInside(cidr)) {
             throw new InvalidCellException("cidr", cidr + " does not contain the range " + pool.getRange() + ".");
         }

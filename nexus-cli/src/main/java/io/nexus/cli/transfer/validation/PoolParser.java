@@ -35,7 +35,7 @@ final class PoolParser {
         }
         if (!pool.getCidr().isEmpty()) {
             pool.setCidr(
-                    require("cidr", AddressText.parsePrefix(pool.getCidr())).toString());
+                    require("cidr", AddressText.parseSubnet(pool.getCidr())).toString());
         }
         reject("id", Ids.poolProblem(pool.getId()));
         return KnownPool.of(pool.build());

@@ -54,7 +54,7 @@ final class PoolResolver {
         Prefix network = address.network();
         String networkText = cell(row, "network");
         if (!networkText.isEmpty()) {
-            Parsed<Prefix> parsed = AddressText.parsePrefix(networkText);
+            Parsed<Prefix> parsed = AddressText.parseSubnet(networkText);
             network = parsed.isOk() && parsed.get().contains(address.first()) ? parsed.get() : network;
         }
         var hints = new UncoveredAddress.Hints(

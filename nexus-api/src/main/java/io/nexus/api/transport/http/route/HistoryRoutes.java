@@ -127,7 +127,7 @@ public final class HistoryRoutes {
         try {
             return text == null ? null : parseTime(text).toEpochMilli();
         } catch (InvalidTimeException e) {
-            throw Problem.field(name, "%s", e.getMessage()).exception();
+            throw Problem.field(name, "%s", String.valueOf(e.getMessage())).exception();
         }
     }
 
