@@ -109,10 +109,10 @@ final class CsvReaderTest {
 
     @Test
     void prefersAFieldsOwnNameAndKeepsOlderAliases() throws IOException {
-        RecordingSink sink = read(
-                "pool,pool_id,gateway,gateway_id,address,ip,username,expire,hwaddr,type\n"
-                        + "Homes,homes,10.0.0.254,bng1,Main St,10.0.0.1,ann,2019895200,02:00:00:00:00:0a,session\n",
-                Map.of("subscriber_id", "HWADDR"));
+        RecordingSink sink = read("""
+                pool,pool_id,gateway,gateway_id,address,ip,username,expire,hwaddr,type
+                Homes,homes,10.0.0.254,bng1,Main St,10.0.0.1,ann,2019895200,02:00:00:00:00:0a,session
+                """, Map.of("subscriber_id", "HWADDR"));
 
         assertThat(sink.cells())
                 .containsExactly(Map.of(
