@@ -124,9 +124,9 @@ public final class RadippoolFormat implements LeaseFormat {
     public String line(Allocation allocation) {
         String nas = nasAddress(allocation.getGatewayId());
         String mac = inBngNotation(ClientIds.mac(allocation));
-        String username = escaped(allocation.getSubscriberId());
+        String username = escaped(unambiguous(allocation.getSubscriberId()));
         String key = switch (poolKey) {
-            case username -> username;
+            case username -> escaped(allocation.getSubscriberId());
             case mac -> mac;
             case circuit -> escaped(allocation.getCircuitId());
         };
@@ -187,6 +187,15 @@ public final class RadippoolFormat implements LeaseFormat {
         return macExample.chars().anyMatch(Character::isUpperCase)
                 ? text.toString().toUpperCase(Locale.ROOT)
                 : text.toString();
+    }
+
+    /**
+     * The PostgreSQL queries store a backslash before each backslash and quote of a name, and an import removes it. A name
+     * that already looks like that is therefore written in this form.
+     */
+    private static String unambiguous(String name) {
+        boolean looksQuoted = name.contains("\\\\") || name.contains("\\\"");
+        return looksQuoted ? name.replace("\\", "\\\\").replace("\"", "\\\"") : name;
     }
 
     /** Escapes as rlm_sql does with the default {@code safe_characters}. Non-ASCII characters stay. */

@@ -64,6 +64,8 @@ final class ExportRoundTripTest {
             "'=1+1",
             "\uff1d",
             "NULL",
+            "\\\\",
+            "\\\"",
             "null",
             "\\N",
             "0",
