@@ -75,6 +75,8 @@ final class KeaJournal {
                 sink.skipped(position, "comment");
             } else if (cells.get(0).isBlank() && cells.stream().allMatch(String::isBlank)) {
                 sink.skipped(position, "empty row");
+            } else if (cells.get(0).equalsIgnoreCase("total")) {
+                sink.skipped(position, "summary row");
             } else if (header.isTruncated(cells)) {
                 truncated = position;
             } else if (header.hasSurplus(cells)) {

@@ -29,22 +29,22 @@ record KeaRow(Position position, KeaHeader header, List<String> cells) {
     /** Makes exactly one call to the sink, either directly or through the mapper. */
     void report(LeaseMapper mapper, RowSink sink) {
         String address = value(KeaHeader.ADDRESS);
-        String type = value(KeaHeader.LEASE_TYPE);
+        String type = numeral(KeaHeader.LEASE_TYPE);
         switch (type.toUpperCase(Locale.ROOT)) {
             case "", "0", "1", "IA_NA", "IA_TA" -> {}
-            case "2", "IA_PD" -> address += "/" + value(KeaHeader.PREFIX_LENGTH);
+            case "2", "IA_PD" -> address += "/" + numeral(KeaHeader.PREFIX_LENGTH);
             default -> {
                 sink.invalid(position, KeaHeader.LEASE_TYPE, "The lease type is not 0, 1 or 2.");
                 return;
             }
         }
-        long lifetime = number(value(KeaHeader.LIFETIME));
+        long lifetime = number(numeral(KeaHeader.LIFETIME));
         if (lifetime < 0) {
             sink.invalid(position, KeaHeader.LIFETIME, "The lifetime is not a whole number of seconds.");
         } else if (lifetime == 0) {
             sink.vacant(position, address, Vacancy.FREE);
         } else {
-            switch (value(KeaHeader.STATE).toLowerCase(Locale.ROOT)) {
+            switch (numeral(KeaHeader.STATE).toLowerCase(Locale.ROOT)) {
                 case "", "0", "default", "4", "registered" -> reportHeld(address, lifetime, mapper, sink);
                 case "1", "declined" -> sink.vacant(position, address, Vacancy.WITHHELD);
                 case "2", "expired-reclaimed", "3", "released" -> sink.vacant(position, address, Vacancy.FREE);
@@ -55,7 +55,7 @@ record KeaRow(Position position, KeaHeader header, List<String> cells) {
 
     private void reportHeld(String address, long lifetime, LeaseMapper mapper, RowSink sink) {
         Lease lease = new Lease(address);
-        String expire = value(KeaHeader.EXPIRE);
+        String expire = numeral(KeaHeader.EXPIRE);
         long seconds = number(expire);
         if (lifetime == INFINITE_LIFETIME) {
             lease.permanent();
@@ -90,6 +90,12 @@ record KeaRow(Position position, KeaHeader header, List<String> cells) {
         return header.value(cells, column);
     }
 
+    /** Returns the value of a numeric column without the {@code .0} that a data frame library may have appended. */
+    private String numeral(String column) {
+        String text = value(column);
+        return text.endsWith(".0") ? text.substring(0, text.length() - 2) : text;
+    }
+
     private String mappedValue(String column) {
         return switch (column) {
             case CIRCUIT_ID -> agentId(CIRCUIT_SUB_OPTION);
@@ -102,7 +108,7 @@ record KeaRow(Position position, KeaHeader header, List<String> cells) {
 
     /** Returns the IAID as an unsigned number. A dump from PostgreSQL has it signed. */
     private String iaid() {
-        String text = value(KeaHeader.IAID);
+        String text = numeral(KeaHeader.IAID);
         long negated = text.startsWith("-") ? number(text.substring(1)) : -1;
         return negated > 0 && negated <= 1L << 31 ? Long.toString((1L << 32) - negated) : text;
     }

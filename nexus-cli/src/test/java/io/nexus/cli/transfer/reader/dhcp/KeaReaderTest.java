@@ -145,7 +145,7 @@ class KeaReaderTest {
     @Test
     void fileSavedByASpreadsheet_isStillAJournal() throws IOException {
         String text = "\uFEFFLeases;;\r\n\"Address\";HWADDR;Valid Lifetime;Expire;hostname;State\r\n;;;;;\r\n"
-                + "\"10.0.0.1\";02-00-00-00-0A-01;60;2000000000;\"a;\"\"b\"\"\";0\r\n";
+                + "\"10.0.0.1\";02-00-00-00-0A-01;60.0;2000000000.0;\"a;\"\"b\"\"\";0.0\r\nTotal;;60;1;;0\r\n";
 
         assertThat(ImportFormat.detect(text)).isEqualTo(ImportFormat.KEA);
         assertThat(read(text).cells()).containsExactly(FIRST);
