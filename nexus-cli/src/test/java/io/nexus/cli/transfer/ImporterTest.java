@@ -45,7 +45,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the import's plan against the allocator of a real node. */
 class ImporterTest {
+    @SuppressWarnings("TimeInStaticInitializer") // The node uses the real clock, and leases last for hours.
     private static final long NOW = Instant.now().getEpochSecond();
+
     private static final long HOUR = 3_600;
     private static final int SEEDS = Integer.getInteger("nexus.import.seeds", 20);
     private static final List<String> SUBSCRIBERS =
@@ -75,7 +77,7 @@ class ImporterTest {
         for (int seed = 0; seed < SEEDS; seed++) {
             String pool = "random-" + seed;
             Random random = new Random(new SplittableRandom(seed).nextLong());
-            fillRandomly(pool, random);
+            fillRandomly(pool, seed, random);
             long fileSeed = random.nextLong();
             boolean replaces = random.nextBoolean();
             Map<Prefix, Allocation> before = allocations(pool);
@@ -92,6 +94,9 @@ class ImporterTest {
             assertClusterMatches(applied, allocations(pool));
             if (!replaces) {
                 assertThat(allocations(pool).keySet()).as(pool).containsAll(before.keySet());
+                List<ImportRow> again = randomRows(pool, fileSeed);
+                importer(false, false).run(List.of(), randomReservations(pool, fileSeed), again);
+                assertThat(again).as(pool).noneMatch(ImportRun::isPending);
                 assertAllocatorRefusesConflicts(applied);
             }
             applied.forEach(row -> seen.add(row.reason().isEmpty() ? row.state().name() : row.reason()));
@@ -102,10 +107,10 @@ class ImporterTest {
                 .contains("ADDRESS_QUARANTINED", "POOL_DRAINING", "SUBSCRIBER_LIMIT");
     }
 
-    private static void fillRandomly(String pool, Random random) {
+    private static void fillRandomly(String pool, int seed, Random random) {
         create(spec(pool)
-                .setHoldPolicy(random.nextBoolean() ? HoldPolicy.HOLD_POLICY_STRICT : HoldPolicy.HOLD_POLICY_SOFT)
-                .setQuarantineSeconds(random.nextInt(4) == 0 ? HOUR : 0)
+                .setHoldPolicy(seed % 2 == 0 ? HoldPolicy.HOLD_POLICY_STRICT : HoldPolicy.HOLD_POLICY_SOFT)
+                .setQuarantineSeconds(seed % 3 == 0 ? HOUR : 0)
                 .setSubscriberLimit(random.nextInt(4) == 0 ? 1 : 0)
                 .setDefaultTtlSeconds(random.nextInt(4) == 0 ? 0 : HOUR));
         importer(true, false)
