@@ -24,14 +24,22 @@ final class HoldCheck {
     private final NexusClient client;
     private final TargetPool pool;
     private final ImportPlan plan;
+    private final ReservationPlan reserved;
     private final long nowSeconds;
     private final boolean replaces;
     private final AtomicLong replaceableCount = new AtomicLong();
 
-    HoldCheck(NexusClient client, TargetPool pool, ImportPlan plan, long nowSeconds, boolean replaces) {
+    HoldCheck(
+            NexusClient client,
+            TargetPool pool,
+            ImportPlan plan,
+            ReservationPlan reserved,
+            long nowSeconds,
+            boolean replaces) {
         this.client = client;
         this.pool = pool;
         this.plan = plan;
+        this.reserved = reserved;
         this.nowSeconds = nowSeconds;
         this.replaces = replaces;
     }
@@ -94,6 +102,9 @@ final class HoldCheck {
             }
             boolean isLiftable = outlook.getReason().equals(Reason.ADDRESS_HELD.name())
                     && pool.spec().terms().quarantineSeconds() == 0;
+            if (isLiftable && reserved.adds(row.unit())) {
+                return; // The file's own reservation lifts the hold.
+            }
             if (isLiftable && replaces) {
                 row.setState(State.REPLACED);
             } else {

@@ -42,8 +42,7 @@ final class ImportPlan {
     private final long nowSeconds;
     private final Predicate<Allocation> isUntouched;
     private final List<ImportRow> rows = new ArrayList<>();
-    private final Map<Prefix, ImportRow> byAddress = new HashMap<>();
-    private final Map<String, List<ImportRow>> bySubscriber = new HashMap<>();
+    private final RowIndex index;
     private final Map<ImportRow, Blocker> addressHolders = new HashMap<>();
     private final Map<ImportRow, Blocker> formerAddresses = new HashMap<>();
     /** Only for subscribers with rows that allow any IAID. */
@@ -69,14 +68,11 @@ final class ImportPlan {
             }
             row.setState(State.NEW);
             rows.add(row);
-            byAddress.put(row.prefix(), row);
-            bySubscriber
-                    .computeIfAbsent(row.subscriberId(), id -> new ArrayList<>(1))
-                    .add(row);
             if (row.allowsAnyIaid()) {
                 clientsInUse.computeIfAbsent(row.subscriberId(), id -> new HashSet<>());
             }
         }
+        this.index = new RowIndex(rows);
     }
 
     static Prefix prefixOf(Allocation held) {
@@ -92,7 +88,7 @@ final class ImportPlan {
     void compare(Allocation held) {
         Prefix prefix = prefixOf(held);
         String subscriber = held.getSubscriberId();
-        List<ImportRow> subscriberRows = bySubscriber.getOrDefault(subscriber, List.of());
+        List<ImportRow> subscriberRows = index.ofSubscriber(subscriber);
         if (!subscriberRows.isEmpty() && pool.spec().terms().subscriberLimit() > 0) {
             allocationCounts.merge(subscriber, 1, Integer::sum);
         }
@@ -100,7 +96,7 @@ final class ImportPlan {
         if (clients != null) {
             clients.add(new Client(held.getDuid(), held.getIaid()));
         }
-        ImportRow sameAddress = byAddress.get(prefix);
+        ImportRow sameAddress = index.atAddress(prefix);
         ImportRow match = sameAddress != null && isSameHolder(sameAddress, held) ? sameAddress : null;
         if (match != null) {
             compareOwn(match, held);
@@ -126,7 +122,7 @@ final class ImportPlan {
         // The last remaining line of a user name may be one that an earlier import or a login has numbered.
         boolean isOnlyLine = row.duid().isEmpty()
                 && row.iaid() == 0
-                && bySubscriber.getOrDefault(row.subscriberId(), List.of()).size() == 1;
+                && index.ofSubscriber(row.subscriberId()).size() == 1;
         return row.iaid() == held.getIaid() || row.allowsAnyIaid() || isOnlyLine;
     }
 
@@ -209,7 +205,7 @@ final class ImportPlan {
     private void chooseIaids() {
         clientsInUse.forEach((subscriber, inUse) -> {
             List<ImportRow> open = new ArrayList<>();
-            for (ImportRow row : bySubscriber.getOrDefault(subscriber, List.of())) {
+            for (ImportRow row : index.ofSubscriber(subscriber)) {
                 if (row.allowsAnyIaid() && row.state() == State.NEW) {
                     open.add(row);
                 } else {

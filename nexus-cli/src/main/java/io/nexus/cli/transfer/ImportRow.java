@@ -7,6 +7,7 @@ import io.nexus.cli.transfer.source.Position;
 import io.nexus.statemachine.model.Macs;
 import io.nexus.statemachine.model.Prefix;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +53,7 @@ public final class ImportRow {
     private final String duid;
     private final long mac;
     private final String gatewayId;
-    private final String circuitId;
+    private final byte @Nullable [] circuitIdUtf8;
     private int iaid;
     private boolean allowsAnyIaid;
     private AllocType type;
@@ -76,7 +77,9 @@ public final class ImportRow {
         this.duid = orShared(allocation.getDuid());
         this.mac = pack(allocation.getMac());
         this.gatewayId = orShared(allocation.getGatewayId()).intern();
-        this.circuitId = orShared(allocation.getCircuitId());
+        this.circuitIdUtf8 = allocation.getCircuitId().isEmpty()
+                ? null
+                : allocation.getCircuitId().getBytes(StandardCharsets.UTF_8);
         this.iaid = allocation.getIaid();
         this.type = allocation.getAllocType();
         this.expiresAt = allocation.getExpiresAt();
@@ -147,7 +150,7 @@ public final class ImportRow {
     }
 
     public String circuitId() {
-        return circuitId;
+        return circuitIdUtf8 == null ? "" : new String(circuitIdUtf8, StandardCharsets.UTF_8);
     }
 
     public AllocType type() {
@@ -170,7 +173,7 @@ public final class ImportRow {
                 .setIaid(iaid)
                 .setExpiresAt(expiresAt)
                 .setGatewayId(gatewayId)
-                .setCircuitId(circuitId)
+                .setCircuitId(circuitId())
                 .build();
     }
 

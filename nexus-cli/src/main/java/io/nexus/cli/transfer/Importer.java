@@ -40,6 +40,9 @@ public final class Importer {
     private final ClusterClock clock;
     private final ImportReceipts receipts;
     private final List<Replacements> replacements = new ArrayList<>();
+    /** Addresses that are allocated before they are reserved, because the reservation would quarantine them. */
+    private final Set<ImportRow.Unit> afterAllocation = new HashSet<>();
+
     private long allocationsToRead;
     private long allocationsRead;
     private long replaceableCount;
@@ -178,21 +181,21 @@ public final class Importer {
         }
         plan.decide(address -> reserved.claimantOf(new ImportRow.Unit(id, address)), settings.replaces);
         replaceableCount += plan.replaceableCount()
-                + new HoldCheck(client, pool, plan, nowSeconds, settings.replaces).run(settings.maxInFlight);
+                + new HoldCheck(client, pool, plan, reserved, nowSeconds, settings.replaces).run(settings.maxInFlight);
         plan.applySubscriberLimit();
+        if (pool.spec().terms().quarantineSeconds() > 0) {
+            rows.stream()
+                    .filter(ImportRun::isPending)
+                    .map(ImportRow::unit)
+                    .filter(reserved::adds)
+                    .forEach(afterAllocation::add);
+        }
         replacements.add(new Replacements(client, pool, plan, receipts::isUntouched));
     }
 
     private void apply(PoolPlan pools, ReservationPlan reserved, List<ImportRow> rows) {
         pools.create(client);
         reserved.removePlaceholders(client);
-        // Reserving an address changes its hold, and the plan has judged each row by the hold as it is now.
-        Set<ImportRow.Unit> afterAllocation = new HashSet<>();
-        rows.stream()
-                .filter(ImportRun::isPending)
-                .map(ImportRow::unit)
-                .filter(reserved::adds)
-                .forEach(afterAllocation::add);
         reserved.apply(client, unit -> !afterAllocation.contains(unit));
         replacements.forEach(replacement -> replacement.apply(settings.maxInFlight));
         allocate(rows);

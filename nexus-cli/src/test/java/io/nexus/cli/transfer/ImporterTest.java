@@ -96,7 +96,9 @@ class ImporterTest {
                 assertThat(allocations(pool).keySet()).as(pool).containsAll(before.keySet());
                 List<ImportRow> again = randomRows(pool, fileSeed);
                 importer(false, false).run(List.of(), randomReservations(pool, fileSeed), again);
-                assertThat(again).as(pool).noneMatch(ImportRun::isPending);
+                assertThat(outcomes(again.stream().filter(ImportRun::isPending).toList()))
+                        .as("%s after %s", pool, outcomes(applied))
+                        .isEmpty();
                 assertAllocatorRefusesConflicts(applied);
             }
             applied.forEach(row -> seen.add(row.reason().isEmpty() ? row.state().name() : row.reason()));
