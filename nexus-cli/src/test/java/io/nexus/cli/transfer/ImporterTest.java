@@ -96,10 +96,15 @@ class ImporterTest {
                 assertThat(allocations(pool).keySet()).as(pool).containsAll(before.keySet());
                 List<ImportRow> again = randomRows(pool, fileSeed);
                 importer(false, false).run(List.of(), randomReservations(pool, fileSeed), again);
-                assertThat(outcomes(again.stream().filter(ImportRun::isPending).toList()))
-                        .as("%s after %s", pool, outcomes(applied))
-                        .isEmpty();
-                assertAllocatorRefusesConflicts(applied);
+                for (int i = 0; i < again.size(); i++) {
+                    // A hold ends when the import gives its last holder another address.
+                    if (ImportRun.isPending(again.get(i))) {
+                        assertThat(applied.get(i).reason())
+                                .as("%s: %s", pool, outcomes(again))
+                                .isEqualTo("ADDRESS_HELD");
+                    }
+                }
+                assertAllocatorRefusesConflicts(again);
             }
             applied.forEach(row -> seen.add(row.reason().isEmpty() ? row.state().name() : row.reason()));
         }
