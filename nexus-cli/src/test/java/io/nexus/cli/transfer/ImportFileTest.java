@@ -293,7 +293,7 @@ class ImportFileTest {
 
         assertThat(file.problems())
                 .extracting(problem -> problem.line() + " " + problem.column())
-                .containsExactly("1 cidr", "4 ");
+                .containsExactly("1 cidr", "4 ip");
         assertThatThrownBy(() -> read("\n{\"allocation\":\n{\"ip\":\"10.0.0.3\"}\n{\"allocation\":7}\n", Map.of()))
                 .hasMessageContainingAll("line 2", "not valid JSON");
         assertThat(withoutHolder(file)).isEqualTo(1);

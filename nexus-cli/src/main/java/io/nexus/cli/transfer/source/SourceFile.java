@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * {@link InvalidFileException} if the bytes are not text.
  */
 public final class SourceFile implements Closeable {
-    private static final int HEAD_CHARS = 1 << 16;
+    public static final int HEAD_CHARS = 1 << 16;
     private static final int SIGNATURE_BYTES = 512;
 
     private final @Nullable Path path;

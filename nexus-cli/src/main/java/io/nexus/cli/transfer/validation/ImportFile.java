@@ -110,7 +110,7 @@ public final class ImportFile {
      * @param format the file's format, or null to detect it
      */
     public void read(SourceFile file, @Nullable ImportFormat format) throws IOException {
-        boolean isEmpty = file.head().isEmpty();
+        boolean isEmpty = file.head().isBlank() && file.head().length() < SourceFile.HEAD_CHARS;
         if (isEmpty && !new KeaReader().recognizesRotatedFiles(file)) {
             return;
         }
