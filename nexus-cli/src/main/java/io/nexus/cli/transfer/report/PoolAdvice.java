@@ -50,8 +50,8 @@ public final class PoolAdvice {
             lines.add("The file does not state the length of its IPv6 prefixes. Check --prefix-length.");
         }
         if (uncovered.stream()
-                .anyMatch(address -> !file.directory().hasSpace(address.hints().space())
-                        && !address.hints().space().equals(KnownPool.DEFAULT_SPACE))) {
+                .anyMatch(address -> !file.directory().hasSpace(address.hints().targetSpace())
+                        && !address.hints().targetSpace().equals(KnownPool.DEFAULT_SPACE))) {
             lines.add("To use the pools of an existing address space instead, name it with --space.");
         }
         return lines;

@@ -60,7 +60,7 @@ final class PoolSuggestions {
         this.directory = directory;
         Map<String, List<UncoveredAddress>> bySpace = new TreeMap<>();
         for (UncoveredAddress address : uncovered) {
-            bySpace.computeIfAbsent(address.hints().space(), unused -> new ArrayList<>())
+            bySpace.computeIfAbsent(address.hints().targetSpace(), unused -> new ArrayList<>())
                     .add(address);
             if (isPrefixOfUnknownLength(address)) {
                 int needed =
@@ -89,10 +89,9 @@ final class PoolSuggestions {
 
     private void suggest(String space, List<UncoveredAddress> addresses) {
         addresses.sort(Comparator.comparing(UncoveredAddress::first));
-        NavigableMap<Prefix, AddressRange> taken = new TreeMap<>();
-        directory.all().stream()
-                .filter(pool -> pool.space().equals(space))
-                .forEach(pool -> taken.put(pool.addresses().first(), pool.addresses()));
+        boolean isAnySpace =
+                addresses.stream().allMatch(address -> address.hints().space().isEmpty());
+        NavigableMap<Prefix, AddressRange> taken = taken(isAnySpace ? "" : space);
         List<Run> runs = runs(addresses, taken, true);
         long names = runs.stream().map(run -> run.hints.poolName()).distinct().count();
         if (runs.size() > names * POOLS_PER_NAME_MAX) {
@@ -102,6 +101,25 @@ final class PoolSuggestions {
         for (int i = 0; i < runs.size(); i++) {
             commands.add(command(runs.get(i), i + 1 < runs.size() ? runs.get(i + 1).first : null, taken));
         }
+    }
+
+    /**
+     * Returns the addresses that pools own, as disjoint ranges by their first address.
+     *
+     * @param space empty for all spaces, because an overlap with any would make rows without a space ambiguous
+     */
+    private NavigableMap<Prefix, AddressRange> taken(String space) {
+        NavigableMap<Prefix, AddressRange> taken = new TreeMap<>();
+        directory.all().stream()
+                .filter(pool -> space.isEmpty() || pool.space().equals(space))
+                .map(KnownPool::addresses)
+                .sorted(Comparator.comparing(AddressRange::first))
+                .forEach(range -> {
+                    Map.Entry<Prefix, AddressRange> last = taken.lastEntry();
+                    boolean overlaps = last != null && last.getValue().overlaps(range);
+                    taken.merge(last != null && overlaps ? last.getKey() : range.first(), range, AddressRange::span);
+                });
+        return taken;
     }
 
     private List<Run> runs(List<UncoveredAddress> sorted, NavigableMap<Prefix, AddressRange> taken, boolean usesNames) {
@@ -196,8 +214,8 @@ final class PoolSuggestions {
         if (!isIpv4) {
             words.addAll(List.of("--prefix-length", Integer.toString(run.first.length())));
         }
-        if (!run.hints.space().equals(KnownPool.DEFAULT_SPACE)) {
-            words.add("--space=" + run.hints.space());
+        if (!run.hints.targetSpace().equals(KnownPool.DEFAULT_SPACE)) {
+            words.add("--space=" + run.hints.targetSpace());
         }
         if (run.hasLeases) {
             words.addAll(List.of("--ttl", LEASE_SECONDS));

@@ -57,11 +57,8 @@ final class PoolResolver {
             Parsed<Prefix> parsed = AddressText.parseSubnet(networkText);
             network = parsed.isOk() && parsed.get().contains(address.first()) ? parsed.get() : network;
         }
-        var hints = new UncoveredAddress.Hints(
-                space.isEmpty() ? KnownPool.DEFAULT_SPACE : space,
-                ForeignNames.toId(cell(row, "pool_id")),
-                address.length(),
-                network);
+        var hints =
+                new UncoveredAddress.Hints(space, ForeignNames.toId(cell(row, "pool_id")), address.length(), network);
         return new UncoveredAddress(
                 row.position(), address.first(), sharedHints.computeIfAbsent(hints, same -> same), isLease);
     }

@@ -14,6 +14,7 @@ public record UncoveredAddress(Position position, Prefix first, Hints hints, boo
     /**
      * The facts about the missing pool that a row gives. Many rows share one instance.
      *
+     * @param space the address space, or empty if a pool of any space would do
      * @param poolName the other system's name for the pool as a valid id, or empty
      * @param unitLength the length of the allocation, or 0 if the row does not state it
      * @param network the subnet, if the row states it
@@ -22,5 +23,10 @@ public record UncoveredAddress(Position position, Prefix first, Hints hints, boo
             String space,
             String poolName,
             int unitLength,
-            @Nullable Prefix network) {}
+            @Nullable Prefix network) {
+        /** Returns the address space in which to create the pool. */
+        public String targetSpace() {
+            return space.isEmpty() ? KnownPool.DEFAULT_SPACE : space;
+        }
+    }
 }
