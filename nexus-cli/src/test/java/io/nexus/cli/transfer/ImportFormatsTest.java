@@ -94,13 +94,12 @@ final class ImportFormatsTest {
         return Long.toString(day.atTime(12, 0).toEpochSecond(ZoneOffset.UTC));
     }
 
-    /** Returns the last octet, the holder and the end of each allocation. An import may add seconds to an end. */
+    /** Returns the last octet, the holder and the end of each allocation. */
     private static List<String> held(String pool) {
         List<String> held = new ArrayList<>();
         new AllocationPages(client)
                 .forEach(ListAllocationsRequest.newBuilder().setPoolId(pool).build(), 0, row -> {
-                    LocalDate day =
-                            LocalDate.ofInstant(Instant.ofEpochSecond(row.getExpiresAt() - 600), ZoneOffset.UTC);
+                    LocalDate day = LocalDate.ofInstant(Instant.ofEpochSecond(row.getExpiresAt()), ZoneOffset.UTC);
                     String end = row.getExpiresAt() == 0 ? "permanent" : day.equals(LATE) ? "late" : day.toString();
                     held.add(row.getIp().substring(row.getIp().lastIndexOf('.') + 1) + " " + row.getSubscriberId() + " "
                             + end);

@@ -4,6 +4,7 @@ import io.nexus.api.common.TimeText;
 import io.nexus.api.v1.AllocType;
 import io.nexus.cli.common.TerminalText;
 import io.nexus.statemachine.model.PoolRules;
+import java.time.Instant;
 import java.util.Map;
 
 /**
@@ -17,6 +18,7 @@ record LeaseEnd(AllocType type, long expiresAt, long ttlSeconds, boolean isAbove
     static final String EXPIRY = "expires_at";
     static final String TTL = "ttl_seconds";
 
+    private static final int LAST_SECOND = 59;
     private static final LeaseEnd PERMANENT = new LeaseEnd(AllocType.ALLOC_TYPE_PERMANENT, 0, 0, false);
     private static final LeaseEnd ABOVE_LIMIT = new LeaseEnd(AllocType.ALLOC_TYPE_PERMANENT, 0, 0, true);
 
@@ -59,16 +61,21 @@ record LeaseEnd(AllocType type, long expiresAt, long ttlSeconds, boolean isAbove
                 : AllocType.valueOf(CellText.constant("alloc_type", text, AllocType.getDescriptor()));
     }
 
-    /** Parses a time. A fraction of a second rounds up, so that no lease ends early. */
+    /** Parses a time. A date ends at 23:59, and a fraction of a second rounds up, so that no lease ends early. */
     private static long unixSeconds(String text, ImportFile.Settings settings) {
         if (text.isEmpty() || text.equals("0")) { // The API writes 0 for an allocation without an end.
             return 0;
         }
         try {
-            long seconds = TimeText.parseEnd(text, settings.zone(), settings.dateOrder())
-                    .plusNanos(999_999_999)
-                    .getEpochSecond();
-            return Math.max(1, seconds);
+            Instant end = TimeText.parseEnd(text, settings.zone(), settings.dateOrder());
+            boolean isDate = end.getEpochSecond() % 60 == LAST_SECOND
+                    && !end.equals(TimeText.parse(text, settings.zone(), settings.dateOrder()));
+            // The cluster rounds an end up, which would move the last second of a day into the next day.
+            return Math.max(
+                    1,
+                    isDate
+                            ? end.getEpochSecond() - LAST_SECOND
+                            : end.plusNanos(999_999_999).getEpochSecond());
         } catch (TimeText.InvalidTimeException e) {
             String quoted = TerminalText.quote(text);
             throw new InvalidCellException(

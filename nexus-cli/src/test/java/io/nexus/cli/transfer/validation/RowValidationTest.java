@@ -193,7 +193,7 @@ final class RowValidationTest {
         assertThat(problems().get(0)).contains("line 1, Valid Until", "--zone");
         assertThat(problems().get(1)).contains("line 2, Valid Until", "--date-order");
         assertThat(Instant.ofEpochSecond(valid.allocations().get(0).expiresAt()))
-                .hasToString("2030-04-03T23:59:59Z");
+                .hasToString("2030-04-03T23:59:00Z");
     }
 
     @Test
