@@ -2,7 +2,10 @@ package io.nexus.cli.transfer.reader.freeradius;
 
 import io.nexus.api.transport.radius.packet.RadiusPacket;
 import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.model.Macs;
+import io.nexus.statemachine.model.Parsed;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +23,7 @@ final class StoredAttributes {
     private static final Pattern HEX_MAC = Pattern.compile("0x(?:01)?\\p{XDigit}{12}");
 
     private static final int MAC_DIGITS = 12;
+    private static final int MAC_CHARS = 17;
 
     private StoredAttributes() {}
 
@@ -31,6 +35,12 @@ final class StoredAttributes {
     static String mac(String stored) {
         if (stored.length() < MAC_DIGITS) {
             return "";
+        }
+        // Most rows have six separated octets, which need none of the login's slower rules.
+        Parsed<byte[]> parsed = stored.length() == MAC_CHARS ? Macs.parse(stored) : null;
+        byte[] octets = parsed != null && parsed.isOk() ? parsed.get() : null;
+        if (octets != null && octets[0] != -1 && !Arrays.equals(octets, new byte[octets.length])) {
+            return Macs.format(octets);
         }
         String caller = HEX_MAC.matcher(stored).matches()
                 ? HexFormat.ofDelimiter(":")
