@@ -137,7 +137,7 @@ public final class NexusCommand {
                         ? "Retry later, or raise --timeout."
                         : clientError.reason().isEmpty()
                                 ? "Check that a node is running at that address. Start one with `nexus serve`, or name other"
-                                        + " nodes with --server HOST:PORT,HOST:PORT."
+                                        + " nodes with --server HOST:PORT,HOST:PORT. Each must be a gRPC address."
                                 : "Run `nexus status` for details.";
             case UNKNOWN ->
                 clientError.requestId().isEmpty() || clientError.reason().equals(Failure.RETRY_EXPIRED)

@@ -5,12 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.cli.NexusCommand;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.local.EmbeddedNode;
+import io.nexus.cli.profile.Connection;
+import io.nexus.cli.profile.ConnectionResolver;
+import io.nexus.cli.profile.SecurityOptions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -114,8 +119,20 @@ class TypedValuesTest {
 
     @Test
     void httpsUrlTurnsTlsOn() throws IOException {
-        Path profile = Files.writeString(dir.resolve("profile.yaml"), "servers: [https://" + node.grpc() + "]");
-        assertThat(execute(ExitCode.UNAVAILABLE, "pool", "list", "--profile", profile.toString(), "--timeout", "2s"))
-                .contains("TLS");
+        Path profile = Files.writeString(dir.resolve("profile.yaml"), "servers: [https://n1:9000/]");
+        Connection connection = new ConnectionResolver(
+                        new SecurityOptions(), Map.of("NEXUS_PROFILE", profile.toString()), warning -> {})
+                .resolve(List.of());
+        assertThat(connection.servers()).containsExactly("n1:9000");
+        assertThat(connection.security().isPlaintext()).isFalse();
+    }
+
+    @Test
+    void importedPoolInShortFormsEqualsTheCreatedPool() throws IOException {
+        String pool = "{'pool':{'id':'i','cidr':'10.1.0.0/255.255.255.0','exclusions':['10.1.0.2-20']}}";
+        String file = Files.writeString(dir.resolve("pool.jsonl"), pool.replace('\'', '"'))
+                .toString();
+        run(ExitCode.OK, "import", file, "--apply");
+        assertThat(run(ExitCode.OK, "import", file)).doesNotContain("different settings");
     }
 }

@@ -6,6 +6,7 @@ import static io.nexus.cli.transfer.validation.InvalidCellException.require;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.common.TerminalText;
+import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.PoolRange;
@@ -36,6 +37,12 @@ final class PoolParser {
         if (!pool.getCidr().isEmpty()) {
             pool.setCidr(
                     require("cidr", AddressText.parseSubnet(pool.getCidr())).toString());
+        }
+        for (int i = 0; i < pool.getExclusionsCount(); i++) {
+            pool.setExclusions(
+                    i,
+                    require("exclusions", AddressRange.parse(pool.getExclusions(i)))
+                            .toString());
         }
         reject("id", Ids.poolProblem(pool.getId()));
         return KnownPool.of(pool.build());
