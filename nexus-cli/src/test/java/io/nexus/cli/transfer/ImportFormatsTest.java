@@ -28,7 +28,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Imports a file of each format with the command, and checks what the cluster holds afterwards. */
 final class ImportFormatsTest {
+    @SuppressWarnings("TimeInStaticInitializer") // The leases only need to end days after the test.
     private static final LocalDate EARLY = LocalDate.now(ZoneOffset.UTC).plusDays(10);
+
     private static final LocalDate LATE = EARLY.plusDays(20);
 
     @TempDir
