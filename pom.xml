@@ -166,8 +166,8 @@
             <forkCount>${surefire.forks}</forkCount>
             <argLine>-Xmx${surefire.heap} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true</argLine>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
-            <!-- A developer's own profile and API key must not reach the tests. -->
-            <environmentVariables><NEXUS_PROFILE>/dev/null</NEXUS_PROFILE><NEXUS_API_KEY/></environmentVariables>
+            <!-- A developer's own profile and API key must not reach the tests, nor their import receipts the home directory. -->
+            <environmentVariables><NEXUS_PROFILE>/dev/null</NEXUS_PROFILE><NEXUS_API_KEY/><XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME></environmentVariables>
             <excludesFile>${skipped.tests}</excludesFile>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>

@@ -219,8 +219,8 @@
               <includes><include>**/*SystemTest.java</include></includes>
               <!-- The default is the main jar, which lacks the classes of the bench jar. -->
               <classesDirectory>${project.build.outputDirectory}</classesDirectory>
-              <!-- A developer's own profile and API key must not reach the tests. -->
-              <environmentVariables><NEXUS_PROFILE>/dev/null</NEXUS_PROFILE><NEXUS_API_KEY/></environmentVariables>
+              <!-- A developer's own profile and API key must not reach the tests, nor their import receipts the home directory. -->
+              <environmentVariables><NEXUS_PROFILE>/dev/null</NEXUS_PROFILE><NEXUS_API_KEY/><XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME></environmentVariables>
               <argLine>-Xmx512m</argLine>
               <redirectTestOutputToFile>false</redirectTestOutputToFile>
               <trimStackTrace>false</trimStackTrace>

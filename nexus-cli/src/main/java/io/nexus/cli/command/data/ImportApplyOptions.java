@@ -25,7 +25,7 @@ final class ImportApplyOptions {
             names = "--receipts",
             paramLabel = "FILE",
             description = "File in which imports record what they wrote, for a later --replace. Default:"
-                    + " ~/.local/state/nexus/import-receipts.")
+                    + " nexus/import-receipts in $XDG_STATE_HOME or ~/.local/state.")
     @Nullable
     Path receipts;
 
@@ -42,6 +42,10 @@ final class ImportApplyOptions {
     }
 
     private static Path defaultReceipts() {
+        String state = Objects.requireNonNullElse(System.getenv("XDG_STATE_HOME"), "");
+        if (!state.isEmpty()) {
+            return Path.of(state, "nexus", "import-receipts");
+        }
         String home = Objects.requireNonNullElse(System.getenv("HOME"), "");
         return Path.of(
                 home.isEmpty() ? System.getProperty("user.home") : home, ".local", "state", "nexus", "import-receipts");
