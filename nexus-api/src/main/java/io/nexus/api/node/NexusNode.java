@@ -130,6 +130,7 @@ public final class NexusNode implements AutoCloseable {
      */
     public void start() throws IOException {
         ProcessMetrics.register(meters);
+        EpollCheck.warnOnce();
         TlsSettings tlsSettings = setup.config().security().tls();
         tls = tlsSettings == null ? null : components.register(NodeTls.open(tlsSettings, meters));
         OwnCertificateCheck.requireFit(setup.config(), setup.machineName());

@@ -77,7 +77,7 @@ final class RecordDatabase implements AutoCloseable {
     static RecordDatabase open(Path directory, StoreOptions options, Consumer<StorageFailure> onSyncFailure) {
         try {
             Files.createDirectories(directory);
-            RocksColumns.loadLibrary(options.libraryDirectory());
+            RocksLibrary.load(options.libraryDirectory());
             return new RecordDatabase(directory, options, onSyncFailure);
         } catch (RocksDBException | IOException e) {
             throw new StorageFailure("cannot open the record store in " + directory, e);

@@ -26,7 +26,6 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.Env;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.InfoLogLevel;
-import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.Options;
 import org.rocksdb.Priority;
 import org.rocksdb.ReadOptions;
@@ -105,7 +104,7 @@ final class RocksColumns {
     static RocksColumns open(Path directory, StoreOptions options, Consumer<StorageFailure> onSyncFailure) {
         try {
             Files.createDirectories(directory);
-            loadLibrary(options.libraryDirectory());
+            RocksLibrary.load(options.libraryDirectory());
             RocksColumns columns = new RocksColumns(directory, options, onSyncFailure);
             try {
                 columns.checkFormat();
@@ -220,16 +219,6 @@ final class RocksColumns {
     }
 
     /* --------------- opening --------------- */
-
-    static void loadLibrary(@Nullable Path directory) throws IOException {
-        if (directory != null) {
-            Files.createDirectories(directory);
-            // This must precede the use of any RocksDB class, whose initializer would unpack the library to the default
-            // directory.
-            NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
-        }
-        RocksDB.loadLibrary();
-    }
 
     private DBOptions database(StoreOptions options) {
         // Compaction takes seconds of CPU and no request waits for it, so it runs at low priority.

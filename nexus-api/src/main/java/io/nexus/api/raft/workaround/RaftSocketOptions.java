@@ -1,13 +1,10 @@
 package io.nexus.api.raft.workaround;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.thirdparty.io.netty.bootstrap.ChannelInitializerExtension;
 import org.apache.ratis.thirdparty.io.netty.channel.Channel;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelConfig;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
 import org.apache.ratis.thirdparty.io.netty.channel.epoll.EpollChannelOption;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Makes the kernel close a Raft connection whose remote host is silent, so that gRPC resolves the peer's name again and
@@ -23,7 +20,6 @@ import org.slf4j.LoggerFactory;
  * {@code NewIpSystemTest} passes without it.
  */
 public final class RaftSocketOptions extends ChannelInitializerExtension {
-    private static final Logger LOG = LoggerFactory.getLogger(RaftSocketOptions.class);
     private static final String EXTENSIONS_PROPERTY = "org.apache.ratis.thirdparty.io.netty.bootstrap.extensions";
 
     /** How long data or a keepalive probe may stay unacknowledged. Allows four retransmissions on a lossy link. */
@@ -36,8 +32,6 @@ public final class RaftSocketOptions extends ChannelInitializerExtension {
     private static final int KEEPALIVE_IDLE_SECONDS = 2;
 
     private static final int KEEPALIVE_INTERVAL_SECONDS = 1;
-
-    private final AtomicBoolean warned = new AtomicBoolean();
 
     /** Must run before Ratis opens its first socket in this JVM, because Netty looks for extensions only once. */
     public static void enable() {
@@ -56,14 +50,11 @@ public final class RaftSocketOptions extends ChannelInitializerExtension {
         detectSilence(channel.config());
     }
 
-    private void detectSilence(ChannelConfig socket) {
-        boolean supported = socket.setOption(ChannelOption.SO_KEEPALIVE, true)
-                && socket.setOption(EpollChannelOption.TCP_KEEPIDLE, KEEPALIVE_IDLE_SECONDS)
-                && socket.setOption(EpollChannelOption.TCP_KEEPINTVL, KEEPALIVE_INTERVAL_SECONDS)
-                && socket.setOption(EpollChannelOption.TCP_USER_TIMEOUT, SILENCE_TIMEOUT_MILLIS);
-        if (!supported && warned.compareAndSet(false, true)) {
-            LOG.warn("Netty's native epoll transport is not available, so a Raft connection to a vanished host stays"
-                    + " open until TCP gives up. The transport needs Linux and a java.io.tmpdir that is not noexec.");
-        }
+    /** Only the epoll transport knows the TCP options. A node without it logs a warning when it starts. */
+    private static void detectSilence(ChannelConfig socket) {
+        socket.setOption(ChannelOption.SO_KEEPALIVE, true);
+        socket.setOption(EpollChannelOption.TCP_KEEPIDLE, KEEPALIVE_IDLE_SECONDS);
+        socket.setOption(EpollChannelOption.TCP_KEEPINTVL, KEEPALIVE_INTERVAL_SECONDS);
+        socket.setOption(EpollChannelOption.TCP_USER_TIMEOUT, SILENCE_TIMEOUT_MILLIS);
     }
 }
