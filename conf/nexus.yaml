@@ -103,8 +103,9 @@ snapshots:
 
 store:
   # Off-heap memory for the store's cache and write buffers; each allocation takes three more bytes.
-  # auto: 1/24 of machine or container memory, from 128MiB to 1GiB. 512MiB serves lookups of a
-  # million subscribers without disk reads. (size from 16MiB to 64GiB, or auto; NEXUS_STORE_MEMORY)
+  # auto: 1/24 of machine or container memory, from 128MiB to 1GiB, but at most 1/8 of the node's
+  # share of that memory. 512MiB serves lookups of a million subscribers without disk reads. (size
+  # from 16MiB to 64GiB, or auto; NEXUS_STORE_MEMORY)
   store_memory: auto
 
 security:

@@ -144,7 +144,8 @@ public enum ConfigKey {
             ValueKind.bytesOrAuto("16MiB", "64GiB"),
             "auto",
             "Off-heap memory for the store's cache and write buffers; each allocation takes three more"
-                    + " bytes. auto: 1/24 of machine or container memory, from 128MiB to 1GiB. 512MiB serves lookups"
+                    + " bytes. auto: 1/24 of machine or container memory, from 128MiB to 1GiB, but at most 1/8 of"
+                    + " the node's share of that memory. 512MiB serves lookups"
                     + " of a million subscribers without disk reads."),
     TLS_CERT(
             "security.tls_cert",

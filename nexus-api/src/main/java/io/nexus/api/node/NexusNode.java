@@ -227,6 +227,7 @@ public final class NexusNode implements AutoCloseable {
             peerServer.add(servers.joinService(peerTls, access));
         }
         servers.start();
+        JvmResources.log(setup.storeMemory());
         LOG.atInfo()
                 .addKeyValue("node", identity.nodeId())
                 .addKeyValue("data", directory.root())

@@ -83,11 +83,11 @@ record NodeSetup(NodeConfig config, String machineName) {
                 cacheBytes, unflushedBytes, backgroundJobs, directory().root().resolve("native"), true);
     }
 
-    private StoreMemory storeMemory() {
+    StoreMemory storeMemory() {
         return config.node()
                 .storeMemoryBytes()
                 .map(StoreMemory::of)
-                .orElseGet(() -> StoreMemory.auto(StoreMemory.machineBytes()));
+                .orElseGet(() -> StoreMemory.auto(StoreMemory.machineBytes(), JvmResources.memoryLimitBytes()));
     }
 
     RecordSettings records() {

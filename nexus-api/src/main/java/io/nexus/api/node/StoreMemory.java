@@ -14,6 +14,8 @@ import java.lang.management.ManagementFactory;
  * @param records the cache and memtables of the record store, which has far fewer rows
  */
 record StoreMemory(long cache, long memtables, long records) {
+    private static final long MIN_BYTES = 16L << 20;
+    private static final int LIMIT_DIVISOR = 8;
     private static final long MIN_AUTO_BYTES = 128L << 20;
     private static final long MAX_AUTO_BYTES = 1L << 30;
     private static final int AUTO_MEMORY_DIVISOR = 24;
@@ -29,6 +31,19 @@ record StoreMemory(long cache, long memtables, long records) {
     /** Returns the default budget for a machine or container with the given memory. */
     static StoreMemory auto(long machineBytes) {
         return of(Math.max(MIN_AUTO_BYTES, Math.min(machineBytes / AUTO_MEMORY_DIVISOR, MAX_AUTO_BYTES)));
+    }
+
+    /**
+     * Returns the default budget of a node that may use only {@code limitBytes} of the machine. The launcher leaves an
+     * eighth of that limit to the store.
+     */
+    static StoreMemory auto(long machineBytes, long limitBytes) {
+        long budget = Math.min(auto(machineBytes).total(), limitBytes / LIMIT_DIVISOR);
+        return of(Math.max(MIN_BYTES, budget));
+    }
+
+    long total() {
+        return cache + memtables + records;
     }
 
     /** Returns the memory of this machine, or the limit of the container that this process runs in. */

@@ -29,4 +29,12 @@ final class StoreMemoryTest {
         assertThat(sum(StoreMemory.auto(262_144 * MIB))).isEqualTo(1024 * MIB);
         assertThat(StoreMemory.machineBytes()).isGreaterThan(64 * MIB);
     }
+
+    @Test
+    void auto_takesAtMostAnEighthOfTheNodesLimit() {
+        assertThat(StoreMemory.auto(512 * MIB, 512 * MIB).total()).isEqualTo(64 * MIB);
+        assertThat(StoreMemory.auto(262_144 * MIB, 2048 * MIB).total()).isEqualTo(256 * MIB);
+        assertThat(StoreMemory.auto(12_288 * MIB, 4096 * MIB).total()).isEqualTo(512 * MIB);
+        assertThat(StoreMemory.auto(512 * MIB, 0).total()).isEqualTo(16 * MIB);
+    }
 }

@@ -146,6 +146,7 @@ public final class NodeProcess {
             if (Runtime.getRuntime().availableProcessors() < MIN_CORES_FOR_C2) {
                 builder.environment().putIfAbsent(COMPILER_VARIABLE, "quick");
             }
+            builder.environment().put("NEXUS_NODES_PER_MACHINE", Integer.toString(nodesOnThisMachine()));
             if (security != null) {
                 builder.environment().putAll(security.environment(name));
             }
@@ -161,6 +162,11 @@ public final class NodeProcess {
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot start node " + name, e);
         }
+    }
+
+    /** Counts at least three nodes, because a smaller local cluster may grow and its clients need memory too. */
+    private int nodesOnThisMachine() {
+        return Math.max(3, environment.getOrDefault("NEXUS_PEERS", "").split(",", -1).length);
     }
 
     /** Returns the process that the pid file names, if it is alive and still a Nexus node. */

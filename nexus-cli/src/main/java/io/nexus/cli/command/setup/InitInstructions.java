@@ -78,7 +78,8 @@ final class InitInstructions {
     private void printStart(List<AddedNode> added, boolean isLocal) {
         if (isLocal) {
             step("Start each node in its own terminal:");
-            added.forEach(node -> line("nexus serve --config " + config(node)));
+            String share = added.size() > 1 ? "NEXUS_NODES_PER_MACHINE=" + added.size() + " " : "";
+            added.forEach(node -> line(share + "nexus serve --config " + config(node)));
         } else {
             step("Start the nodes in any order:");
             line("systemctl enable --now nexus");
