@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * name{k="v",…}}. A name must be declared in {@link MetricNames}.
  *
  * <p>The number of series per name is limited. Beyond the limit, counters and timers are aggregated under the label
- * value {@code _other}, and gauges are dropped. Thread-safe.
+ * value {@code _other}, gauges are dropped, and a {@link Family} keeps its highest values. Thread-safe.
  */
 public final class Meters {
     /** The maximum number of series per name. Timers have a lower limit, because each has a histogram. */
@@ -32,6 +32,7 @@ public final class Meters {
     private final @Nullable MetricNames names;
     private final Map<String, AtomicInteger> seriesCounts = new ConcurrentHashMap<>();
     private final Map<String, Family> families = new ConcurrentHashMap<>();
+    private final Map<String, LatencyHistogram> histograms = new ConcurrentHashMap<>();
     /** Caches counters and timers by name and labels, because encoding the name costs more than the update. */
     private final Map<SeriesKey, Metric> cache = new ConcurrentHashMap<>();
 
@@ -46,6 +47,7 @@ public final class Meters {
 
     public Meters(MetricNames names) {
         this.names = names;
+        countCapped(0);
     }
 
     public MetricRegistry registry() {
@@ -81,6 +83,17 @@ public final class Meters {
         return cache.get(key) instanceof Timer timer
                 ? timer
                 : cached(key, registry.timer(seriesName(name, TIMERS_MAX, labels), HdrTimer::new), labels);
+    }
+
+    /**
+     * Returns the histogram with these labels, and creates it on first use. The label values must be constants, because
+     * no series limit applies.
+     */
+    public LatencyHistogram histogram(String name, String... labels) {
+        return histograms.computeIfAbsent(encoded(name, labels), encoded -> {
+            requireDeclared(name);
+            return new LatencyHistogram();
+        });
     }
 
     /** Caches the metric unless it is the {@code _other} series, to which any number of label values may map. */
@@ -133,6 +146,15 @@ public final class Meters {
         return families;
     }
 
+    /** Returns the histograms by encoded name. */
+    Map<String, LatencyHistogram> histograms() {
+        return histograms;
+    }
+
+    void countCapped(int series) {
+        registry.counter(MetricNames.METRICS_CAPPED).inc(series);
+    }
+
     MetricNames.@Nullable Metric describe(String name) {
         return names == null ? null : names.find(name);
     }
@@ -154,8 +176,8 @@ public final class Meters {
         boolean admitted =
                 seriesCounts.computeIfAbsent(name, n -> new AtomicInteger()).getAndUpdate(n -> Math.min(n + 1, max))
                         < max;
-        if (!admitted && (names == null || names.find(MetricNames.METRICS_CAPPED) != null)) {
-            registry.counter(MetricNames.METRICS_CAPPED).inc();
+        if (!admitted) {
+            countCapped(1);
         }
         return admitted;
     }

@@ -15,6 +15,15 @@ public final class MetricNames {
     public static final String ALLOCATIONS = "nexus_allocations_total";
     public static final String ADDRESS_CONFLICTS = "nexus_address_conflicts_total";
     public static final String ALLOCATION_LATENCY = "nexus_allocation_latency_seconds";
+    public static final String ALLOCATION_DURATION = "nexus_allocation_duration_seconds";
+    public static final String LOOKUP_DURATION = "nexus_lookup_duration_seconds";
+    public static final String RADIUS_DURATION = "nexus_radius_duration_seconds";
+    public static final String COMMIT_DURATION = "nexus_raft_commit_duration_seconds";
+    public static final String FSYNC_DURATION = "nexus_raft_fsync_duration_seconds";
+    public static final String BATCH_LATENCY = "nexus_consensus_batch_seconds";
+    public static final String STAGE_LATENCY = "nexus_consensus_stage_seconds";
+    public static final String RECORD_WRITE_LATENCY = "nexus_records_write_seconds";
+    public static final String CAPACITY_UTILIZATION = "nexus_capacity_utilization";
     public static final String POOL_UTILIZATION = "nexus_pool_utilization";
     public static final String POOL_THRESHOLD = "nexus_pool_threshold";
     public static final String POOL_CROSSINGS = "nexus_pool_threshold_crossings_total";
@@ -32,9 +41,12 @@ public final class MetricNames {
     public static final String SEGMENTS_LED = "nexus_segments_led";
     public static final String SEGMENT_SEQ = "nexus_segment_seq";
     public static final String SEGMENT_STALENESS = "nexus_segment_staleness_seconds";
+    public static final String SEGMENT_HAS_LEADER = "nexus_segment_has_leader";
     public static final String CLOCK_OFFSET = "nexus_clock_offset_seconds";
     public static final String CLOCK_CORRECTED = "nexus_clock_corrected";
     public static final String LEASE_CLOCK_LAG = "nexus_lease_clock_lag_seconds";
+    public static final String DISK_FREE = "nexus_disk_free_bytes";
+    public static final String DISK_SIZE = "nexus_disk_size_bytes";
     public static final String STORE_SIZE = "nexus_store_size_bytes";
     public static final String STORE_UNFLUSHED = "nexus_store_unflushed_bytes";
     public static final String STORE_MERGES = "nexus_store_merges";
@@ -77,6 +89,21 @@ public final class MetricNames {
             counter(ALLOCATIONS, "Allocate requests by result: created, existing or an error reason", "pool", "result"),
             counter(ADDRESS_CONFLICTS, "RADIUS accounting reports of two sessions on one address", "pool"),
             summary(ALLOCATION_LATENCY, "Allocate request latency", "pool"),
+            histogram(ALLOCATION_DURATION, "Allocate request latency, for all pools and transports"),
+            histogram(LOOKUP_DURATION, "Latency of lookups by subscriber or address, for all transports"),
+            histogram(RADIUS_DURATION, "Latency of requests from FreeRADIUS: access or accounting", "request"),
+            histogram(COMMIT_DURATION, "Time on the leader from proposing a batch until it is committed and applied"),
+            histogram(FSYNC_DURATION, "Raft log fsync latency, for all segments"),
+            summary(BATCH_LATENCY, "Batch latency from proposal to response"),
+            summary(
+                    STAGE_LATENCY,
+                    "Batch latency by stage: queue, log (append, fsync and quorum), apply, answer",
+                    "stage"),
+            summary(RECORD_WRITE_LATENCY, "Record write latency, including the disk write"),
+            gauge(
+                    CAPACITY_UTILIZATION,
+                    "Allocated fraction of each pool group, and of each pool outside groups, without draining pools",
+                    "pool"),
             gauge(POOL_UTILIZATION, "Allocated fraction of the pool, 0 to 1", "pool"),
             gauge(POOL_THRESHOLD, "Highest utilization threshold crossed, 0 to 1; 0 if none", "pool"),
             counter(POOL_CROSSINGS, "Utilization threshold crossings seen by this node", "pool", "direction"),
@@ -97,9 +124,15 @@ public final class MetricNames {
             gauge(SEGMENTS_LED, "Raft groups this node leads, including the meta group"),
             gauge(SEGMENT_SEQ, "Sequence number of the local replica", "segment"),
             gauge(SEGMENT_STALENESS, "Upper bound on the local replica's staleness; NaN if unknown", "segment"),
+            gauge(
+                    SEGMENT_HAS_LEADER,
+                    "1 if a leader with a quorum confirmed the local replica in the last 5 seconds",
+                    "segment"),
             gauge(CLOCK_OFFSET, "Local wall clock minus the cluster median"),
             gauge(CLOCK_CORRECTED, "1 while lease timestamps use the cluster median because of clock skew"),
             gauge(LEASE_CLOCK_LAG, "Cluster wall time minus the lease clock; far from 0 after a clock step"),
+            gauge(DISK_FREE, "Space available to the node on the file system of its data directory"),
+            gauge(DISK_SIZE, "Size of the file system of the data directory"),
             gauge(STORE_SIZE, "Store size on disk"),
             gauge(STORE_UNFLUSHED, "Unflushed memtable size"),
             gauge(STORE_MERGES, "Running store compactions"),
@@ -126,7 +159,9 @@ public final class MetricNames {
             gauge(TLS_EXPIRY, "Earliest expiry in the file, as Unix time: node, api, ca or client_ca", "certificate"),
             counter(TLS_HANDSHAKE_FAILURES, "Failed or timed-out TLS handshakes of incoming connections", "port"),
             counter(PEER_REFUSALS, "Calls refused because the certificate identifies no member or another one", "port"),
-            counter(METRICS_CAPPED, "Metrics counted under _other because of the label limit"),
+            counter(
+                    METRICS_CAPPED,
+                    "Updates counted under _other, and series omitted from a scrape, because of the series limit"),
             gauge(JVM_MEMORY_USED, "Used JVM memory", "area"),
             gauge(JVM_MEMORY_COMMITTED, "Committed JVM memory", "area"),
             gauge(JVM_MEMORY_MAX, "JVM memory limit; -1 if unlimited", "area"),
@@ -153,10 +188,14 @@ public final class MetricNames {
         return new MetricNames(names);
     }
 
-    /** Returns a copy with additional metrics. A name that is already declared keeps its description. */
+    /**
+     * Returns a copy with additional metrics: counters if the name ends in {@code _total}, and otherwise gauges. A name
+     * that is already declared keeps its description.
+     */
     public MetricNames with(Map<String, String> helpByName) {
         SortedMap<String, Metric> names = new TreeMap<>(byName);
-        helpByName.forEach((name, help) -> names.putIfAbsent(name, new Metric(name, null, List.of(), help)));
+        helpByName.forEach((name, help) ->
+                names.putIfAbsent(name, name.endsWith("_total") ? counter(name, help) : gauge(name, help)));
         return new MetricNames(names);
     }
 
@@ -172,15 +211,15 @@ public final class MetricNames {
     /**
      * The description of one metric.
      *
-     * @param type null if the registered metric determines the type
      * @param labels the label keys; also empty for a metric added through {@link #with}
      */
-    public record Metric(String name, @Nullable Type type, List<String> labels, String help) {}
+    public record Metric(String name, Type type, List<String> labels, String help) {}
 
     public enum Type {
         COUNTER,
         GAUGE,
-        SUMMARY;
+        SUMMARY,
+        HISTOGRAM;
 
         /** Returns the type's name in the Prometheus text format. */
         public String text() {
@@ -188,6 +227,7 @@ public final class MetricNames {
                 case COUNTER -> "counter";
                 case GAUGE -> "gauge";
                 case SUMMARY -> "summary";
+                case HISTOGRAM -> "histogram";
             };
         }
     }
@@ -198,6 +238,10 @@ public final class MetricNames {
 
     private static Metric gauge(String name, String help, String... labels) {
         return new Metric(name, Type.GAUGE, List.of(labels), help);
+    }
+
+    private static Metric histogram(String name, String help, String... labels) {
+        return new Metric(name, Type.HISTOGRAM, List.of(labels), help);
     }
 
     private static Metric summary(String name, String help, String... labels) {

@@ -8,6 +8,7 @@ import com.codahale.metrics.Sampling;
 import com.codahale.metrics.Snapshot;
 import com.codahale.metrics.Timer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,17 +28,18 @@ public final class PrometheusText {
 
     public static String write(Meters meters) {
         Map<String, MetricBlock> blocks = new TreeMap<>();
-        meters.registry().getMetrics().forEach((encoded, metric) -> addMetric(blocks, encoded, metric));
+        // Families come first, so that this scrape already counts the series that it omits.
         meters.families().forEach((name, family) -> addFamily(blocks, meters, name, family));
+        meters.registry().getMetrics().forEach((encoded, metric) -> addMetric(blocks, encoded, metric));
+        meters.histograms().forEach((encoded, histogram) -> addHistogram(blocks, encoded, histogram));
         StringBuilder out = new StringBuilder(16_384);
         blocks.forEach((name, block) -> block.write(name, meters.describe(name), out));
         return out.toString();
     }
 
     private static void addMetric(Map<String, MetricBlock> blocks, String encoded, Metric metric) {
-        int brace = encoded.indexOf('{');
-        String name = sanitize(brace < 0 ? encoded : encoded.substring(0, brace));
-        String labels = brace < 0 ? "" : encoded.substring(brace + 1, encoded.length() - 1);
+        String name = nameOf(encoded);
+        String labels = labelsOf(encoded);
         MetricBlock block = blocks.computeIfAbsent(name, n -> new MetricBlock(type(metric)));
         try {
             if (metric instanceof Gauge<?> gauge) {
@@ -59,7 +61,7 @@ public final class PrometheusText {
         Snapshot snapshot = sampling.getSnapshot();
         boolean isTimer = sampling instanceof Timer;
         for (double quantile : QUANTILES) {
-            String quantileLabels = labels + (labels.isEmpty() ? "" : ",") + "quantile=\"" + quantile + '"';
+            String quantileLabels = withLabel(labels, "quantile", Double.toString(quantile));
             double value = snapshot.size() == 0 ? Double.NaN : snapshot.getValue(quantile);
             block.sample(name, quantileLabels, isTimer ? value / NANOS_PER_SECOND : value);
         }
@@ -72,21 +74,49 @@ public final class PrometheusText {
         }
     }
 
+    private static void addHistogram(Map<String, MetricBlock> blocks, String encoded, LatencyHistogram histogram) {
+        String name = nameOf(encoded);
+        String labels = labelsOf(encoded);
+        MetricBlock block = blocks.computeIfAbsent(name, n -> new MetricBlock(MetricNames.Type.HISTOGRAM));
+        long[] counts = histogram.cumulativeCounts();
+        for (int i = 0; i < counts.length; i++) {
+            block.sample(name + "_bucket", withLabel(labels, "le", LatencyHistogram.BOUND_LABELS.get(i)), (double)
+                    counts[i]);
+        }
+        block.sample(name + "_sum", labels, histogram.sumSeconds());
+        block.sample(name + "_count", labels, (double) counts[counts.length - 1]);
+    }
+
     private static void addFamily(Map<String, MetricBlock> blocks, Meters meters, String name, Meters.Family family) {
         MetricNames.Metric described = meters.describe(name);
-        MetricNames.Type type =
-                described == null || described.type() == null ? MetricNames.Type.GAUGE : described.type();
+        MetricNames.Type type = described == null ? MetricNames.Type.GAUGE : described.type();
         MetricBlock block = blocks.computeIfAbsent(name, n -> new MetricBlock(type));
+        List<Sample> samples = new ArrayList<>();
         try {
-            family.collect((value, labels) -> {
-                if (block.lines.size() < Meters.SERIES_MAX) {
-                    String encoded = Meters.encoded("", labels);
-                    block.sample(name, encoded.isEmpty() ? "" : encoded.substring(1, encoded.length() - 1), value);
-                }
-            });
+            family.collect((value, labels) -> samples.add(new Sample(labelsOf(Meters.encoded(name, labels)), value)));
         } catch (RuntimeException e) {
             LOG.atDebug().addKeyValue("metric", name).setCause(e).log("Could not read a metric");
         }
+        if (samples.size() > Meters.SERIES_MAX) {
+            // The highest values stay, so that alerts still see the fullest pools.
+            samples.sort(Comparator.comparingDouble(Sample::value).reversed());
+            meters.countCapped(samples.size() - Meters.SERIES_MAX);
+        }
+        samples.stream().limit(Meters.SERIES_MAX).forEach(sample -> block.sample(name, sample.labels, sample.value));
+    }
+
+    private static String nameOf(String encoded) {
+        int brace = encoded.indexOf('{');
+        return sanitize(brace < 0 ? encoded : encoded.substring(0, brace));
+    }
+
+    private static String labelsOf(String encoded) {
+        int brace = encoded.indexOf('{');
+        return brace < 0 ? "" : encoded.substring(brace + 1, encoded.length() - 1);
+    }
+
+    private static String withLabel(String labels, String key, String value) {
+        return labels + (labels.isEmpty() ? "" : ",") + key + "=\"" + value + '"';
     }
 
     private static MetricNames.Type type(Metric metric) {
@@ -110,6 +140,8 @@ public final class PrometheusText {
         }
         return out.toString();
     }
+
+    private record Sample(String labels, double value) {}
 
     /** The samples of one metric name, which the format requires to be contiguous. */
     private static final class MetricBlock {

@@ -39,6 +39,7 @@ import io.nexus.api.service.query.AllocationQueryService;
 import io.nexus.api.service.read.LookupThreads;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.record.RecordService;
+import io.nexus.api.service.status.CapacityGauge;
 import io.nexus.api.service.status.ClusterGauges;
 import io.nexus.api.service.status.ClusterService;
 import io.nexus.api.service.status.MembershipService;
@@ -108,7 +109,7 @@ final class Endpoints implements AutoCloseable {
                 new PoolResolver(base.pools(), catalogueDirectory, gate.router(), ids, System::nanoTime);
 
         LookupService lookups = new LookupService(
-                gate.lookups(), poolResolver, base.pools(), base.identity().nodeId());
+                gate.lookups(), poolResolver, base.pools(), base.identity().nodeId(), base.meters());
         PoolGroupReader groupReader = new PoolGroupReader(base.store(), base.pools(), groupThreads);
         AllocationService allocations = new AllocationService(new AllocationService.Dependencies(
                 poolResolver, groupReader, gate.router(), ids, gate.lookups(), base.meters()));
@@ -156,6 +157,7 @@ final class Endpoints implements AutoCloseable {
                 base.setup().self(base.identity().nodeId()));
         RecordService records = new RecordService(base.records(), recordThreads, gate::isOpen);
         ClusterGauges.register(base.meters(), cluster, base.pools(), base.store());
+        CapacityGauge.register(base.meters(), base.pools(), catalogueDirectory);
         GrpcServer.Settings settings = base.setup().grpc(base.tls());
         streams = new StreamEndpoint(
                 allocations,

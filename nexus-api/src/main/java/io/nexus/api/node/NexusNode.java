@@ -24,6 +24,7 @@ import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.config.HostPort;
 import io.nexus.api.config.NodeConfig;
 import io.nexus.api.consensus.FatalHandler;
+import io.nexus.api.metrics.DiskMetrics;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.metrics.ProcessMetrics;
@@ -136,6 +137,7 @@ public final class NexusNode implements AutoCloseable {
         OwnCertificateCheck.requireFit(setup.config(), setup.machineName());
         DataDirectory directory = setup.directory();
         NodeIdentity identity = components.register(directory.open(setup.immutableSettings(), setup.addresses()));
+        DiskMetrics.register(meters, directory.root());
         HostPort raft = setup.raftListen();
         RaftPort.requireFree(raft.isWildcard() ? "0.0.0.0" : raft.host(), raft.port());
         NodeStore store = components.register(RocksNodeStore.open(

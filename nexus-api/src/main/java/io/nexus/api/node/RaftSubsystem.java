@@ -304,6 +304,7 @@ public final class RaftSubsystem implements AutoCloseable {
                 failover,
                 groups,
                 this::restoreVotes,
+                samples,
                 batchers,
                 router::close,
                 timeoutTimer::shutdownNow,

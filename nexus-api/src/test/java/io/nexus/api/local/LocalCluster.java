@@ -148,7 +148,7 @@ public final class LocalCluster implements AutoCloseable {
                 new SingleReplicaPools(new SteadyCluster(NODE, plan()), 3),
                 lookups);
         shrinking = new PoolShrinking(poolResolver, router, ids);
-        lookupService = new LookupService(lookups, poolResolver, directory, NODE);
+        lookupService = new LookupService(lookups, poolResolver, directory, NODE, meters);
         catalogue = new CatalogueServices(
                 new PoolGroupService(
                         catalogueDirectory.catalogueDirectory(), directory, ages, poolResolver, router, ids),

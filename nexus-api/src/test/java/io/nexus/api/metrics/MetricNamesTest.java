@@ -28,7 +28,7 @@ final class MetricNamesTest {
                 .with(AuditMetrics.HELP);
         String rows = all.all().stream()
                 .map(metric -> "| `%s` | %s | %s | %s |\n"
-                        .formatted(metric.name(), type(metric), labels(metric), metric.help()))
+                        .formatted(metric.name(), metric.type().text(), labels(metric), metric.help()))
                 .collect(Collectors.joining());
         DocFile.holdsPart(
                 "docs/reference/metrics.md",
@@ -57,12 +57,6 @@ final class MetricNamesTest {
         assertThat(names.find("nexus_raft_x").help()).isEqualTo("X");
         assertThat(names.find(MetricNames.READY).type()).isEqualTo(Type.GAUGE);
         assertThat(MetricNames.base().find("nexus_raft_x")).isNull();
-    }
-
-    /** Parts that name their metrics themselves do not list types and labels. */
-    private static String type(Metric metric) {
-        Type type = metric.type();
-        return type == null ? "" : type.text();
     }
 
     private static String labels(Metric metric) {

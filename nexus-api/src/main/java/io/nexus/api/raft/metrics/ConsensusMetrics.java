@@ -2,7 +2,9 @@ package io.nexus.api.raft.metrics;
 
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.Timer;
+import io.nexus.api.metrics.LatencyHistogram;
 import io.nexus.api.metrics.Meters;
+import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.raft.HostedGroup;
 import io.nexus.api.raft.TimestampSource;
 import io.nexus.statemachine.ratis.BatchMessage;
@@ -20,8 +22,6 @@ public final class ConsensusMetrics {
     static final String IN_FLIGHT = "nexus_consensus_inflight";
     static final String BATCHES = "nexus_consensus_batches_total";
     static final String COMMANDS = "nexus_consensus_batch_commands_total";
-    static final String BATCH_TIME = "nexus_consensus_batch_seconds";
-    static final String STAGE_TIME = "nexus_consensus_stage_seconds";
     static final String OVERLOADED = "nexus_consensus_overloaded_total";
     public static final String ROUTED_PENDING = "nexus_consensus_routed_pending";
     static final String ROUTED = "nexus_consensus_routed_total";
@@ -46,6 +46,7 @@ public final class ConsensusMetrics {
     private final Meters meters;
     private final Map<String, Counter> byResult = new ConcurrentHashMap<>();
     private final Timer batchTime;
+    private final LatencyHistogram commitDuration;
     private final Timer queueStage;
     private final Timer logStage;
     private final Timer applyStage;
@@ -57,11 +58,12 @@ public final class ConsensusMetrics {
 
     public ConsensusMetrics(Meters meters) {
         this.meters = meters;
-        this.batchTime = meters.timer(BATCH_TIME);
-        this.queueStage = meters.timer(STAGE_TIME, "stage", "queue");
-        this.logStage = meters.timer(STAGE_TIME, "stage", "log");
-        this.applyStage = meters.timer(STAGE_TIME, "stage", "apply");
-        this.responseStage = meters.timer(STAGE_TIME, "stage", "answer");
+        this.batchTime = meters.timer(MetricNames.BATCH_LATENCY);
+        this.commitDuration = meters.histogram(MetricNames.COMMIT_DURATION);
+        this.queueStage = meters.timer(MetricNames.STAGE_LATENCY, "stage", "queue");
+        this.logStage = meters.timer(MetricNames.STAGE_LATENCY, "stage", "log");
+        this.applyStage = meters.timer(MetricNames.STAGE_LATENCY, "stage", "apply");
+        this.responseStage = meters.timer(MetricNames.STAGE_LATENCY, "stage", "answer");
         this.overloaded = meters.counter(OVERLOADED);
         this.retries = meters.counter(RETRIES);
         this.appliedCommands = meters.counter(ROUTED, "result", "decided");
@@ -98,6 +100,7 @@ public final class ConsensusMetrics {
 
     public void batchTime(long nanos) {
         batchTime.update(nanos, TimeUnit.NANOSECONDS);
+        commitDuration.record(nanos);
     }
 
     /**
@@ -184,8 +187,6 @@ public final class ConsensusMetrics {
         help.put(IN_FLIGHT, "Batches in flight, by segment");
         help.put(BATCHES, "Batches proposed, by result: applied, refused or unknown");
         help.put(COMMANDS, "Commands proposed, by batch result");
-        help.put(BATCH_TIME, "Batch latency from proposal to response");
-        help.put(STAGE_TIME, "Batch latency by stage: queue, log (append, fsync and quorum), apply, answer");
         help.put(OVERLOADED, "Commands rejected by a full queue");
         help.put(ROUTED_PENDING, "Client commands in flight");
         help.put(ROUTED, "Client commands, by result: decided or an error reason");

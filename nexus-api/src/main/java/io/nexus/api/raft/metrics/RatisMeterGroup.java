@@ -1,5 +1,6 @@
 package io.nexus.api.raft.metrics;
 
+import io.nexus.api.metrics.LatencyHistogram;
 import io.nexus.api.raft.metrics.RatisMetricNames.Match;
 import io.nexus.api.raft.metrics.RatisMetricNames.Row;
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.DoubleSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.ratis.metrics.LongCounter;
 import org.apache.ratis.metrics.MetricRegistryInfo;
@@ -25,6 +27,7 @@ final class RatisMeterGroup implements RatisMetricRegistry {
     private final MetricRegistryInfo info;
     private final String nodeId;
     private final @Nullable String segment;
+    private final @Nullable LatencyHistogram fsyncHistogram;
     private final Map<String, LongCounter> counters = new ConcurrentHashMap<>();
     private final Map<String, Timekeeper> timers = new ConcurrentHashMap<>();
     private final Map<String, List<Series>> series = new ConcurrentHashMap<>();
@@ -35,7 +38,7 @@ final class RatisMeterGroup implements RatisMetricRegistry {
 
     private record Series(String name, @Nullable String peer, DoubleSupplier value) {}
 
-    RatisMeterGroup(MetricRegistryInfo info) {
+    RatisMeterGroup(MetricRegistryInfo info, Function<String, @Nullable LatencyHistogram> fsyncHistogramOfNode) {
         this.info = info;
         // Ratis names a replica <node>@group-<last twelve hex digits of the group id>. The last four digits are the
         // segment.
@@ -43,6 +46,7 @@ final class RatisMeterGroup implements RatisMetricRegistry {
         int at = prefix.indexOf("@group-");
         this.nodeId = at < 0 ? prefix : prefix.substring(0, at);
         this.segment = at < 0 ? null : segment(prefix.substring(at + "@group-".length()));
+        this.fsyncHistogram = fsyncHistogramOfNode.apply(nodeId);
     }
 
     String nodeId() {
@@ -108,8 +112,8 @@ final class RatisMeterGroup implements RatisMetricRegistry {
         if (match == null) {
             return UNTIMED;
         }
-        SumTimer timed = new SumTimer();
         Row row = match.row();
+        SumTimer timed = new SumTimer(row.isFsync() ? fsyncHistogram : null);
         series.put(
                 name,
                 List.of(
@@ -163,6 +167,11 @@ final class RatisMeterGroup implements RatisMetricRegistry {
     private static final class SumTimer implements Timekeeper {
         private final LongAdder count = new LongAdder();
         private final LongAdder nanos = new LongAdder();
+        private final @Nullable LatencyHistogram histogram;
+
+        SumTimer(@Nullable LatencyHistogram histogram) {
+            this.histogram = histogram;
+        }
 
         @Override
         public Context time() {
@@ -171,6 +180,9 @@ final class RatisMeterGroup implements RatisMetricRegistry {
                 long taken = System.nanoTime() - start;
                 count.increment();
                 nanos.add(taken);
+                if (histogram != null) {
+                    histogram.record(taken);
+                }
                 return taken;
             };
         }

@@ -1,5 +1,6 @@
 package io.nexus.api.raft.metrics;
 
+import io.nexus.api.metrics.LatencyHistogram;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -22,6 +23,9 @@ public final class RatisMeters extends MetricRegistries {
     /** More registries than 64 Raft groups with five replicas need. */
     private static final int MAX_REGISTRIES = 1_024;
 
+    /** The fsync histogram of each running node, by node id. It outlives the node's Raft groups, which come and go. */
+    private static final Map<String, LatencyHistogram> FSYNC_HISTOGRAMS = new ConcurrentHashMap<>();
+
     private final Map<MetricRegistryInfo, RatisMeterGroup> groups = new ConcurrentHashMap<>();
 
     /** Called by the service loader. */
@@ -38,6 +42,14 @@ public final class RatisMeters extends MetricRegistries {
         return samples;
     }
 
+    static void addFsyncHistogram(String nodeId, LatencyHistogram histogram) {
+        FSYNC_HISTOGRAMS.put(nodeId, histogram);
+    }
+
+    static void removeFsyncHistogram(String nodeId, LatencyHistogram histogram) {
+        FSYNC_HISTOGRAMS.remove(nodeId, histogram);
+    }
+
     @Override
     public void clear() {
         groups.clear();
@@ -49,7 +61,7 @@ public final class RatisMeters extends MetricRegistries {
         if (known != null) {
             return known;
         }
-        RatisMeterGroup created = new RatisMeterGroup(info);
+        RatisMeterGroup created = new RatisMeterGroup(info, FSYNC_HISTOGRAMS::get);
         if (groups.size() >= MAX_REGISTRIES) {
             return created; // works, but is not exported
         }

@@ -64,6 +64,10 @@ final class RatisMetricNames {
             return gaugeName() + COUNT_SUFFIX;
         }
 
+        boolean isFsync() {
+            return exportedName.equals("log_sync");
+        }
+
         private boolean isTimer() {
             return List.of("log_sync", "log_queue", "log_purge", "write", "snapshot")
                     .contains(exportedName);

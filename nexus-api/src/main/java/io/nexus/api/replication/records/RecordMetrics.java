@@ -13,7 +13,6 @@ import java.util.function.LongSupplier;
 /** The metrics of record writes and record replication. Thread-safe. */
 public final class RecordMetrics {
     private static final String LIVE = "nexus_records";
-    private static final String WRITE_SECONDS = "nexus_records_write_seconds";
     private static final String QUEUE = "nexus_records_queue_length";
     private static final String OVERLOADED = "nexus_records_overloaded_total";
     private static final String RECEIVED = "nexus_records_received_total";
@@ -27,7 +26,6 @@ public final class RecordMetrics {
     /** Metric name to help text. */
     public static final Map<String, String> HELP = Map.ofEntries(
             entry(LIVE, "Records (subscriber configurations, sessions, devices) on this node"),
-            entry(WRITE_SECONDS, "Record write latency, including the disk write"),
             entry(QUEUE, "Queued record writes"),
             entry(OVERLOADED, "Record writes rejected by a full queue"),
             entry(RECEIVED, "Record writes received from peers"),
@@ -53,7 +51,7 @@ public final class RecordMetrics {
         this.received = meters.counter(RECEIVED);
         this.divergence = meters.counter(DIVERGENCE);
         this.dropped = meters.counter(DROPPED);
-        this.writes = meters.timer(WRITE_SECONDS);
+        this.writes = meters.timer(MetricNames.RECORD_WRITE_LATENCY);
     }
 
     void gauges(LongSupplier live, LongSupplier queued, LongSupplier stalenessMillis) {

@@ -6,6 +6,7 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.error.Problems;
+import io.nexus.api.metrics.LatencyHistogram;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.raft.CommandRouter;
@@ -80,6 +81,7 @@ public final class AllocationService implements Scoped<AllocationService> {
     private final DryRunService dryRuns;
     private final LineLeaseService lineLeases;
     private final Meters meters;
+    private final LatencyHistogram duration;
     private final Dependencies dependencies;
 
     public AllocationService(Dependencies dependencies) {
@@ -100,6 +102,7 @@ public final class AllocationService implements Scoped<AllocationService> {
         this.groupCalls = new PoolGroupCalls(groupAccess);
         this.dryRuns = new DryRunService(groupAccess, subscriberResolver, callerScope -> within(callerScope).dryRuns);
         this.meters = dependencies.meters;
+        this.duration = meters.histogram(MetricNames.ALLOCATION_DURATION);
         this.lineLeases = new LineLeaseService(groupAccess, meters, this::recordMetrics, scope);
     }
 
@@ -419,6 +422,7 @@ public final class AllocationService implements Scoped<AllocationService> {
         long nanos = System.nanoTime() - startNanos;
         meters.timer(MetricNames.ALLOCATION_LATENCY, "pool", pool).update(nanos, TimeUnit.NANOSECONDS);
         meters.allocateLatency().record(nanos);
+        duration.record(nanos);
     }
 
     private static AllocationView firstView(PoolCommands.Result result) {

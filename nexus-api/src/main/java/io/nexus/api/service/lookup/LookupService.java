@@ -3,6 +3,9 @@ package io.nexus.api.service.lookup;
 import static io.nexus.api.common.concurrent.Futures.guarded;
 
 import io.nexus.api.error.Problem;
+import io.nexus.api.metrics.LatencyHistogram;
+import io.nexus.api.metrics.Meters;
+import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.DryRunResult;
 import io.nexus.api.service.RequestValidator;
@@ -40,6 +43,7 @@ public final class LookupService implements Scoped<LookupService> {
     private final PoolDirectory directory;
     private final String selfId;
     private final PoolResolver resolver;
+    private final LatencyHistogram duration;
     private final Scope scope;
 
     /**
@@ -47,11 +51,19 @@ public final class LookupService implements Scoped<LookupService> {
      *
      * @param selfId this node's id, which each response reports
      */
-    public LookupService(Lookups lookups, PoolResolver resolver, PoolDirectory directory, String selfId) {
-        this(lookups, resolver, directory, selfId, Scope.ALL);
+    public LookupService(
+            Lookups lookups, PoolResolver resolver, PoolDirectory directory, String selfId, Meters meters) {
+        this(lookups, resolver, directory, selfId, meters.histogram(MetricNames.LOOKUP_DURATION), Scope.ALL);
     }
 
-    private LookupService(Lookups lookups, PoolResolver resolver, PoolDirectory directory, String selfId, Scope scope) {
+    private LookupService(
+            Lookups lookups,
+            PoolResolver resolver,
+            PoolDirectory directory,
+            String selfId,
+            LatencyHistogram duration,
+            Scope scope) {
+        this.duration = duration;
         this.scope = scope;
         this.resolver = resolver;
         this.lookups = lookups;
@@ -65,7 +77,12 @@ public final class LookupService implements Scoped<LookupService> {
         return scope.isUnlimited()
                 ? this
                 : new LookupService(
-                        lookups.within(scope), scope.restrict(resolver), scope.restrict(directory), selfId, scope);
+                        lookups.within(scope),
+                        scope.restrict(resolver),
+                        scope.restrict(directory),
+                        selfId,
+                        duration,
+                        scope);
     }
 
     /**
@@ -98,13 +115,15 @@ public final class LookupService implements Scoped<LookupService> {
      */
     public CompletableFuture<LookupView> bySubscriber(
             String subscriber, @Nullable String poolId, Requests.Freshness freshness, long deadlineNanos) {
+        long startNanos = System.nanoTime();
         boolean isRestoring = isRestoring(poolId); // checked first, because a restore may finish during the lookup
-        return guarded(() -> groupLookups.bySubscriber(
+        CompletableFuture<LookupView> lookup = guarded(() -> groupLookups.bySubscriber(
                         RequestValidator.subscriber(subscriber),
                         poolId == null ? null : RequestValidator.pool("pool_id", poolId),
                         RequestValidator.consistency(freshness),
                         deadlineNanos))
                 .thenApply(result -> toResponse(result, isRestoring).requestedAs(subscriber));
+        return duration.recordWhenDone(startNanos, lookup);
     }
 
     /** Finds a subscriber's allocations in the local replicas. Never waits for a leader, even if nothing is found. */
@@ -121,8 +140,9 @@ public final class LookupService implements Scoped<LookupService> {
      */
     public CompletableFuture<LookupView> byAddress(
             String ip, String space, Requests.Freshness freshness, long deadlineNanos) {
+        long startNanos = System.nanoTime();
         boolean isRestoring = isRestoring(space, ip);
-        return guarded(() -> lookups.byAddress(
+        CompletableFuture<LookupView> lookup = guarded(() -> lookups.byAddress(
                         RequestValidator.space(space),
                         RequestValidator.address(ip),
                         RequestValidator.consistency(freshness),
@@ -133,6 +153,7 @@ public final class LookupService implements Scoped<LookupService> {
                     }
                     return toResponse(result, isRestoring);
                 });
+        return duration.recordWhenDone(startNanos, lookup);
     }
 
     /** Runs a task that makes many lookups; see {@link Lookups#runBatch}. */

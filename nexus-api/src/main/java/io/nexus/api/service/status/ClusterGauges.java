@@ -6,6 +6,7 @@ import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.api.service.status.ClusterService.NodeStatus;
+import io.nexus.api.service.status.ClusterService.SegmentStatus;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.storage.NodeStore;
@@ -16,6 +17,9 @@ import java.util.stream.Collectors;
 
 /** Registers the gauges for pools, nodes, segments and the store. Each is computed when it is scraped. */
 public final class ClusterGauges {
+    /** Several heartbeat intervals, so that a short delay does not count as the loss of a leader. */
+    private static final long LEADER_CONFIRMATION_MAX_MILLIS = 5_000;
+
     private ClusterGauges() {}
 
     public static void register(Meters meters, ClusterService cluster, PoolDirectory pools, NodeStore store) {
@@ -61,11 +65,22 @@ public final class ClusterGauges {
                                 segment.stalenessMillis() < 0 ? Double.NaN : segment.stalenessMillis() / 1e3,
                                 "segment",
                                 Integer.toString(segment.segment()))));
+        meters.family(
+                MetricNames.SEGMENT_HAS_LEADER,
+                samples -> cluster.status()
+                        .segments()
+                        .forEach(segment -> samples.add(
+                                hasLeader(segment) ? 1 : 0, "segment", Integer.toString(segment.segment()))));
         meters.gauge(MetricNames.STORE_SIZE, () -> store.figures().diskBytes());
         meters.gauge(MetricNames.STORE_UNFLUSHED, () -> store.figures().unflushedBytes());
         meters.gauge(MetricNames.STORE_MERGES, () -> store.figures().merges());
         meters.gauge(MetricNames.STORE_SLOWED, () -> store.figures().slowed() ? 1 : 0);
         meters.gauge(MetricNames.STORE_SUBSCRIBERS, store::subscribersInMemory);
+    }
+
+    /** Uses the staleness, because a node remembers the last leader's name after that leader has lost its quorum. */
+    private static boolean hasLeader(SegmentStatus segment) {
+        return segment.stalenessMillis() >= 0 && segment.stalenessMillis() <= LEADER_CONFIRMATION_MAX_MILLIS;
     }
 
     /** Counts the pools that each node leads, including nodes that lead none. */

@@ -10,6 +10,7 @@ import io.nexus.api.access.AccessControl;
 import io.nexus.api.admin.audit.Verifications;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
+import io.nexus.api.metrics.LatencyHistogram;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.service.allocation.AllocationService;
@@ -49,6 +50,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -85,6 +87,7 @@ public final class HttpServer implements AutoCloseable {
     private final Services services;
     private final AccessControl access;
     private final Meters meters;
+    private final Map<String, LatencyHistogram> histogramsByRoute;
     private final GracefulHandler graceful = new GracefulHandler();
     private @Nullable Javalin javalin;
 
@@ -131,6 +134,9 @@ public final class HttpServer implements AutoCloseable {
         this.settings = settings;
         this.services = services;
         this.meters = meters;
+        this.histogramsByRoute = Map.of(
+                RadiusRoutes.ACCESS_PATH, meters.histogram(MetricNames.RADIUS_DURATION, "request", "access"),
+                RadiusRoutes.ACCOUNTING_PATH, meters.histogram(MetricNames.RADIUS_DURATION, "request", "accounting"));
     }
 
     /** Returns once the server is listening. Throws an unchecked exception if the address cannot be bound. */
@@ -258,8 +264,12 @@ public final class HttpServer implements AutoCloseable {
                 .inc();
         meters.countRejection(context.attribute(Exchange.REASON_ATTRIBUTE));
         if (start != null) {
-            meters.timer(MetricNames.HTTP_LATENCY, "route", route)
-                    .update(System.nanoTime() - start, TimeUnit.NANOSECONDS);
+            long nanos = System.nanoTime() - start;
+            meters.timer(MetricNames.HTTP_LATENCY, "route", route).update(nanos, TimeUnit.NANOSECONDS);
+            LatencyHistogram histogram = histogramsByRoute.get(route);
+            if (histogram != null) {
+                histogram.record(nanos);
+            }
         }
     }
 

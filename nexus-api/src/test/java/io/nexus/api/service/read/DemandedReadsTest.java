@@ -2,6 +2,7 @@ package io.nexus.api.service.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.metrics.Meters;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.HistoryQuery;
@@ -65,7 +66,7 @@ final class DemandedReadsTest extends LookupFixture {
                 new PoolResolver(c.directory, c.directory.catalogueDirectory(), none, ids, System::nanoTime);
         pools = new PoolReader(
                 new PoolService(directory, poolResolver, none, ids, ages, new SingleReplicaPools(c, 3), c.lookups),
-                new LookupService(c.lookups, poolResolver, c.directory, "c"));
+                new LookupService(c.lookups, poolResolver, c.directory, "c", new Meters()));
     }
 
     @Test

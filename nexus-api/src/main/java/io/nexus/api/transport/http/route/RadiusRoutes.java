@@ -22,7 +22,8 @@ public final class RadiusRoutes {
     /** The header that rlm_rest adds to every request. */
     public static final String SECTION_HEADER = "X-FreeRADIUS-Section";
 
-    private static final String ACCOUNTING_PATH = "/api/v1/radius/accounting";
+    public static final String ACCESS_PATH = "/api/v1/radius/access";
+    public static final String ACCOUNTING_PATH = "/api/v1/radius/accounting";
 
     private final Scoped<RadiusAccess> access;
     private final Scoped<RadiusAccounting> accounting;
@@ -33,7 +34,7 @@ public final class RadiusRoutes {
     }
 
     public void register(Routes routes) {
-        routes.post("/api/v1/radius/access", this::access);
+        routes.post(ACCESS_PATH, this::access);
         routes.post(ACCOUNTING_PATH, this::accounting);
     }
 

@@ -63,7 +63,7 @@ final class SimulatedNode {
         ReplicaFreshness ages = new ReplicaFreshness(replica, view, new RemoteLeaders(), lagging);
         allocations = new AllocationService(new AllocationService.Dependencies(
                 poolResolver, new PoolGroupReader(replica, directory, Runnable::run), router, ids, lagging, meters));
-        lookups = new LookupService(lagging, poolResolver, directory, LocalCluster.NODE);
+        lookups = new LookupService(lagging, poolResolver, directory, LocalCluster.NODE, new Meters());
         pools = new PoolService(directory, poolResolver, router, ids, ages, new SingleReplicaPools(view, 3), lagging);
         catalogue = new CatalogueServices(
                 new PoolGroupService(directory.catalogueDirectory(), directory, ages, poolResolver, router, ids),
