@@ -22,6 +22,7 @@ public final class ConfigLoader {
     public static final String CONFIG_ENV = "NEXUS_CONFIG";
 
     private static final String ENV_PREFIX = "NEXUS_";
+    private static final String DEFAULT_SOURCE = "default";
 
     /** The variables of the command line, which are not configuration keys. */
     private static final Set<String> OTHER_VARIABLES = Set.of(CONFIG_ENV, "NEXUS_API_KEY", "NEXUS_PROFILE");
@@ -29,6 +30,7 @@ public final class ConfigLoader {
     private final Map<ConfigKey, Object> values = new EnumMap<>(ConfigKey.class);
     private final Map<ConfigKey, Setting> settings = new EnumMap<>(ConfigKey.class);
     private final List<String> errors = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
 
     private ConfigLoader() {}
 
@@ -38,7 +40,7 @@ public final class ConfigLoader {
      * @param config the configuration; null if and only if there are errors
      * @param errors one line each, as {@code file:line:column key: message} or with the variable in place of the
      *     position
-     * @param warnings environment variables that look like misspelt keys
+     * @param warnings environment variables that look like misspelt keys, and values of the file that are not used
      * @param settings every key with its effective value, in the order of {@link ConfigKey}
      */
     public record Loaded(
@@ -67,13 +69,15 @@ public final class ConfigLoader {
             loader.applyFile(source);
         }
         loader.applyEnvironment(environment);
+        loader.applyStateDirectory(environment);
+        loader.warnings.addAll(misspellings(environment));
         loader.checkCombinations();
         new SecuritySection(loader.values).check(loader.errors);
         loader.checkPeerAddresses(machineName);
         return new Loaded(
                 loader.errors.isEmpty() ? loader.config() : null,
                 List.copyOf(loader.errors),
-                warnings(environment),
+                List.copyOf(loader.warnings),
                 List.copyOf(loader.settings.values()));
     }
 
@@ -83,7 +87,7 @@ public final class ConfigLoader {
             if (parsed.value() == null) {
                 throw new IllegalStateException("Invalid default for " + key.path() + ": " + parsed.problem());
             }
-            set(key, parsed.value(), "default");
+            set(key, parsed.value(), DEFAULT_SOURCE);
         }
     }
 
@@ -117,8 +121,30 @@ public final class ConfigLoader {
             if (parsed.value() == null) {
                 errors.add(key.env() + " (" + key.path() + "): " + parsed.problem());
             } else {
+                warnIfOverridden(key, parsed.value());
                 set(key, parsed.value(), key.env());
             }
+        }
+    }
+
+    private void warnIfOverridden(ConfigKey key, Object value) {
+        Setting earlier = java.util.Objects.requireNonNull(settings.get(key));
+        if (!earlier.source().equals(DEFAULT_SOURCE) && !value.equals(values.get(key))) {
+            warnings.add(key.env() + "=" + ValueKind.format(value) + " overrides " + key.path() + ", which is "
+                    + (earlier.value().isEmpty() ? "empty" : earlier.value()) + " in " + earlier.source() + ".");
+        }
+    }
+
+    private void applyStateDirectory(Map<String, String> environment) {
+        String stateDirectories = environment.getOrDefault(DataDirectoryChoice.STATE_DIRECTORY_ENV, "");
+        if (!stateDirectories.startsWith("/")
+                || !environment.getOrDefault(ConfigKey.DATA_DIR.env(), "").isBlank()) {
+            return;
+        }
+        Path configured = get(ConfigKey.DATA_DIR);
+        Path chosen = new DataDirectoryChoice(configured, stateDirectories).choose(errors, warnings);
+        if (!chosen.equals(configured)) {
+            set(ConfigKey.DATA_DIR, chosen, DataDirectoryChoice.STATE_DIRECTORY_ENV);
         }
     }
 
@@ -221,7 +247,7 @@ public final class ConfigLoader {
      * Warns about variables that look like misspelt keys. An unknown NEXUS_ variable is not an error, because
      * orchestrators such as Kubernetes set their own.
      */
-    private static List<String> warnings(Map<String, String> environment) {
+    private static List<String> misspellings(Map<String, String> environment) {
         List<String> known = Stream.of(ConfigKey.values())
                 .map(key -> key.env().substring(ENV_PREFIX.length()))
                 .toList();

@@ -45,7 +45,7 @@ final class ConfigWriter {
                   http_addr: %s
 
                 node:
-                  # NEXUS_DATA_DIR, which the systemd unit sets, overrides this.
+                  # Under systemd, a directory other than /var/lib/nexus must be listed in ReadWritePaths=.
                   data_dir: %s
 
                 # This section also works in another configuration of this node. Its paths are relative to the file.
