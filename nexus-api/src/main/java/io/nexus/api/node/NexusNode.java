@@ -57,6 +57,7 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -91,12 +92,15 @@ public final class NexusNode implements AutoCloseable {
     /** The components that {@link #start} has opened, except the endpoints, which must close first. */
     private final ShutdownSequence components = new ShutdownSequence();
 
-    private @Nullable NodeReadiness readiness;
+    private volatile @Nullable NodeReadiness readiness;
+    private volatile @Nullable ClusterThreads clusterThreads;
     private volatile @Nullable NodeTls tls;
     private volatile Supplier<List<String>> peerTlsWarnings = List::of;
     private volatile @Nullable RecordScrubber recordScrubber;
     private volatile @Nullable Endpoints endpoints;
     private volatile @Nullable RunningNode running;
+    private volatile boolean listening;
+    private volatile boolean hasTopology;
     private volatile boolean closing;
 
     /**
@@ -163,6 +167,7 @@ public final class NexusNode implements AutoCloseable {
                 failure -> fatal.fatal("The record store failed during a scrub.", failure)));
         recordScrubber.start();
         ClusterThreads threads = components.register(new ClusterThreads());
+        clusterThreads = threads;
         DiskMarks marks = DiskMarks.open(directory.marks(), identity.nodeId());
         BootstrapService bootstrap =
                 components.register(new BootstrapService(identity, setup.bootstrapConfig(), threads, marks, peerTls));
@@ -230,6 +235,7 @@ public final class NexusNode implements AutoCloseable {
         }
         servers.start();
         JvmResources.log(setup.storeMemory());
+        listening = true;
         LOG.atInfo()
                 .addKeyValue("node", identity.nodeId())
                 .addKeyValue("data", directory.root())
@@ -290,6 +296,27 @@ public final class NexusNode implements AutoCloseable {
         return ready != null && ready.ready();
     }
 
+    /** Returns how far the node is from being ready. Any thread may call this, also during {@link #start}. */
+    public NodeCondition condition() {
+        NodeReadiness ready = readiness;
+        return ready == null || !listening
+                ? new NodeCondition(NodeCondition.Phase.OPENING, List.of("this node is opening its data directory"))
+                : ready.condition(hasTopology);
+    }
+
+    /**
+     * Queues an empty task on the thread that runs heartbeats and leadership checks. That thread waits for neither disk
+     * nor peers, so a future that does not complete means that the node is stuck.
+     */
+    public CompletableFuture<Void> probe() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        ClusterThreads threads = clusterThreads;
+        if (threads == null || !threads.cluster().run(() -> done.complete(null))) {
+            done.complete(null);
+        }
+        return done;
+    }
+
     private void startInCluster(
             NodeBase base,
             StartupGate gate,
@@ -313,6 +340,7 @@ public final class NexusNode implements AutoCloseable {
                     failure == null ? new IllegalStateException("Bootstrap completed without a topology") : failure);
             return;
         }
+        hasTopology = true;
         try {
             RunningNode node = new RunningNode(base, topology, fatal);
             running = node;

@@ -1,6 +1,7 @@
 package io.nexus.api.node;
 
 import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.node.NodeCondition.Phase;
 import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.service.Readiness;
 import io.nexus.statemachine.model.ClusterPlan;
@@ -93,6 +94,32 @@ final class NodeReadiness implements Readiness {
             }
         }
         return reasons;
+    }
+
+    /**
+     * Returns the readiness together with the phase that explains it.
+     *
+     * @param hasTopology whether the bootstrap or join protocol has finished
+     */
+    NodeCondition condition(boolean hasTopology) {
+        List<String> reasons = reasons();
+        if (reasons.isEmpty()) {
+            return new NodeCondition(Phase.READY, reasons);
+        }
+        boolean canProgress = gate.isOpen() ? reachesQuorums() : hasTopology;
+        return new NodeCondition(canProgress ? Phase.CATCHING_UP : Phase.WAITING_FOR_PEERS, reasons);
+    }
+
+    private boolean reachesQuorums() {
+        ClusterPlan topology = cluster.plan();
+        return topology.groups()
+                .filter(segment -> !topology.isLone(segment))
+                .mapToObj(topology.seats()::get)
+                .allMatch(voters -> voters.stream().filter(this::isUp).count() > voters.size() / 2);
+    }
+
+    private boolean isUp(String nodeId) {
+        return cluster.liveness(nodeId).state() == ClusterView.State.UP;
     }
 
     private synchronized List<Integer> segmentsNotCaughtUp() {

@@ -14,6 +14,7 @@ import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.common.Version;
+import io.nexus.cli.systemd.ServiceNotifier;
 import io.nexus.statemachine.storage.StorageFailure;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -22,6 +23,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
@@ -92,8 +94,10 @@ public final class ServeCommand implements Callable<Integer> {
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
         NexusNode node = new NexusNode(config, Version.number(), hostName(), ServeCommand::fatal);
+        Optional<ServiceNotifier> notifier = ServiceNotifier.start(node, System.getenv());
         CountDownLatch stopped = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(Threads.named("nexus-stop").newThread(() -> {
+            notifier.ifPresent(ServiceNotifier::stopping);
             stop(node);
             stopped.countDown();
         }));
