@@ -73,6 +73,8 @@
     <deploy-plugin.version>3.1.4</deploy-plugin.version>
     <clean-plugin.version>3.5.0</clean-plugin.version>
     <assembly-plugin.version>3.7.1</assembly-plugin.version>
+    <antrun-plugin.version>3.1.0</antrun-plugin.version>
+    <jdeb.version>1.15</jdeb.version>
     <enforcer-plugin.version>3.6.2</enforcer-plugin.version>
     <properties-plugin.version>1.2.1</properties-plugin.version>
     <japicmp.version>0.23.1</japicmp.version>
@@ -146,6 +148,8 @@
         <plugin><artifactId>maven-deploy-plugin</artifactId><version>${deploy-plugin.version}</version></plugin>
         <plugin><artifactId>maven-clean-plugin</artifactId><version>${clean-plugin.version}</version></plugin>
         <plugin><artifactId>maven-assembly-plugin</artifactId><version>${assembly-plugin.version}</version></plugin>
+        <plugin><artifactId>maven-antrun-plugin</artifactId><version>${antrun-plugin.version}</version></plugin>
+        <plugin><groupId>org.vafer</groupId><artifactId>jdeb</artifactId><version>${jdeb.version}</version></plugin>
         <plugin><groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>${protobuf-plugin.version}</version></plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>

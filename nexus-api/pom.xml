@@ -38,6 +38,11 @@
     <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
+    <resources>
+      <resource><directory>src/main/resources</directory></resource>
+      <!-- The public API, for generating clients in other languages. The peer protocol is internal. -->
+      <resource><directory>src/main/protobuf</directory><includes><include>nexus/v1/*.proto</include></includes></resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>io.github.ascopes</groupId>

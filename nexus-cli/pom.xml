@@ -43,8 +43,8 @@
 
   <properties>
     <surefire.forks>2</surefire.forks>
-    <dist.format>dir</dist.format>
-    <dist.name>nexus</dist.name>
+    <!-- The architecture of the packages, in Debian's spelling: amd64 or arm64. -->
+    <dist.arch>${os.arch}</dist.arch>
     <test.sources>src/test/java</test.sources>
   </properties>
 
@@ -85,7 +85,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Lays out the distribution (bin, lib and conf) in target/nexus, or with -Pdist as a tar.gz. -->
+      <!-- Lays out the distribution (bin, lib and conf) in target/nexus, with the native libraries of all platforms. -->
       <plugin>
         <artifactId>maven-assembly-plugin</artifactId>
         <executions>
@@ -95,7 +95,7 @@
             <goals><goal>single</goal></goals>
             <configuration>
               <descriptors><descriptor>src/assembly/dist.xml</descriptor></descriptors>
-              <finalName>${dist.name}</finalName>
+              <finalName>nexus</finalName>
               <appendAssemblyId>false</appendAssemblyId>
               <attach>false</attach>
             </configuration>
@@ -107,11 +107,104 @@
 
   <profiles>
     <profile>
+      <id>x86_64-host</id>
+      <activation><os><arch>x86_64</arch></os></activation>
+      <properties><dist.arch>amd64</dist.arch></properties>
+    </profile>
+    <profile>
+      <id>aarch64-host</id>
+      <activation><os><arch>aarch64</arch></os></activation>
+      <properties><dist.arch>arm64</dist.arch></properties>
+    </profile>
+    <!-- The tarball and the Debian package: mvn -Pdist -DskipTests package [-Ddist.arch=arm64] -->
+    <profile>
       <id>dist</id>
       <properties>
-        <dist.format>tar.gz</dist.format>
-        <dist.name>nexus-${project.version}</dist.name>
+        <dist.staging>${project.build.directory}/dist</dist.staging>
+        <dist.tarball>${project.build.directory}/nexus-${project.version}.tar.gz</dist.tarball>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>generated-files</id>
+                <phase>prepare-package</phase>
+                <goals><goal>run</goal></goals>
+                <configuration>
+                  <target><ant antfile="${project.basedir}/src/assembly/generate.xml" inheritRefs="true"/></target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-assembly-plugin</artifactId>
+            <executions>
+              <!-- A fresh copy, because target/nexus may hold a class data archive or the jars of earlier builds. -->
+              <execution>
+                <id>portable-files</id>
+                <phase>package</phase>
+                <goals><goal>single</goal></goals>
+                <configuration>
+                  <descriptors><descriptor>src/assembly/dist.xml</descriptor></descriptors>
+                  <outputDirectory>${dist.staging}</outputDirectory>
+                  <finalName>portable</finalName>
+                  <appendAssemblyId>false</appendAssemblyId>
+                  <attach>false</attach>
+                </configuration>
+              </execution>
+              <execution>
+                <id>tarball</id>
+                <phase>package</phase>
+                <goals><goal>single</goal></goals>
+                <configuration>
+                  <descriptors><descriptor>src/assembly/tarball.xml</descriptor></descriptors>
+                  <finalName>nexus-${project.version}</finalName>
+                  <appendAssemblyId>false</appendAssemblyId>
+                  <attach>false</attach>
+                  <tarLongFileMode>posix</tarLongFileMode>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.vafer</groupId>
+            <artifactId>jdeb</artifactId>
+            <executions>
+              <execution>
+                <id>deb</id>
+                <phase>package</phase>
+                <goals><goal>jdeb</goal></goals>
+                <configuration>
+                  <deb>${project.build.directory}/nexus_${project.version}_${dist.arch}.deb</deb>
+                  <attach>false</attach>
+                  <dataSet>
+                    <data>
+                      <type>archive</type>
+                      <src>${dist.tarball}</src>
+                      <excludes>man/**,completion/**,systemd/**,lib/native/*-musl.so</excludes>
+                      <mapper><type>perm</type><prefix>/opt/nexus</prefix><user>root</user><group>root</group></mapper>
+                    </data>
+                    <data>
+                      <type>archive</type>
+                      <src>${dist.tarball}</src>
+                      <includes>man/**</includes>
+                      <mapper><type>perm</type><prefix>/usr/share</prefix><user>root</user><group>root</group></mapper>
+                    </data>
+                    <data><type>link</type><linkName>/usr/bin/nexus</linkName><linkTarget>/opt/nexus/bin/nexus</linkTarget></data>
+                    <data><type>file</type><src>${project.basedir}/../conf/nexus.env</src><dst>/etc/nexus/nexus.env</dst><conffile>true</conffile></data>
+                    <data><type>file</type><src>${project.basedir}/../scripts/nexus.service</src><dst>/lib/systemd/system/nexus.service</dst></data>
+                    <data><type>file</type><src>${dist.staging}/generated/completion/nexus.bash</src><dst>/usr/share/bash-completion/completions/nexus</dst></data>
+                    <data><type>file</type><src>${project.basedir}/src/deb/copyright</src><dst>/usr/share/doc/nexus/copyright</dst></data>
+                    <data><type>file</type><src>${project.basedir}/src/deb/lintian-overrides</src><dst>/usr/share/lintian/overrides/nexus</dst></data>
+                  </dataSet>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- Benchmarks of the inner parts, in src/jmh instead of src/test: mvn -q -Pjmh -DskipTests verify [-Djmh.args="Apply -f 2"] -->
     <profile>
