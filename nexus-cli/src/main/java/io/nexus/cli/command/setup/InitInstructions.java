@@ -57,9 +57,9 @@ final class InitInstructions {
             String target = (host.contains(":") ? "[" + host + "]" : host) + ":";
             line("scp -r " + DirectoryCommand.quote(source) + " " + DirectoryCommand.quote(target));
         }
-        step("Install it there as root, with the node's name in place of NAME (see docs/operations/install.md):");
+        step("Install Nexus there, with its unit and /etc/nexus/nexus.env (see docs/operations/install.md). Then run as"
+                + " root, with the node's name in place of NAME:");
         line("install -D -o nexus -g nexus -m 600 -t /etc/nexus NAME/* && rm -r NAME");
-        line("echo NEXUS_CONFIG=" + INSTALLED_CONFIG + " >> /etc/nexus/nexus.env");
         for (AddedNode node : added) {
             if (!node.dataDir().equals(ClusterDirectory.DEFAULT_DATA_DIR)) {
                 out.println("The unit of " + node.spec().name() + " needs " + node.dataDir()
