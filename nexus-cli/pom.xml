@@ -178,6 +178,7 @@
                 <goals><goal>jdeb</goal></goals>
                 <configuration>
                   <deb>${project.build.directory}/nexus_${project.version}_${dist.arch}.deb</deb>
+                  <changesEnabled>false</changesEnabled>
                   <attach>false</attach>
                   <dataSet>
                     <data>
