@@ -7,13 +7,15 @@ import { get, Refused } from "./source.js";
 
 const SPACES_MAX = 8;
 const TENURES_SHOWN = 50;
+const LABELS = { gateway_id: "BNG", bng_id: "BNG", isp_id: "ISP", mac: "MAC", duid: "DUID" };
 
 /**
  * @param model returns what is known of the cluster, or null
  * @param filter shows pools in the table
  * @param identity the response of /api/v1/whoami
+ * @param reloadPools brings the model's pools up to date
  */
-export function finder(form, place, model, filter, identity) {
+export function finder(form, place, model, filter, identity, reloadPools) {
   const mayReadHistory = identity.permissions.includes("history");
   const input = form.querySelector("input");
   let latest = 0;
@@ -26,11 +28,11 @@ export function finder(form, place, model, filter, identity) {
       place.hidden = true;
       return;
     }
-    show([el("p", { class: "note" }, "Searching …")]);
+    show(wanted, [el("p", { class: "note" }, "Searching …")]);
     const prefix = parse(wanted);
     const parts = prefix ? await address(wanted, prefix) : await subscriber(wanted);
     if (mine === latest) {
-      show(parts);
+      show(wanted, parts);
       if (focus) {
         place.focus({ preventScroll: true });
         place.scrollIntoView({ block: "nearest" });
@@ -38,9 +40,9 @@ export function finder(form, place, model, filter, identity) {
     }
   }
 
-  function show(parts) {
+  function show(title, parts) {
     const close = el("button", { type: "button", class: "quiet", click: () => find("") }, "Close");
-    place.replaceChildren(el("h2", {}, input.value), close, ...parts.flat(3).filter(Boolean));
+    place.replaceChildren(el("h2", {}, title), close, ...parts.flat(3).filter(Boolean));
     place.hidden = false;
   }
 
@@ -71,7 +73,15 @@ export function finder(form, place, model, filter, identity) {
   }
 
   async function address(text, prefix) {
-    const around = (model()?.pools ?? []).filter((pool) => overlap(owned(pool), prefix));
+    const overlapping = () => (model()?.pools ?? []).filter((pool) => overlap(owned(pool), prefix));
+    if (overlapping().length === 0) {
+      try {
+        await reloadPools(); // the pool may be newer than the last poll
+      } catch (problem) {
+        return [failed(problem)];
+      }
+    }
+    const around = overlapping();
     if (around.length === 0 && identity.scope) {
       return [el("p", {}, "No pool in the scope of this credential contains this address.")];
     }
@@ -142,8 +152,12 @@ export function finder(form, place, model, filter, identity) {
 
   /** With the subscriber in it as a link. */
   function sentence(why, subscriberId) {
-    const at = subscriberId ? why.indexOf(subscriberId) : -1;
-    return at < 0 ? `${why}.` : [why.slice(0, at), link(subscriberId), `${why.slice(at + subscriberId.length)}.`];
+    const text = `${why.charAt(0).toUpperCase()}${why.slice(1)}.`;
+    // A short id may also occur inside a word, so it counts only where the node's sentences name a subscriber.
+    const at = [...text.matchAll(/(?: to| by|[,:]) /g)].map((match) => match.index + match[0].length)
+      .find((index) => subscriberId && text.startsWith(subscriberId, index));
+    return at === undefined ? localTimes(text)
+      : [localTimes(text.slice(0, at)), link(subscriberId), localTimes(text.slice(at + subscriberId.length))];
   }
 
   function tenures(past) {
@@ -192,13 +206,18 @@ function failed(problem) {
 }
 
 function facts(from, fields) {
-  return fields.filter((field) => from[field]).map((field) => `${field.replaceAll("_", " ").replace(" id", "")} ${from[field]}`).join(" · ");
+  return fields.filter((field) => from[field]).map((field) => `${LABELS[field] ?? field.replaceAll("_", " ").replace(" id", "")} ${from[field]}`).join(" · ");
 }
 
 function details(allocation) {
   const given = `allocated ${moment(new Date(allocation.timestamp))}`;
   const renewed = allocation.last_renewed > allocation.timestamp ? `renewed ${moment(new Date(allocation.last_renewed))}` : "";
   return [given, renewed, facts(allocation, ["mac", "duid", "gateway_id", "circuit_id"])].filter(Boolean).join(" · ");
+}
+
+/** Replaces the node's UTC times in a sentence with local ones, which the rest of the page shows. */
+function localTimes(text) {
+  return text.replace(/(?<= (?:until|by) )\d{4}-\d\d-\d\dT[\d:.]+Z/g, (utc) => (Number.isNaN(Date.parse(utc)) ? utc : moment(new Date(utc))));
 }
 
 function age(answer) {

@@ -10,10 +10,12 @@ import { nodes, pageOf } from "./nodes.js";
 import { pools } from "./pools.js";
 import { ring } from "./ring.js";
 import { signIn } from "./signin.js";
-import { poll } from "./source.js";
+import { get, poll } from "./source.js";
 import { tail } from "./tail.js";
 
 const STATUS_SECONDS = 2;
+/** Keeps the status current over a slow link and on a busy node, when an operator needs it most. */
+const STATUS_SECONDS_MAX = 4;
 const POOLS_SECONDS = 10;
 const ACTIVITY_SECONDS = 10;
 const SILENT_MILLIS = 5000;
@@ -31,7 +33,7 @@ const table = pools(part("pools"), Boolean(identity.scope));
 const drawRing = ring(part("ring"), table.show);
 const drawNodes = nodes(part("nodes"));
 const drawActivity = identity.scope ? () => {} : activity(part("activity"));
-const find = finder(part("find"), part("found"), () => model, table.show, identity);
+const find = finder(part("find"), part("found"), () => model, table.show, identity, reloadPools);
 part("find").hidden = !mayRead;
 part("limited").hidden = !identity.scope;
 
@@ -49,6 +51,12 @@ function draw() {
     part("pools").hidden = status.cluster_id === "";
     table.update(model);
   }
+}
+
+async function reloadPools() {
+  status ??= await get("cluster/status");
+  poolList = (await get("api/v1/pools")).pools;
+  draw();
 }
 
 /** What is wrong, first of all that nobody answers. */
@@ -94,7 +102,7 @@ function drawAge() {
 const heard = poll("cluster/status", STATUS_SECONDS, (answer) => {
   status = answer;
   draw();
-});
+}, STATUS_SECONDS_MAX);
 poll("api/v1/pools", POOLS_SECONDS, (answer) => {
   const first = poolList === null;
   poolList = answer.pools;

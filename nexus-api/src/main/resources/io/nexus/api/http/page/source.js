@@ -46,10 +46,11 @@ export async function get(path) {
  * Polls a route while the page is visible. Polling stops at a 401 or 403, because each one is a line in the audit log.
  *
  * @param told is given each answer
+ * @param secondsMax the longest pause after a slow response
  * @returns when the last answer came (`at`, 0: never) and since when there is none (`silentSince`, 0: there is),
  *   and the message of the refusal that stopped the polling (`refusal`)
  */
-export function poll(path, seconds, told) {
+export function poll(path, seconds, told, secondsMax = SECONDS_MAX) {
   const heard = { at: 0, silentSince: 0, refusal: "" };
   let timer = 0;
   let asking = false;
@@ -77,7 +78,7 @@ export function poll(path, seconds, told) {
     }
     const took = performance.now() - began;
     asking = false;
-    const pause = answer === undefined ? seconds : Math.max(seconds, Math.min(took / 1000 / SHARE, SECONDS_MAX));
+    const pause = answer === undefined ? seconds : Math.max(seconds, Math.min(took / 1000 / SHARE, secondsMax));
     timer = setTimeout(ask, pause * 1000);
     if (answer !== undefined) {
       told(answer);
