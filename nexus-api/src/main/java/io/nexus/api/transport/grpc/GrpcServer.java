@@ -7,8 +7,6 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.protobuf.services.HealthStatusManager;
-import io.grpc.protobuf.services.ProtoReflectionService;
-import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.nexus.api.access.AccessControl;
 import io.nexus.api.access.AccessRules;
 import io.nexus.api.metrics.Meters;
@@ -100,8 +98,8 @@ public final class GrpcServer implements AutoCloseable {
                 .maxConnectionIdle(IDLE_TIMEOUT_MINUTES, TimeUnit.MINUTES)
                 .maxRstFramesPerWindow(RESETS_PER_CALL_SLOT * settings.callsPerConnection(), RESETS_WINDOW_SECONDS)
                 .addService(ServerInterceptors.intercept(health.getHealthService(), readyHealth, guard))
-                .addService(ServerInterceptors.intercept(ProtoReflectionServiceV1.newInstance(), guard))
-                .addService(ServerInterceptors.intercept(reflectionV1Alpha(), guard));
+                .addService(ServerInterceptors.intercept(ReflectionServices.v1(), guard))
+                .addService(ServerInterceptors.intercept(ReflectionServices.v1Alpha(), guard));
         applyTls(builder);
         MetricsInterceptor metrics = new MetricsInterceptor(meters);
         DeadlineInterceptor deadlines =
@@ -130,11 +128,6 @@ public final class GrpcServer implements AutoCloseable {
                     tls.settings().clientMode() == TlsSettings.ClientMode.OPTIONAL,
                     new HandshakeFailures(meters, "grpc"));
         }
-    }
-
-    @SuppressWarnings("deprecation") // Many tools, such as Python's reflection client, know only v1alpha.
-    private static BindableService reflectionV1Alpha() {
-        return ProtoReflectionService.newInstance();
     }
 
     /** Makes the health service name {@code ready} follow the given check, which must not block. */
