@@ -1,0 +1,121 @@
+// Drives the status page in headless Chromium.
+
+import { existsSync } from "node:fs";
+import { delimiter, join } from "node:path";
+import { chromium } from "playwright-core";
+
+const TIMEOUT_MILLIS = 70_000;
+export const DESKTOP = { width: 1360, height: 900 };
+export const PHONE = { width: 360, height: 740 };
+
+/** Starts the Chromium on PATH. It resolves no host name, so it can reach only the cluster on loopback. */
+export function launchChromium() {
+  const executablePath = (process.env.PATH ?? "").split(delimiter)
+    .flatMap((dir) => ["chromium", "chromium-browser"].map((name) => join(dir, name)))
+    .find((file) => existsSync(file));
+  if (executablePath === undefined) {
+    throw new Error("Chromium is not on PATH. Install the package chromium.");
+  }
+  return chromium.launch({
+    executablePath,
+    args: [
+      "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update",
+      "--disable-sync", "--no-proxy-server", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+    ],
+  });
+}
+
+/** One browser tab with its own storage. */
+export class Tab {
+  /** @param {import("playwright-core").Page} page */
+  constructor(page) {
+    this.page = page;
+  }
+
+  /**
+   * @param {import("playwright-core").Browser} browser
+   * @param {string} url a page of a node
+   * @param {string[]} faults receives script errors, CSP violations, dialogs and requests to other origins
+   */
+  static async open(browser, url, faults) {
+    // The browser does not know the cluster's CA.
+    const page = await browser.newPage({ ignoreHTTPSErrors: true, viewport: DESKTOP });
+    page.setDefaultTimeout(TIMEOUT_MILLIS);
+    page.on("pageerror", (error) => faults.push(`script error: ${error.stack}`));
+    page.on("dialog", (dialog) => faults.push(`dialog: ${dialog.message()}`) && dialog.dismiss());
+    page.on("console", (message) => {
+      // Chromium logs CSP violations as errors, but also every 401, 404 and refused connection, which the tests cause.
+      if (message.type() === "error" && !message.text().startsWith("Failed to load resource")) {
+        faults.push(`console: ${message.text()}`);
+      }
+    });
+    page.on("request", (request) => {
+      if (new URL(request.url()).origin !== new URL(url).origin) {
+        faults.push(`request to ${request.url()}`);
+      }
+    });
+    await page.goto(url);
+    return new Tab(page);
+  }
+
+  /** @param {string} key */
+  async signIn(key) {
+    await this.page.getByLabel("API key").fill(key);
+    await this.page.getByRole("button", { name: "Sign in" }).click();
+  }
+
+  /**
+   * Waits until a visible element contains the text.
+   *
+   * @param {string} selector
+   * @param {string | RegExp} text
+   */
+  async sees(selector, text) {
+    try {
+      await this.page.locator(selector).filter({ hasText: text, visible: true }).first().waitFor();
+    } catch (cause) {
+      throw new Error(`${selector} does not show ${text}. The page reads:\n${await this.page.innerText("body")}`, { cause });
+    }
+  }
+
+  /**
+   * Searches, and resolves to the text of the results.
+   *
+   * @param {string} query
+   */
+  async search(query) {
+    const input = this.page.getByRole("searchbox", { name: "Subscriber, address or prefix" });
+    await input.fill(query);
+    await input.press("Enter");
+    return this.results();
+  }
+
+  /** Waits for the search in flight, and resolves to the text of its results. */
+  async results() {
+    return this.page.locator("#found").filter({ hasNotText: "Searching …", visible: true }).innerText();
+  }
+
+  /** Resolves to the ids in the pool table, sorted. */
+  async poolIds() {
+    await this.page.locator("#pools").waitFor();
+    return (await this.page.locator("#pools tbody b").allInnerTexts()).sort();
+  }
+
+  /** Resolves to the width in pixels by which the page exceeds the window. */
+  overflow() {
+    return this.page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
+  }
+
+  /**
+   * Saves the page at both widths if PAGE_SCREENSHOTS names a directory.
+   *
+   * @param {string} name
+   */
+  async screenshot(name) {
+    const dir = process.env.PAGE_SCREENSHOTS;
+    for (const viewport of dir ? [PHONE, DESKTOP] : []) {
+      await this.page.setViewportSize(viewport);
+      await this.page.screenshot({ path: join(dir, `${name}-${viewport.width}.png`), fullPage: true });
+    }
+  }
+}

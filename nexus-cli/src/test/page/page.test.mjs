@@ -1,0 +1,218 @@
+// Tests the status page in Chromium against a secured cluster. The tests share the cluster and run in order.
+
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, afterEach, before, describe, it } from "node:test";
+import { DESKTOP, launchChromium, PHONE, Tab } from "./browser.mjs";
+import { Cluster } from "./cluster.mjs";
+
+const HEALTHY = "All 3 nodes are up, every segment has a leader";
+
+describe("status page", () => {
+  const dir = mkdtempSync(join(tmpdir(), "nexus-page-"));
+  const cluster = new Cluster(dir);
+  /** @type {string[]} */
+  const faults = [];
+  let browser;
+  let keys;
+  /** The tab of the unlimited reader, which stays open throughout. */
+  let tab;
+
+  const open = (query = "") => Tab.open(browser, cluster.nodes[0].url + query, faults);
+  const allocate = (subscriber, pool, more = {}) => cluster.api("POST", "allocations", { subscriber_id: subscriber, pool_id: pool, ...more });
+  const release = (subscriber, pool) => cluster.api("DELETE", `allocations/${encodeURIComponent(subscriber)}?pool_id=${pool}`);
+
+  before(async () => {
+    browser = await launchChromium();
+    await cluster.start();
+    const [reader, tenant, monitor] = await Promise.all([
+      cluster.nexus("key", "create", "noc", "--role", "reader"),
+      cluster.nexus("key", "create", "tenant", "--role", "bng", "--pool", "shops"),
+      cluster.nexus("key", "create", "wall", "--role", "monitor"),
+      cluster.api("POST", "pools", { id: "homes", cidr: "100.64.0.0/24" }),
+      cluster.api("POST", "pools", { id: "shops", cidr: "100.64.1.0/28" }),
+      cluster.api("POST", "pools", { id: "homes-v6", cidr: "2001:db8::/40", prefix: 56 }),
+    ]);
+    keys = { reader, tenant, monitor };
+    await allocate("jane@isp.example", "homes", { ip: "100.64.0.7", gateway_id: "bng-1", circuit_id: "olt-3/1/4", ttl: 3600 });
+    await allocate("jane@isp.example", "homes-v6", { ip: "2001:db8:0:700::/56" });
+    await allocate("bakery", "shops", { ip: "100.64.1.5" });
+    tab = await open();
+    await tab.signIn(reader);
+  });
+
+  afterEach(() => assert.deepEqual(faults.splice(0), []));
+
+  after(async () => {
+    await browser?.close();
+    await cluster.kill();
+    rmSync(dir, { recursive: true });
+  });
+
+  it("shows the nodes, segments and pools", async () => {
+    await tab.sees("#state h2", HEALTHY);
+    assert.deepEqual(await tab.poolIds(), ["homes", "homes-v6", "shops"]);
+    assert.equal(await tab.page.locator("#nodes li").count(), 3);
+    assert.equal(await tab.page.getByRole("option", { name: /^Segment \d, leader n\d/ }).count(), 3);
+    await tab.sees("#pools tr:has-text('shops')", "1 of 13");
+    await tab.screenshot("overview");
+  });
+
+  it("rejects a wrong key, keeps the right one for the tab, and forgets it on sign-out", async () => {
+    const visitor = await open("?find=bakery");
+    await visitor.signIn(`nxk_${"0".repeat(64)}`);
+    await visitor.sees("#signin [role=alert]", /key/);
+    assert.doesNotMatch(await visitor.page.textContent("body"), /shops|100\.64/);
+    await visitor.screenshot("wrong-key");
+
+    await visitor.signIn(keys.reader);
+    await visitor.sees("#identity", "noc (reader)");
+    assert.match(await visitor.results(), /100\.64\.1\.5/, "the search in the URL survives the sign-in");
+    await visitor.page.reload();
+    await visitor.sees("#identity", "noc (reader)");
+    const stored = JSON.stringify(await visitor.page.context().storageState());
+    assert.ok(!`${visitor.page.url()} ${stored}`.includes(keys.reader), "the key is not in the URL, a cookie or localStorage");
+
+    await visitor.page.getByRole("button", { name: "Sign out" }).click();
+    await visitor.sees("#signin", "Sign in");
+    assert.doesNotMatch(await visitor.page.textContent("body"), /bakery|shops/);
+    assert.equal(await visitor.page.evaluate(() => sessionStorage.length), 0);
+    await visitor.page.close();
+  });
+
+  it("limits a scoped key to its pools, and signs out when the key is revoked", async () => {
+    const tenant = await open();
+    await tenant.signIn(keys.tenant);
+    await tenant.sees("#identity", "tenant (bng, limited to shops)");
+    assert.deepEqual(await tenant.poolIds(), ["shops"]);
+    assert.match(await tenant.search("jane@isp.example"), /has no allocations/);
+    assert.match(await tenant.search("100.64.0.7"), /No pool in the scope/);
+    assert.match(await tenant.search("100.64.1.5"), /Allocated to bakery[^]*cannot read the history/);
+    await allocate("outsider", "homes");
+    await allocate("florist", "shops");
+    await tenant.sees("#changes li", "florist");
+    assert.doesNotMatch(await tenant.page.textContent("body"), /outsider|homes/);
+    await tenant.screenshot("scoped");
+
+    await cluster.nexus("key", "revoke", "tenant");
+    await tenant.sees("#signin [role=alert]", "revoked");
+    assert.doesNotMatch(await tenant.page.textContent("body"), /bakery|florist|shops/);
+    await tenant.page.close();
+  });
+
+  it("offers a monitor key neither search nor live changes", async () => {
+    const wall = await open();
+    await wall.signIn(keys.monitor);
+    await wall.sees("#changes", "the monitor role cannot use them");
+    assert.deepEqual(await wall.poolIds(), ["homes", "homes-v6", "shops"]);
+    assert.ok(await wall.page.locator("#find").isHidden());
+    await wall.page.close();
+  });
+
+  it("finds a subscriber", async () => {
+    const found = await tab.search("jane@isp.example");
+    assert.match(found, /100\.64\.0\.7[^]*bng-1.*olt-3\/1\/4/);
+    assert.match(found, /2001:db8:0:700::\/56/);
+    await tab.screenshot("subscriber");
+    assert.match(await tab.search("nobody"), /has no allocations/);
+  });
+
+  it("finds the holder and the history of an address", async () => {
+    await allocate("earlier", "homes", { ip: "100.64.0.99", gateway_id: "bng-2" });
+    await release("earlier", "homes");
+    assert.match(await tab.search("100.64.0.99"), /Allocation history[^]*earlier\s+bng-2\s+released/);
+    await tab.screenshot("address");
+    assert.match(await tab.search("192.0.2.1"), /No pool contains this address/);
+    assert.match(await tab.search("100.64.0.7"), /allocated[^]*jane@isp\.example/);
+
+    await tab.page.locator("#found article").getByRole("button", { name: "jane@isp.example" }).click();
+    assert.match(await tab.results(), /2001:db8:0:700::\/56/);
+  });
+
+  it("links a subscriber id that also occurs in a word of the explanation", async () => {
+    const { ip } = await allocate("cat", "homes");
+    await tab.search(ip);
+    const link = tab.page.locator("#found article").getByRole("button", { name: "cat", exact: true });
+    assert.match(await link.evaluate((button) => button.previousSibling.textContent), /allocated to $/);
+  });
+
+  it("finds a delegated prefix, an address inside it, and the pools in a wider prefix", async () => {
+    assert.match(await tab.search("2001:db8:0:700::/56"), /jane@isp\.example/);
+    assert.match(await tab.search("2001:db8:0:7ff::1"), /2001:db8:0:700::\/56[^]*jane@isp\.example/);
+    assert.match(await tab.search("100.64.0.0/16"), /2 pools in this prefix: homes and shops/);
+    await tab.page.locator("#found").getByRole("button", { name: "Show pools" }).click();
+    assert.deepEqual(await tab.poolIds(), ["homes", "shops"]);
+    await tab.page.getByLabel("Filter pools").clear();
+  });
+
+  it("finds an address in a pool that is newer than its pool list", async () => {
+    await cluster.api("POST", "pools", { id: "vpn", cidr: "10.9.0.0/24", space: "blue" });
+    await allocate("branch", "vpn", { ip: "10.9.0.9" });
+    assert.match(await tab.search("10.9.0.9"), /branch/);
+  });
+
+  it("lists changes as they happen", async () => {
+    const { ip } = await allocate("newcomer", "homes");
+    await tab.sees("#changes li", new RegExp(`${ip}\\s*allocated to\\s*newcomer`));
+    await release("newcomer", "homes");
+    await tab.sees("#changes li:first-child", new RegExp(`${ip}\\s*freed from\\s*newcomer`));
+    await tab.page.locator("#changes li:first-child").getByRole("button", { name: ip }).click();
+    assert.match(await tab.results(), /Allocation history[^]*newcomer/);
+  });
+
+  it("shows markup in names as text, and fits long names on a phone", async () => {
+    const markup = (field) => `"'><img src=x onerror=alert(1)><u>${field}</u>&amp;`;
+    const subscriber = `</script>${markup("id")}${"W".repeat(150)}`;
+    const id = encodeURIComponent(subscriber);
+    const pool = `pool-${"W".repeat(150)}`;
+    await cluster.api("POST", "pools", { id: pool, cidr: "10.8.0.0/29", metadata: { [markup("key")]: markup("value") } });
+    await cluster.api("POST", `pools/${pool}/reservations`, { ip: "10.8.0.3", subscriber_id: subscriber });
+    await cluster.api("PUT", `subscribers/${id}`, { name: markup("name"), service_plan: markup("plan"), status: markup("status") });
+    await cluster.api("PUT", `subscribers/${id}/session`, { bng_id: markup("session") });
+    await allocate(subscriber, pool, { gateway_id: markup("bng"), circuit_id: markup("circuit") });
+    for (const text of [subscriber, pool]) {
+      await tab.sees("#changes li", text);
+    }
+
+    const shownFields = new Map([["10.8.0.3", []], [subscriber, ["name", "plan", "status", "session"]]]);
+    for (const [query, fields] of shownFields) {
+      const found = await tab.search(query);
+      for (const field of ["id", "bng", "circuit", ...fields]) {
+        assert.ok(found.includes(markup(field)), `${field} is missing in: ${found}`);
+      }
+      await tab.sees("#pools", pool);
+      assert.equal(await tab.page.locator("body :is(img, u, script)").count(), 0);
+      await tab.screenshot(`markup-${fields.length}`);
+      for (const viewport of [PHONE, DESKTOP]) {
+        await tab.page.setViewportSize(viewport);
+        assert.equal(await tab.overflow(), 0, `overflow at ${viewport.width} px`);
+      }
+    }
+  });
+
+  it("reports a lost quorum, still searches, and recovers", async () => {
+    cluster.pauseMajority();
+    try {
+      await tab.sees("#state.bad h2", "n1 can reach no other node");
+      await tab.sees("#state", /cannot allocate addresses\. Lookups still work/);
+      assert.match(await tab.search("jane@isp.example"), /100\.64\.0\.7[^]*may be up to \d+ s old/);
+      assert.match(await tab.search("100.64.0.7"), /jane@isp\.example[^]*Allocation history/);
+      await tab.screenshot("no-quorum");
+    } finally {
+      cluster.resumeMajority();
+    }
+    await tab.sees("#state h2", HEALTHY);
+    await allocate("latecomer", "homes");
+    await tab.sees("#changes li", "latecomer");
+  });
+
+  it("links to the other nodes when its own node stops", async () => {
+    await cluster.kill([cluster.nodes[0]]);
+    await tab.sees("#state.bad h2", "n1 is not responding");
+    assert.equal(await tab.page.getByRole("link", { name: "Open n2" }).getAttribute("href"), cluster.nodes[1].url);
+    assert.match(await tab.search("bakery"), /did not respond/);
+    await tab.screenshot("node-down");
+  });
+});
