@@ -62,8 +62,7 @@ final class InitInstructions {
         line("install -D -o nexus -g nexus -m 600 -t /etc/nexus NAME/* && rm -r NAME");
         for (AddedNode node : added) {
             if (!node.dataDir().equals(ClusterDirectory.DEFAULT_DATA_DIR)) {
-                out.println("The unit of " + node.spec().name() + " needs " + node.dataDir()
-                        + " in both NEXUS_DATA_DIR and ReadWritePaths.");
+                out.println("The unit of " + node.spec().name() + " needs " + node.dataDir() + " in ReadWritePaths.");
             }
         }
         if (added.stream()
