@@ -4,11 +4,14 @@ import io.nexus.api.client.NexusClientException;
 import io.nexus.api.client.call.Failure;
 import io.nexus.api.client.security.HandshakeException;
 import io.nexus.api.common.ApiKeys;
+import io.nexus.cli.command.cluster.JoinCommand;
+import io.nexus.cli.command.cluster.ServeCommand;
 import io.nexus.cli.command.option.ConnectionOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.common.Version;
+import io.nexus.cli.logging.LogFormat;
 import io.nexus.cli.output.Colors;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -16,6 +19,8 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -57,7 +62,13 @@ public final class NexusCommand {
         commandLine.setExecutionExceptionHandler((failure, command, parsed) -> report(failure, command));
         commandLine.setParameterExceptionHandler((failure, arguments) -> {
             CommandLine command = failure.getCommandLine();
-            printError(command, ApiKeys.redact(String.valueOf(failure.getMessage())));
+            String message = ApiKeys.redact(String.valueOf(failure.getMessage()));
+            if (logsJson(command)) {
+                LogFormat.JSON.apply();
+                LoggerFactory.getLogger(NexusCommand.class).error(message);
+                return ExitCode.USAGE.code();
+            }
+            printError(command, message);
             CommandLine.UnmatchedArgumentException.printSuggestions(failure, command.getErr());
             command.getErr().println("Run `" + command.getCommandSpec().qualifiedName() + " --help` for usage.");
             command.getErr().flush();
@@ -66,6 +77,7 @@ public final class NexusCommand {
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
         commandLine.setExecutionStrategy(parsed -> {
             requireDecoded(commandLine, parsed.originalArgs());
+            parsed.asCommandLineList().stream().filter(NexusCommand::runsNode).forEach(NexusCommand::applyLogFormat);
             return new CommandLine.RunLast().execute(parsed);
         });
         return commandLine;
@@ -83,7 +95,38 @@ public final class NexusCommand {
         }
     }
 
+    private static boolean runsNode(CommandLine command) {
+        return command.getCommand() instanceof ServeCommand || command.getCommand() instanceof JoinCommand;
+    }
+
+    private static void applyLogFormat(CommandLine command) {
+        LogFormat.of(System.getenv())
+                .orElseThrow(() -> new CommandLine.ParameterException(
+                        command,
+                        LogFormat.VARIABLE + " must be text or json, but is '" + System.getenv(LogFormat.VARIABLE)
+                                + "'."))
+                .apply();
+    }
+
+    /** A node that logs JSON reports its errors through the log, so that a collector can parse every line. */
+    private static boolean logsJson(CommandLine command) {
+        return runsNode(command) && LogFormat.of(System.getenv()).equals(Optional.of(LogFormat.JSON));
+    }
+
+    private static int logFailure(Exception failure) {
+        Logger log = LoggerFactory.getLogger(NexusCommand.class);
+        if (failure instanceof CommandException commandError) {
+            log.error(commandError.getMessage());
+            return commandError.code().code();
+        }
+        log.error("The node failed", failure);
+        return ExitCode.FAILED.code();
+    }
+
     private static int report(Exception failure, CommandLine command) {
+        if (logsJson(command)) {
+            return logFailure(failure);
+        }
         PrintWriter err = TerminalText.escaping(command.getErr());
         if (failure instanceof NexusClientException clientError) {
             ExitCode code = ExitCode.of(clientError);
