@@ -22,7 +22,8 @@ cluster:
   segments: 12
 
 clset:
-  # Ignored. Accepted for compatibility with older files. (letters, digits and . _ : -, at most 128;
+  # Nodes with different namespaces refuse to bootstrap or join together, also after a disk loss. A
+  # node that is already a member starts with any value. (letters, digits and . _ : -, at most 128;
   # NEXUS_NAMESPACE)
   namespace: nexus
   # Interval for comparing records between nodes and dropping tombstones that all nodes have.

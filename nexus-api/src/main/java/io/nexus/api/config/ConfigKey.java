@@ -35,7 +35,12 @@ public enum ConfigKey {
             "Number of segments, each a Raft group. Fixed at bootstrap. A node failure pauses only the"
                     + " segments that the node leads. With few clients and nodes that share a few cores, 1 gives"
                     + " several times the throughput."),
-    NAMESPACE("clset.namespace", ValueKind.name(), "nexus", "Ignored. Accepted for compatibility with older files."),
+    NAMESPACE(
+            "clset.namespace",
+            ValueKind.name(),
+            "nexus",
+            "Nodes with different namespaces refuse to bootstrap or join together, also after a disk loss."
+                    + " A node that is already a member starts with any value."),
     SYNC_INTERVAL(
             "clset.sync_interval",
             ValueKind.duration("100ms", "1h"),

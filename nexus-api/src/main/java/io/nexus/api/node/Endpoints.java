@@ -12,6 +12,7 @@ import io.nexus.api.admin.backup.RecordRestorer;
 import io.nexus.api.admin.backup.RestoreEndpoint;
 import io.nexus.api.cluster.bootstrap.FeatureLevelProbe;
 import io.nexus.api.cluster.bootstrap.JoinAuthorizer;
+import io.nexus.api.cluster.bootstrap.NamespaceCheck;
 import io.nexus.api.cluster.bootstrap.PeerAuthorizer;
 import io.nexus.api.common.concurrent.ShutdownSequence;
 import io.nexus.api.peer.tls.PeerTls;
@@ -91,7 +92,7 @@ final class Endpoints implements AutoCloseable {
     private final GrpcServer grpc;
     private final HttpServer http;
     private final Watches watches;
-    private final ClusterEndpoint clusterEndpoint;
+    private final ServerServiceDefinition clusterEndpoint;
     private final DeadlineInterceptor deadlines;
     private final StreamEndpoint streams;
     private static final int GROUP_THREADS = 2;
@@ -187,7 +188,9 @@ final class Endpoints implements AutoCloseable {
                 new CatalogueCalls(gate.router(), ids),
                 freshness,
                 new ReplicationConfirmation(gate.cluster(), base.store(), gate::peerReport));
-        clusterEndpoint = new ClusterEndpoint(cluster, members);
+        clusterEndpoint = ServerInterceptors.intercept(
+                new ClusterEndpoint(cluster, members),
+                new NamespaceCheck(base.setup().config().clset().namespace()));
         deadlines = new DeadlineInterceptor(settings.defaultDeadline(), settings.maxDeadline(), base.meters());
         PeerTls peerTls = base.peerTls();
         List<BindableService> services = List.of(
@@ -196,7 +199,7 @@ final class Endpoints implements AutoCloseable {
                 new HistoryEndpoint(lookups, allocations.dryRuns()),
                 new PoolEndpoint(pools, lookups),
                 peerTls == null
-                        ? clusterEndpoint
+                        ? () -> clusterEndpoint
                         : () -> ServerInterceptors.intercept(clusterEndpoint, new JoinAuthorizer(peerTls, "grpc")),
                 new UpgradeEndpoint(new UpgradeService(
                         gate.cluster(),
@@ -253,9 +256,8 @@ final class Endpoints implements AutoCloseable {
     /** Returns the Join call alone, for the peer port. A new node uses it if the gRPC port has another CA. */
     BindableService joinService(PeerTls tls, AccessControl access) {
         ServerServiceDefinition join = ServerServiceDefinition.builder(ClusterServiceGrpc.SERVICE_NAME)
-                .addMethod(clusterEndpoint
-                        .bindService()
-                        .getMethod(ClusterServiceGrpc.getJoinMethod().getFullMethodName()))
+                .addMethod(clusterEndpoint.getMethod(
+                        ClusterServiceGrpc.getJoinMethod().getFullMethodName()))
                 .build();
         return () -> ServerInterceptors.intercept(
                 join, deadlines, new JoinAuthorizer(tls, PeerAuthorizer.PORT), new AccessInterceptor(access));

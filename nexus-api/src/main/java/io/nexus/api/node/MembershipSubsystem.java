@@ -162,7 +162,12 @@ public final class MembershipSubsystem implements AutoCloseable {
                 new HeartbeatResponder(
                         self, base.topology, leadershipCheck, dependencies.leaderListener, dependencies.clock),
                 new NodeReplacementHandler(
-                        self, base.topology, failureDetector, base.bootstrap.transport(), dependencies.router),
+                        self,
+                        base.topology,
+                        failureDetector,
+                        base.bootstrap.transport(),
+                        base.bootstrap.namespaceCheck(),
+                        dependencies.router),
                 failureDetector,
                 base.channels);
     }

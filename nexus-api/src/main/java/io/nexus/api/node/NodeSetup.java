@@ -60,7 +60,8 @@ record NodeSetup(NodeConfig config, String machineName) {
         NodeAddresses self = addresses();
         PeerAddresses peers = config.peerAddresses(machineName);
         int members = Math.min(config.hashring().replication(), peers.all().size());
-        return new BootstrapConfig(self, peers, immutableSettings(), members);
+        return new BootstrapConfig(
+                self, peers, immutableSettings(), members, config.clset().namespace());
     }
 
     NodeEntry self(String nodeId) {

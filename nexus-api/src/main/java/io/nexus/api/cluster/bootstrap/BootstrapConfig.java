@@ -14,9 +14,10 @@ import java.util.List;
  * @param peers the peer addresses of the initial nodes
  * @param settings the settings that are fixed for the life of the cluster
  * @param replicationFactor the replication factor; a smaller cluster has one voting replica per node
+ * @param namespace must be equal on nodes that bootstrap together; see {@link NamespaceCheck}
  */
 public record BootstrapConfig(
-        NodeAddresses self, PeerAddresses peers, ImmutableSettings settings, int replicationFactor) {
+        NodeAddresses self, PeerAddresses peers, ImmutableSettings settings, int replicationFactor, String namespace) {
     public BootstrapConfig {
         if (!self.peerAddr().equals(peers.self())) {
             throw new IllegalArgumentException("advertised peer address " + self.peerAddr()
@@ -33,6 +34,7 @@ public record BootstrapConfig(
                 .setVirtualNodes(settings.virtualNodes())
                 .setMembers(replicationFactor)
                 .setClusterId(clusterId == null ? "" : clusterId)
+                .setNamespace(namespace)
                 .build();
     }
 
@@ -53,7 +55,14 @@ public record BootstrapConfig(
             descriptions.add(describe(
                     "hashring.replication", String.valueOf(other.getMembers()), String.valueOf(replicationFactor)));
         }
+        descriptions.addAll(namespaceDifference(other.getNamespace()));
         return descriptions;
+    }
+
+    List<String> namespaceDifference(String theirs) {
+        return NamespaceCheck.conflicts(namespace, theirs)
+                ? List.of(describe("clset.namespace", theirs, namespace))
+                : List.of();
     }
 
     List<String> differences(ImmutableSettings theirs) {

@@ -185,7 +185,8 @@ final class BootstrapPolicy {
 
     /** Returns the reason to refuse a proposed initial topology, or null if this node accepts it. */
     @Nullable
-    String reasonToRefuse(StoredIdentity identity, ClusterPlan proposed, List<String> proposerPeers) {
+    String reasonToRefuse(
+            StoredIdentity identity, ClusterPlan proposed, List<String> proposerPeers, String proposerNamespace) {
         ClusterPlan known = identity.plan();
         if (known != null) {
             return known.clusterId().equals(proposed.clusterId())
@@ -210,7 +211,8 @@ final class BootstrapPolicy {
                     + " addresses changed."
                     + RESTART_ADVICE;
         }
-        List<String> differences = config.differences(ImmutableSettings.of(proposed));
+        List<String> differences = new ArrayList<>(config.differences(ImmutableSettings.of(proposed)));
+        differences.addAll(config.namespaceDifference(proposerNamespace));
         return differences.isEmpty() ? null : String.join("; ", differences);
     }
 

@@ -288,6 +288,7 @@ public final class BootstrapProtocol implements AutoCloseable {
     private void propose(Decision decision) {
         FoundRequest request = FoundRequest.newBuilder()
                 .setPlan(TopologyMapper.toWire(identity.requirePlan()))
+                .setNamespace(config.namespace())
                 .addAllPeers(config.peers().all())
                 .build();
         callAll(decision.addresses(), address -> transport.propose(address, request), results -> {
@@ -313,6 +314,7 @@ public final class BootstrapProtocol implements AutoCloseable {
         ReplaceRequest request = ReplaceRequest.newBuilder()
                 .setNode(TopologyMapper.toWire(config.self().entry(stored.nodeId())))
                 .setSupportedFeatureLevel(FeatureLevel.HIGHEST)
+                .setNamespace(config.namespace())
                 .addAllPeers(config.peers().all())
                 .build();
         callAll(List.of(address), to -> transport.replace(to, request), results -> {

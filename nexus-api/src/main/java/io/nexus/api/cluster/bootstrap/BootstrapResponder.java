@@ -85,7 +85,8 @@ public final class BootstrapResponder {
         if (proposed.nodes().isEmpty()) {
             return refused("the topology has no nodes");
         }
-        String refusal = policy.reasonToRefuse(identity.stored(), proposed, request.getPeersList());
+        String refusal =
+                policy.reasonToRefuse(identity.stored(), proposed, request.getPeersList(), request.getNamespace());
         if (refusal != null) {
             recordProblem(
                     InitialTopology.proposer(proposed).peerAddr(),

@@ -38,6 +38,7 @@ public final class BootstrapService implements AutoCloseable {
     private final GrpcBootstrapTransport transport;
     private final BootstrapProtocol protocol;
     private final ClusterPeerEndpoint endpoint;
+    private final NamespaceCheck namespaceCheck;
     private final DiskMarks marks;
     private final RolledBackPeers rolledBackPeers;
     private final AnnouncedAddresses announced = new AnnouncedAddresses();
@@ -86,7 +87,8 @@ public final class BootstrapService implements AutoCloseable {
         this.authorizer = tls == null ? null : new PeerAuthorizer(tls, identity, configuredPeers);
         this.marks = marks;
         this.rolledBackPeers = new RolledBackPeers();
-        this.transport = new GrpcBootstrapTransport(new PeerDialer("", identity.nodeId(), tls));
+        this.transport = new GrpcBootstrapTransport(new PeerDialer("", identity.nodeId(), tls), config.namespace());
+        this.namespaceCheck = new NamespaceCheck(config.namespace());
         this.protocol = new BootstrapProtocol(identity, config, transport, threads.disk(), interval);
         this.endpoint = new ClusterPeerEndpoint(protocol.responder(), marks);
         this.addressClient = new AddressClient(identity, config.self().entry(identity.nodeId()), marks, tls);
@@ -175,6 +177,10 @@ public final class BootstrapService implements AutoCloseable {
 
     public AddressClient addressClient() {
         return addressClient;
+    }
+
+    public NamespaceCheck namespaceCheck() {
+        return namespaceCheck;
     }
 
     public DiskMarks marks() {

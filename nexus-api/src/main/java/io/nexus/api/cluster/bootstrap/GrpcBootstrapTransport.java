@@ -2,6 +2,8 @@ package io.nexus.api.cluster.bootstrap;
 
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
 import io.nexus.api.peer.PeerChannel;
 import io.nexus.api.peer.PeerDialer;
 import io.nexus.api.peer.UnaryCall;
@@ -31,9 +33,11 @@ final class GrpcBootstrapTransport implements BootstrapTransport, AutoCloseable 
     private static final Duration REPLACE_TIMEOUT = Duration.ofSeconds(10);
 
     private final PeerDialer dialer;
+    private final String namespace;
     private final Map<String, PeerChannel> channels = new ConcurrentHashMap<>();
 
-    GrpcBootstrapTransport(PeerDialer dialer) {
+    GrpcBootstrapTransport(PeerDialer dialer, String namespace) {
+        this.namespace = namespace;
         this.dialer = dialer;
     }
 
@@ -54,7 +58,10 @@ final class GrpcBootstrapTransport implements BootstrapTransport, AutoCloseable 
 
     /** Sends a join request to a node's gRPC port or, with TLS, its peer port. */
     CompletableFuture<JoinResponse> join(String grpcAddress, JoinRequest request) {
+        Metadata headers = new Metadata();
+        headers.put(NamespaceCheck.HEADER, namespace);
         return UnaryCall.of(observer -> ClusterServiceGrpc.newStub(channel(grpcAddress, dialer::dialForJoin))
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
                 .withDeadlineAfter(JOIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join(request, observer));
     }

@@ -47,18 +47,21 @@ public final class NodeReplacementHandler {
     private final FailureDetector failureDetector;
     private final BootstrapTransport transport;
     private final CommandRouter router;
+    private final NamespaceCheck namespaceCheck;
 
     public NodeReplacementHandler(
             LocalState self,
             TopologyTracker topology,
             FailureDetector failureDetector,
             BootstrapTransport transport,
+            NamespaceCheck namespaceCheck,
             CommandRouter router) {
         this.self = self;
         this.topology = topology;
         this.failureDetector = failureDetector;
         this.transport = transport;
         this.router = router;
+        this.namespaceCheck = namespaceCheck;
     }
 
     CompletableFuture<ReplaceReply> replace(ReplaceRequest request) {
@@ -70,6 +73,11 @@ public final class NodeReplacementHandler {
                     .setClusterId(plan.clusterId())
                     .setPlan(TopologyMapper.toWire(plan))
                     .build());
+        }
+        Optional<String> otherNamespace =
+                namespaceCheck.refusal("the blank node at " + node.peerAddr(), request.getNamespace());
+        if (otherNamespace.isPresent()) {
+            return refused(otherNamespace.get());
         }
         if (request.getSupportedFeatureLevel() < plan.featureLevel()) {
             return refused("this node supports only feature level " + request.getSupportedFeatureLevel()

@@ -272,7 +272,7 @@ final class AddressChangeTest {
             marks = DiskMarks.open(
                     Files.createDirectories(root.resolve(directory)).resolve("marks"), self.nodeId());
             BootstrapConfig terms =
-                    new BootstrapConfig(addresses, PeerAddresses.of(peers, advertised), TestTerms.SETTINGS, 3);
+                    new BootstrapConfig(addresses, PeerAddresses.of(peers, advertised), TestTerms.SETTINGS, 3, "nexus");
             entrance = new BootstrapService(identity, terms, threads, marks, null, Duration.ofMillis(50));
             layout = new TopologyTracker(identity, new FakeStore().segment(0), Runnable::run);
             channels = new PeerChannels(self.nodeId(), layout, null);

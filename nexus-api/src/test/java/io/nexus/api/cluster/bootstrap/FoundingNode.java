@@ -137,7 +137,7 @@ public final class FoundingNode implements AutoCloseable {
             PeerAddresses peers = PeerAddresses.of(list, address);
             BootstrapConfig terms = TestTerms.of(peers, settings);
             identity = new DataDirectory(directory).open(settings, terms.self());
-            grpc = new GrpcBootstrapTransport(new PeerDialer("", identity.nodeId(), null));
+            grpc = new GrpcBootstrapTransport(new PeerDialer("", identity.nodeId(), null), "nexus");
             founding = new BootstrapProtocol(identity, terms, this, threads.disk(), Duration.ofMillis(30));
             int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
             server = new PeerServer(

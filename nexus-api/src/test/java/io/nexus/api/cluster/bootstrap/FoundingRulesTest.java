@@ -36,6 +36,17 @@ final class FoundingRulesTest {
                 .startsWith("the nodes at n0:9002 and n2:9002 are both named");
     }
 
+    @Test
+    void blankNodesNeedTheSameNamespaceOrNone() {
+        assertThat(terms.differences(
+                        terms.toMessage().toBuilder().setNamespace("lab").build()))
+                .containsExactly("clset.namespace is lab there but nexus here");
+        assertThat(terms.differences(
+                        terms.toMessage().toBuilder().clearNamespace().build()))
+                .isEmpty();
+        assertThat(terms.toMessage().getNamespace()).isEqualTo("nexus");
+    }
+
     private Decision judge(String nameOfN1, String nameOfN2) {
         return new BootstrapPolicy(terms)
                 .decide(

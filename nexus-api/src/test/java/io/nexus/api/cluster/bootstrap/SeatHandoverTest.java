@@ -70,6 +70,7 @@ final class SeatHandoverTest {
                 layout,
                 watch,
                 new Wire(),
+                new NamespaceCheck("isp-a"),
                 (segment, id, command, deadline) -> {
                     ids.add(id);
                     commands.add(command);
@@ -127,6 +128,22 @@ final class SeatHandoverTest {
         decision = CompletableFuture.completedFuture(new CommandResult(
                 Outcome.Rejected.because(Reason.INVALID_FIELD, "not in the cluster"), new Token(0, 1, 1)));
         assertThat(replace(fresh).getRefusal()).contains("not in the cluster");
+    }
+
+    @Test
+    void replace_needsTheSameNamespaceOrNone() {
+        ReplaceRequest.Builder request = ReplaceRequest.newBuilder().setNode(TopologyMapper.toWire(fresh));
+        assertThat(handover.replace(request.setNamespace("isp-b").build())
+                        .join()
+                        .getRefusal())
+                .contains("clset.namespace is isp-a in this cluster but isp-b on the new node");
+        assertThat(commands).isEmpty();
+        for (String namespace : List.of("isp-a", "")) {
+            assertThat(handover.replace(request.setNamespace(namespace).build())
+                            .join()
+                            .getRefusal())
+                    .contains("on its way");
+        }
     }
 
     private void assertRefused(NodeEntry node, String why) {
