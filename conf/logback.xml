@@ -18,4 +18,7 @@
   <logger name="org.eclipse.jetty" level="WARN"/>
   <logger name="io.javalin" level="WARN"/>
   <logger name="io.grpc" level="WARN"/>
+  <!-- gRPC logs a stack trace for every failed lookup of a peer's name. Nexus logs the outage once. -->
+  <logger name="io.grpc.internal.ManagedChannelImpl" level="ERROR"/>
+  <logger name="org.apache.ratis.thirdparty.io.grpc.internal.ManagedChannelImpl" level="ERROR"/>
 </configuration>

@@ -2,6 +2,7 @@ package io.nexus.api.peer;
 
 import io.grpc.Status;
 import io.nexus.api.peer.tls.TlsFailures;
+import java.net.UnknownHostException;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
@@ -23,7 +24,10 @@ public final class RpcFailureText {
         Status status = Status.fromThrowable(cause);
         String detail = status.getDescription();
         return switch (status.getCode()) {
-            case UNAVAILABLE -> "not reachable";
+            case UNAVAILABLE ->
+                status.getCause() instanceof UnknownHostException
+                        ? "not reachable, because its name does not resolve"
+                        : "not reachable";
             case DEADLINE_EXCEEDED -> "timeout";
             case UNKNOWN -> String.valueOf(cause.getMessage());
             default -> detail == null ? status.getCode().toString() : detail;
