@@ -8,6 +8,10 @@ cluster:
   # each, in any order; a node may omit itself. Empty: a single-node cluster. (list of host:port or
   # host; NEXUS_PEERS)
   peers: []
+  # Admit new nodes without a join token, for nodes that share one configuration. peers must then
+  # list every bootstrap node. With TLS, the new node's certificate must also identify a member.
+  # (choice of false, true; NEXUS_AUTO_JOIN)
+  auto_join: false
   # Listen address for cluster and CLSet traffic. (host:port or :port, port from 1; NEXUS_PEER_ADDR)
   peer_addr: :9002
   # Listen address for Raft traffic. (host:port or :port, port from 1; NEXUS_RAFT_ADDR)

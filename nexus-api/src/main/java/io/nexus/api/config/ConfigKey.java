@@ -20,6 +20,12 @@ public enum ConfigKey {
             "",
             "Peer addresses of the nodes that bootstrap the cluster, at most nine. List the same nodes on"
                     + " each, in any order; a node may omit itself. Empty: a single-node cluster."),
+    AUTO_JOIN(
+            "cluster.auto_join",
+            ValueKind.choice("false", "true"),
+            "false",
+            "Admit new nodes without a join token, for nodes that share one configuration. peers must then list"
+                    + " every bootstrap node. With TLS, the new node's certificate must also identify a member."),
     PEER_ADDR("cluster.peer_addr", ValueKind.fixedBind(), ":9002", "Listen address for cluster and CLSet traffic."),
     RAFT_ADDR("cluster.raft_addr", ValueKind.fixedBind(), ":9003", "Listen address for Raft traffic."),
     ADVERTISE_HOST(

@@ -161,6 +161,11 @@ public final class ConfigLoader {
             errors.add(ConfigKey.REQUEST_TIMEOUT.path() + ": " + ValueKind.format(timeout) + " is longer than "
                     + ConfigKey.REQUEST_TIMEOUT_MAX.path() + ", " + ValueKind.format(timeoutMax));
         }
+        List<HostPort> peers = get(ConfigKey.PEERS);
+        if (autoJoin() && peers.isEmpty()) {
+            errors.add(ConfigKey.AUTO_JOIN.path() + ": needs " + ConfigKey.PEERS.path()
+                    + "; otherwise every node would bootstrap its own cluster");
+        }
         Stream<ConfigKey> addresses =
                 Stream.of(ConfigKey.GRPC_ADDR, ConfigKey.HTTP_ADDR, ConfigKey.PEER_ADDR, ConfigKey.RAFT_ADDR);
         List<ConfigKey> earlierKeys = new ArrayList<>();
@@ -196,6 +201,10 @@ public final class ConfigLoader {
                 && (a.isWildcard() || b.isWildcard() || a.host().equals(b.host()));
     }
 
+    private boolean autoJoin() {
+        return Boolean.parseBoolean(get(ConfigKey.AUTO_JOIN));
+    }
+
     private NodeConfig config() {
         int replication = get(ConfigKey.REPLICATION);
         return new NodeConfig(
@@ -205,7 +214,8 @@ public final class ConfigLoader {
                         get(ConfigKey.PEER_ADDR),
                         get(ConfigKey.RAFT_ADDR),
                         get(ConfigKey.ADVERTISE_HOST),
-                        get(ConfigKey.SEGMENTS)),
+                        get(ConfigKey.SEGMENTS),
+                        autoJoin()),
                 new NodeConfig.Clset(
                         get(ConfigKey.NAMESPACE),
                         get(ConfigKey.SYNC_INTERVAL),

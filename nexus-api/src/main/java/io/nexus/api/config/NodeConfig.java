@@ -29,6 +29,7 @@ public record NodeConfig(
      * @param peerId the node's name; if it is empty, see {@link #nodeName}
      * @param peers the peer addresses of the bootstrap nodes, without duplicates
      * @param advertiseHost the host that other nodes dial; if it is empty, see {@link #advertisedHost}
+     * @param autoJoin whether this node admits new nodes without a join token
      */
     public record Cluster(
             String peerId,
@@ -36,9 +37,21 @@ public record NodeConfig(
             HostPort peerAddr,
             HostPort raftAddr,
             String advertiseHost,
-            int segments) {
+            int segments,
+            boolean autoJoin) {
         public Cluster {
             peers = peers.stream().distinct().toList();
+        }
+
+        /** Creates the settings of a node that admits other nodes only with a join token. */
+        public Cluster(
+                String peerId,
+                List<HostPort> peers,
+                HostPort peerAddr,
+                HostPort raftAddr,
+                String advertiseHost,
+                int segments) {
+            this(peerId, peers, peerAddr, raftAddr, advertiseHost, segments, false);
         }
     }
 

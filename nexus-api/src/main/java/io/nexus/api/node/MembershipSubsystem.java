@@ -12,6 +12,7 @@ import io.nexus.api.cluster.address.AddressAnnouncer;
 import io.nexus.api.cluster.address.AddressClient;
 import io.nexus.api.cluster.address.AddressRecorder;
 import io.nexus.api.cluster.address.PeerChannels;
+import io.nexus.api.cluster.bootstrap.AutoJoinAdmission;
 import io.nexus.api.cluster.bootstrap.BootstrapService;
 import io.nexus.api.cluster.bootstrap.ClusterPeerEndpoint;
 import io.nexus.api.cluster.bootstrap.NodeReplacementHandler;
@@ -158,6 +159,12 @@ public final class MembershipSubsystem implements AutoCloseable {
                 dependencies.router);
         this.view = new ObservedCluster(self, base.topology, failureDetector, freshness);
         this.bootstrap = base.bootstrap;
+        AutoJoinAdmission autoJoin = bootstrap.config().autoJoin()
+                ? new AutoJoinAdmission(
+                        bootstrap.config(),
+                        dependencies.router,
+                        () -> dependencies.clock.millis().orElseGet(System::currentTimeMillis))
+                : null;
         this.handlers = new ClusterPeerEndpoint.Handlers(
                 new HeartbeatResponder(
                         self, base.topology, leadershipCheck, dependencies.leaderListener, dependencies.clock),
@@ -167,7 +174,8 @@ public final class MembershipSubsystem implements AutoCloseable {
                         failureDetector,
                         base.bootstrap.transport(),
                         base.bootstrap.namespaceCheck(),
-                        dependencies.router),
+                        dependencies.router,
+                        autoJoin),
                 failureDetector,
                 base.channels);
     }

@@ -61,7 +61,12 @@ record NodeSetup(NodeConfig config, String machineName) {
         PeerAddresses peers = config.peerAddresses(machineName);
         int members = Math.min(config.hashring().replication(), peers.all().size());
         return new BootstrapConfig(
-                self, peers, immutableSettings(), members, config.clset().namespace());
+                self,
+                peers,
+                immutableSettings(),
+                members,
+                config.clset().namespace(),
+                config.cluster().autoJoin());
     }
 
     NodeEntry self(String nodeId) {

@@ -123,6 +123,18 @@ final class ConfigLoaderTest {
     }
 
     @Test
+    void autoJoin_needsPeers() throws IOException {
+        assertThat(good(load("cluster: {auto_join: true, peers: [a, b]}"))
+                        .cluster()
+                        .autoJoin())
+                .isTrue();
+        assertThat(load("cluster: {auto_join: true}").errors())
+                .singleElement()
+                .asString()
+                .contains("needs cluster.peers");
+    }
+
+    @Test
     void theSeedsExample_isRead() throws IOException {
         NodeConfig config = good(load("""
                 cluster:

@@ -15,8 +15,10 @@ import org.jspecify.annotations.Nullable;
  * Decides which node certificates may make the calls that precede membership. Pure.
  *
  * @param committed whether this node's topology is committed; until then it trusts the hosts in {@code cluster.peers}
+ * @param autoJoin whether the holder of a member's certificate may join at a new address without a token
  */
-record BootstrapCallPolicy(String selfId, boolean committed, Members members, PeerAddresses configuredPeers) {
+record BootstrapCallPolicy(
+        String selfId, boolean committed, Members members, PeerAddresses configuredPeers, boolean autoJoin) {
     static final String OTHER_SENDER = "the request names another sender than the call";
     private static final String JOIN_ADVICE = "; a new node needs a join token and `nexus join`";
 
@@ -70,7 +72,7 @@ record BootstrapCallPolicy(String selfId, boolean committed, Members members, Pe
                 : caller.servingProblem(entry.get());
     }
 
-    /** A member calls to fetch the topology, and a blank node to take the place of its predecessor. */
+    /** A member calls to fetch the topology, and a blank node to replace its predecessor or to join. */
     private @Nullable String replace(NodeCertificate caller, String nodeId, NodeEntry node) {
         if (!node.nodeId().equals(nodeId)) {
             return OTHER_SENDER;
@@ -80,7 +82,9 @@ record BootstrapCallPolicy(String selfId, boolean committed, Members members, Pe
         }
         Optional<NodeEntry> predecessor = members.byPeerAddress(node.peerAddr());
         if (predecessor.isEmpty()) {
-            return "it knows no member at the caller's address" + JOIN_ADVICE;
+            return autoJoin && members.anyIdentifiedBy(caller)
+                    ? caller.servingProblem(node)
+                    : "it knows no member at the caller's address" + JOIN_ADVICE;
         }
         String refusal = members.refusal(caller, predecessor.get().nodeId());
         return refusal == null ? caller.servingProblem(node) : refusal;

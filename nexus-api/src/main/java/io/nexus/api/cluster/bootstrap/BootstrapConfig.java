@@ -15,14 +15,29 @@ import java.util.List;
  * @param settings the settings that are fixed for the life of the cluster
  * @param replicationFactor the replication factor; a smaller cluster has one voting replica per node
  * @param namespace must be equal on nodes that bootstrap together; see {@link NamespaceCheck}
+ * @param autoJoin whether nodes that the peer list omits may join without a token
  */
 public record BootstrapConfig(
-        NodeAddresses self, PeerAddresses peers, ImmutableSettings settings, int replicationFactor, String namespace) {
+        NodeAddresses self,
+        PeerAddresses peers,
+        ImmutableSettings settings,
+        int replicationFactor,
+        String namespace,
+        boolean autoJoin) {
     public BootstrapConfig {
         if (!self.peerAddr().equals(peers.self())) {
             throw new IllegalArgumentException("advertised peer address " + self.peerAddr()
                     + " differs from this node's entry in the peer list, " + peers.self());
         }
+    }
+
+    public BootstrapConfig(
+            NodeAddresses self,
+            PeerAddresses peers,
+            ImmutableSettings settings,
+            int replicationFactor,
+            String namespace) {
+        this(self, peers, settings, replicationFactor, namespace, false);
     }
 
     FoundingSettings toMessage() {

@@ -111,6 +111,9 @@ final class BootstrapPolicy {
         if (!reply.getBlank()) {
             return List.of(describeExistingCluster(address, reply));
         }
+        if (config.autoJoin() && config.peers().others().equals(reply.getPeersList())) {
+            return List.of("waiting to join the cluster that peer " + address + " has yet to bootstrap");
+        }
         List<String> reasons = new ArrayList<>();
         if (!config.peers().all().equals(reply.getPeersList())) {
             reasons.add("peer " + address + " was started with another peer list, "
@@ -242,7 +245,7 @@ final class BootstrapPolicy {
         START,
         /**
          * The cluster exists already. Ask one of the given peers to let this node replace its predecessor at this
-         * address.
+         * address or, with {@code cluster.auto_join}, to admit it.
          */
         REPLACE
     }

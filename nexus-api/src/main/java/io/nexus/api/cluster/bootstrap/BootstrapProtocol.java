@@ -52,6 +52,9 @@ import org.slf4j.LoggerFactory;
  * could be created. Lost, delayed or duplicated messages, and two processes that claim one address, can prevent a
  * commit but cannot violate safety. The choice of proposer matters only for liveness.
  *
+ * <p>A node that the other nodes' peer lists omit adds itself to its own list. The lists then differ, so it takes part in
+ * no bootstrap and can only join; see {@link AutoJoinAdmission}.
+ *
  * <p><b>Liveness.</b> A proposer that crashes resumes with the topology on its disk. If a node loses its disk after the
  * topology was created and before it is committed, the topology can never commit, and every node tells the operator how
  * to start over. No request has been served at that point. After the commit, the meta group replaces a node that lost
@@ -227,12 +230,14 @@ public final class BootstrapProtocol implements AutoCloseable {
 
     /**
      * Warns if {@code cluster.peers} differs from the topology. This is not an error: the list is needed again only
-     * after a disk loss, and a node that joined with a token may have no list.
+     * after a disk loss, and a node that joined with a token may have no list. With {@code cluster.auto_join},
+     * the list omits the later nodes on purpose.
      */
     private void warnIfPeerListDiffers(ClusterPlan plan) {
-        String difference = config.peers()
-                .difference(plan.nodes().stream().map(NodeEntry::peerAddr).toList());
-        if (!difference.isEmpty()) {
+        List<String> members = plan.nodes().stream().map(NodeEntry::peerAddr).toList();
+        String difference = config.peers().difference(members);
+        if (!difference.isEmpty()
+                && !(config.autoJoin() && members.containsAll(config.peers().all()))) {
             log.atWarn()
                     .addKeyValue("cluster", difference)
                     .log("The cluster's nodes differ from cluster.peers, which this node needs to find its cluster"
@@ -326,12 +331,18 @@ public final class BootstrapProtocol implements AutoCloseable {
             if (refusal.isEmpty()) {
                 runRound();
             } else {
-                String prefix = joinClient == null
-                        ? "waiting to replace the node that had this address before the disk was lost; peer "
-                        : "waiting for the topology of the cluster that admitted this node; peer ";
-                retryLater(List.of(prefix + address + " replies: " + refusal));
+                retryLater(List.of("waiting " + awaitedChange() + "; peer " + address + " replies: " + refusal));
             }
         });
+    }
+
+    private String awaitedChange() {
+        if (joinClient != null) {
+            return "for the topology of the cluster that admitted this node";
+        }
+        return config.autoJoin()
+                ? "to join the running cluster"
+                : "to replace the node that had this address before the disk was lost";
     }
 
     /**
@@ -361,7 +372,10 @@ public final class BootstrapProtocol implements AutoCloseable {
             identity.joinRunningCluster(plan);
             log.atInfo()
                     .addKeyValue("cluster", plan.clusterId())
-                    .log(joinClient == null ? "Replacing the previous node at this address" : "Joining the cluster");
+                    .log(
+                            joinClient == null && !config.autoJoin()
+                                    ? "Replacing the previous node at this address"
+                                    : "Joining the cluster");
         }
         return "";
     }

@@ -110,7 +110,8 @@ public final class BootstrapResponder {
      */
     private void checkPeerList(HelloRequest request) {
         String address = request.getFrom().getPeerAddr();
-        if (!config.peers().all().equals(request.getPeersList())) {
+        boolean joinsLater = config.autoJoin() && !config.peers().all().contains(address);
+        if (!joinsLater && !config.peers().all().equals(request.getPeersList())) {
             recordProblem(
                     address,
                     "peer " + address + " was started with another peer list, "

@@ -2,7 +2,6 @@ package io.nexus.api.cluster.bootstrap;
 
 import io.grpc.BindableService;
 import io.nexus.api.cluster.ClusterThreads;
-import io.nexus.api.cluster.PeerAddresses;
 import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.cluster.address.AddressChangeGate;
 import io.nexus.api.cluster.address.AddressClient;
@@ -45,7 +44,7 @@ public final class BootstrapService implements AutoCloseable {
     private final AddressClient addressClient;
     private final AddressEndpoint addressEndpoint;
     private final AddressChangeGate addressGate;
-    private final PeerAddresses configuredPeers;
+    private final BootstrapConfig config;
     private final @Nullable PeerTls tls;
     private final @Nullable PeerAuthorizer authorizer;
 
@@ -83,8 +82,8 @@ public final class BootstrapService implements AutoCloseable {
             @Nullable PeerTls tls,
             Duration interval) {
         this.tls = tls;
-        this.configuredPeers = config.peers();
-        this.authorizer = tls == null ? null : new PeerAuthorizer(tls, identity, configuredPeers);
+        this.config = config;
+        this.authorizer = tls == null ? null : new PeerAuthorizer(tls, identity, config);
         this.marks = marks;
         this.rolledBackPeers = new RolledBackPeers();
         this.transport = new GrpcBootstrapTransport(new PeerDialer("", identity.nodeId(), tls), config.namespace());
@@ -130,11 +129,7 @@ public final class BootstrapService implements AutoCloseable {
         return tls == null
                 ? Optional.empty()
                 : Optional.of(new TopologyCatchUp(
-                        topology,
-                        peers,
-                        new PeerDialer("", peers.selfId(), tls),
-                        configuredPeers,
-                        metaStalenessMillis));
+                        topology, peers, new PeerDialer("", peers.selfId(), tls), config.peers(), metaStalenessMillis));
     }
 
     public BindableService service() {
@@ -169,6 +164,10 @@ public final class BootstrapService implements AutoCloseable {
     public List<String> reasons() {
         List<String> waiting = addressGate.reasons();
         return waiting.isEmpty() ? protocol.reasons() : waiting;
+    }
+
+    public BootstrapConfig config() {
+        return config;
     }
 
     public AnnouncedAddresses announced() {

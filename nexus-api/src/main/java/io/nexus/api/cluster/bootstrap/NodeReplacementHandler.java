@@ -19,15 +19,18 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.NodeEntry;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Transfers the replica assignments of a node that lost its disk to the new node at the same address. Any node can
- * handle the request; the meta group decides it.
+ * handle the request; the meta group decides it. A new node without a predecessor goes to {@link AutoJoinAdmission}.
  *
  * <p>The old node must be gone: it must not be answering this node's heartbeats, and a Hello to its address must reach
  * the blank requester. The request is idempotent. The command id is derived from the two node ids, and once the
@@ -48,20 +51,24 @@ public final class NodeReplacementHandler {
     private final BootstrapTransport transport;
     private final CommandRouter router;
     private final NamespaceCheck namespaceCheck;
+    private final @Nullable AutoJoinAdmission autoJoin;
 
+    /** @param autoJoin null if a new node needs a join token */
     public NodeReplacementHandler(
             LocalState self,
             TopologyTracker topology,
             FailureDetector failureDetector,
             BootstrapTransport transport,
             NamespaceCheck namespaceCheck,
-            CommandRouter router) {
+            CommandRouter router,
+            @Nullable AutoJoinAdmission autoJoin) {
         this.self = self;
         this.topology = topology;
         this.failureDetector = failureDetector;
         this.transport = transport;
         this.router = router;
         this.namespaceCheck = namespaceCheck;
+        this.autoJoin = autoJoin;
     }
 
     CompletableFuture<ReplaceReply> replace(ReplaceRequest request) {
@@ -87,6 +94,10 @@ public final class NodeReplacementHandler {
                 .filter(entry -> entry.peerAddr().equals(node.peerAddr()))
                 .findFirst();
         if (predecessor.isEmpty()) {
+            AutoJoinAdmission admission = autoJoin;
+            if (admission != null) {
+                return afterCallingBack(request, node, reply -> admit(admission, node, reply));
+            }
             return refused("cluster " + plan.clusterId() + " has no node at " + node.peerAddr()
                     + ": add a new node with a join token and `nexus join`");
         }
@@ -94,14 +105,20 @@ public final class NodeReplacementHandler {
         if (oldId.equals(self.selfId()) || failureDetector.liveness(oldId).state() == State.UP) {
             return refused("node " + oldId + " still answers at " + node.peerAddr());
         }
+        return afterCallingBack(request, node, reply -> submitReplacement(oldId, node));
+    }
+
+    /** Continues only if a Hello to the requester's address reaches the requester, and it is blank. */
+    private CompletableFuture<ReplaceReply> afterCallingBack(
+            ReplaceRequest request, NodeEntry node, Function<HelloReply, CompletableFuture<ReplaceReply>> next) {
         HelloRequest hello = HelloRequest.newBuilder()
-                .setClusterId(plan.clusterId())
+                .setClusterId(topology.current().clusterId())
                 .addAllPeers(request.getPeersList())
                 .build();
         return transport
                 .hello(node.peerAddr(), hello)
                 .thenCompose(reply -> isBlank(reply, node)
-                        ? submitReplacement(oldId, node)
+                        ? next.apply(reply)
                         : refused("a node other than the requester answers at " + node.peerAddr()))
                 .exceptionally(failure -> refusal(RpcFailureText.text(failure)));
     }
@@ -110,17 +127,28 @@ public final class NodeReplacementHandler {
         return reply.getNode().getNodeId().equals(node.nodeId()) && reply.getBlank();
     }
 
+    private static CompletableFuture<ReplaceReply> admit(
+            AutoJoinAdmission admission, NodeEntry node, HelloReply reply) {
+        List<String> differences = admission.differences(reply);
+        return differences.isEmpty()
+                ? admission.admit(node, deadlineNanos()).thenApply(NodeReplacementHandler::toReply)
+                : refused("node " + node.name() + " is configured differently: " + String.join("; ", differences));
+    }
+
+    private static long deadlineNanos() {
+        return System.nanoTime() + TimeUnit.SECONDS.toNanos(SUBMIT_TIMEOUT_SECONDS);
+    }
+
     private CompletableFuture<ReplaceReply> submitReplacement(String oldId, NodeEntry node) {
         log.atInfo()
                 .addKeyValue("lost", oldId)
                 .addKeyValue("node", node.nodeId())
                 .log("Replacing a node that lost its disk");
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(SUBMIT_TIMEOUT_SECONDS);
         return router.submit(
                         META_SEGMENT,
                         ReplicaAssignments.commandId("replace " + oldId + " by " + node.nodeId()),
                         new Command.ReplaceNode(oldId, node),
-                        deadline)
+                        deadlineNanos())
                 .thenApply(NodeReplacementHandler::toReply);
     }
 
@@ -131,7 +159,7 @@ public final class NodeReplacementHandler {
     private static ReplaceReply toReply(CommandResult result) {
         return result.outcome() instanceof Outcome.Rejected rejected
                 ? refusal(rejected.detail())
-                : refusal("the replacement is recorded, and the new topology is on its way");
+                : refusal("the change is recorded, and the new topology is on its way");
     }
 
     private static CompletableFuture<ReplaceReply> refused(String reason) {

@@ -9,7 +9,6 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
-import io.nexus.api.cluster.PeerAddresses;
 import io.nexus.api.cluster.TopologyMapper;
 import io.nexus.api.cluster.heartbeat.HeartbeatResponder;
 import io.nexus.api.cluster.identity.NodeIdentity;
@@ -41,12 +40,12 @@ public final class PeerAuthorizer extends ServerTransportFilter implements Serve
 
     private final PeerTls tls;
     private final NodeIdentity identity;
-    private final PeerAddresses configuredPeers;
+    private final BootstrapConfig config;
 
-    PeerAuthorizer(PeerTls tls, NodeIdentity identity, PeerAddresses configuredPeers) {
+    PeerAuthorizer(PeerTls tls, NodeIdentity identity, BootstrapConfig config) {
         this.tls = tls;
         this.identity = identity;
-        this.configuredPeers = configuredPeers;
+        this.config = config;
     }
 
     /** Adds TLS and this check to the server. Call it last, so that the check precedes all other interceptors. */
@@ -110,7 +109,11 @@ public final class PeerAuthorizer extends ServerTransportFilter implements Serve
         @Override
         public @Nullable String checkRequest(Object request) {
             BootstrapCallPolicy policy = new BootstrapCallPolicy(
-                    identity.nodeId(), identity.stage().isCommitted(), tls.members(), configuredPeers);
+                    identity.nodeId(),
+                    identity.stage().isCommitted(),
+                    tls.members(),
+                    config.peers(),
+                    config.autoJoin());
             return policy.refusal(Objects.requireNonNull(caller.certificate()), nodeId, request);
         }
     }

@@ -11,6 +11,7 @@ import io.nexus.api.peer.v1.FoundRequest;
 import io.nexus.api.peer.v1.HelloRequest;
 import io.nexus.api.peer.v1.ReplaceRequest;
 import io.nexus.api.tls.CertificateAuthority;
+import io.nexus.api.tls.CertificateAuthority.Validity;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.NodeEntry;
@@ -35,9 +36,9 @@ class BootstrapCallPolicyTest {
             List.of(List.of("a1"), List.of("a1")));
 
     private final BootstrapCallPolicy blank =
-            new BootstrapCallPolicy("b1", false, new Members(null, ClusterChanges.NONE), PEERS);
+            new BootstrapCallPolicy("b1", false, new Members(null, ClusterChanges.NONE), PEERS, false);
     private final BootstrapCallPolicy member = new BootstrapCallPolicy(
-            "b1", true, new Members(PLAN, ClusterChanges.NONE.with("c1", NodeStanding.REMOVED)), PEERS);
+            "b1", true, new Members(PLAN, ClusterChanges.NONE.with("c1", NodeStanding.REMOVED)), PEERS, false);
 
     @Test
     void aBlankNodeAnswersOnlyTheConfiguredHosts() {
@@ -86,6 +87,19 @@ class BootstrapCallPolicyTest {
     }
 
     @Test
+    void autoJoinNeedsACertificateForBothAMemberAndTheNewNode() {
+        BootstrapCallPolicy open = new BootstrapCallPolicy("b1", true, member.members(), PEERS, true);
+        NodeCertificate shared = hostCertificate("a", "d");
+
+        assertThat(open.refusal(shared, "d1", replace("d1", "d"))).isNull();
+        assertThat(member.refusal(shared, "d1", replace("d1", "d"))).contains("knows no member");
+        assertThat(open.refusal(certificate("d"), "d1", replace("d1", "d"))).contains("knows no member");
+        assertThat(open.refusal(hostCertificate("c", "d"), "d1", replace("d1", "d")))
+                .contains("knows no member");
+        assertThat(open.refusal(shared, "e1", replace("e1", "e"))).contains("not valid for the host e");
+    }
+
+    @Test
     void onlyAMemberFetchesTheTopology() {
         assertThat(member.refusal(certificate("a"), "a1", replace("a1", "a"))).isNull();
         assertThat(member.refusal(certificate("c"), "c1", replace("c1", "c"))).endsWith(Members.REMOVED);
@@ -95,6 +109,11 @@ class BootstrapCallPolicyTest {
 
     private static NodeCertificate certificate(String name) {
         return new NodeCertificate(CA.issueNode(name, List.of(name), DAY).certificate());
+    }
+
+    private static NodeCertificate hostCertificate(String... hosts) {
+        return new NodeCertificate(
+                CA.issueHost("shared", List.of(hosts), Validity.of(DAY)).certificate());
     }
 
     private static NodeEntry node(String id, String name) {

@@ -75,7 +75,8 @@ final class SeatHandoverTest {
                     ids.add(id);
                     commands.add(command);
                     return decision;
-                });
+                },
+                null);
     }
 
     @Test
