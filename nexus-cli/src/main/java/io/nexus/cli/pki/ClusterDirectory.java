@@ -60,6 +60,13 @@ public final class ClusterDirectory {
 
     /** Writes the nodes that do not exist yet, and for a new cluster also the CA and the admin profile. */
     public List<AddedNode> addNodes(Request request) throws IOException {
+        if (existing.stream()
+                .anyMatch(node -> node.config().cluster().advertiseHost().isEmpty()
+                        && node.spec().name().equals(KubernetesNames.DIRECTORY))) {
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    store.dir() + " belongs to a cluster on Kubernetes. Scale its StatefulSet to add nodes.");
+        }
         String adminKey = ApiKeys.generate();
         List<NodeSpec> nodes = NodePlanner.plan(request.nodes(), existingNodes());
         List<String> sharedHosts = Stream.concat(
@@ -75,10 +82,7 @@ public final class ClusterDirectory {
             earlier.add(node);
         }
         if (existing.isEmpty()) {
-            store.requireUnused(CertificateStore.ADMIN);
-            store.initialize();
-            new Profile(servers(nodes), CA_FILE, null, null, adminKey)
-                    .write(store.copyTrustFiles(CertificateStore.ADMIN, false).resolve(Profile.FILE_NAME));
+            createCluster(servers(nodes), adminKey);
         }
         for (AddedNode node : added) {
             NodeSpec spec = node.spec();
@@ -89,6 +93,43 @@ public final class ClusterDirectory {
             ConfigWriter.write(store.dir().resolve(spec.name()), spec, node.dataDir(), settings);
         }
         return added;
+    }
+
+    /**
+     * Writes a new cluster whose nodes are the pods of a StatefulSet. The pods mount one secret, so they share one
+     * certificate and one configuration. The admin profile points at a forwarded port.
+     *
+     * @param segments null for the default
+     */
+    public void addPods(KubernetesNames names, List<String> extraHosts, int days, @Nullable Integer segments)
+            throws IOException {
+        if (!existing.isEmpty()) {
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    store.dir() + " already belongs to a cluster. Give a new cluster its own directory, or add a name"
+                            + " to the certificates with `nexus cert renew --san HOST`.");
+        }
+        List<String> hosts = Stream.of(names.hosts(), extraHosts, LOCAL_HOSTS)
+                .flatMap(List::stream)
+                .map(Names::requireAlternativeName)
+                .toList();
+        store.requireUnused(KubernetesNames.DIRECTORY);
+        String adminKey = ApiKeys.generate();
+        createCluster(List.of("127.0.0.1:" + NodeSpec.DEFAULT_PORT), adminKey);
+        store.issueNode(KubernetesNames.DIRECTORY, false, hosts, days);
+        ConfigWriter.writeForPods(
+                store.dir().resolve(KubernetesNames.DIRECTORY), segmentsOrDefault(segments), ApiKeys.hash(adminKey));
+    }
+
+    private void createCluster(List<String> servers, String adminKey) throws IOException {
+        store.requireUnused(CertificateStore.ADMIN);
+        store.initialize();
+        new Profile(servers, CA_FILE, null, null, adminKey)
+                .write(store.copyTrustFiles(CertificateStore.ADMIN, false).resolve(Profile.FILE_NAME));
+    }
+
+    private static int segmentsOrDefault(@Nullable Integer segments) {
+        return segments != null ? segments : Integer.parseInt(ConfigKey.SEGMENTS.defaultText());
     }
 
     /** Writes a client's certificate, key and CLI profile. */
@@ -111,11 +152,7 @@ public final class ClusterDirectory {
                 .toList();
         Integer segments = request.segments();
         if (existing.isEmpty()) {
-            return new SharedSettings(
-                    peers,
-                    segments != null ? segments : Integer.parseInt(ConfigKey.SEGMENTS.defaultText()),
-                    null,
-                    List.of(ApiKeys.hash(adminKey)));
+            return new SharedSettings(peers, segmentsOrDefault(segments), null, List.of(ApiKeys.hash(adminKey)));
         }
         NodeConfig model = existing.get(0).config();
         if (segments != null && segments != model.cluster().segments()) {

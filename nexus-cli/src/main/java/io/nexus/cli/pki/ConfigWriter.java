@@ -72,6 +72,24 @@ final class ConfigWriter {
         DurableFile.replace(home.resolve(FILE_NAME), text.getBytes(StandardCharsets.UTF_8));
     }
 
+    static void writeForPods(Path home, int segments, String adminKeyHash) throws IOException {
+        String text = """
+                # Every pod reads this file. The StatefulSet sets each pod's name, peers and data directory.
+                cluster:
+                  # Fixed at bootstrap.
+                  segments: %s
+
+                security:
+                  tls_cert: node.crt
+                  tls_key: node.key
+                  tls_ca: ca.crt
+                  tls_crl: crl.pem
+                  # The SHA-256 hash of the key in the admin profile.
+                  admin_key_hashes: %s
+                """.formatted(segments, list(List.of(adminKeyHash)));
+        DurableFile.replace(home.resolve(FILE_NAME), text.getBytes(StandardCharsets.UTF_8));
+    }
+
     private static String hashring(NodeConfig.@Nullable Hashring hashring) {
         return hashring == null
                 ? ""

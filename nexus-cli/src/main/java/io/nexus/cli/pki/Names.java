@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 final class Names {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
     private static final Pattern RESERVED = Pattern.compile("(?i)admin|issued|.*\\.(crt|key|pem|new)");
-    private static final String LABEL = "[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?";
+    static final String LABEL = "[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?";
     /** The last label is not a number, so that a mistyped IPv4 address is not taken for a name. */
     private static final Pattern DNS_NAME = Pattern.compile("(" + LABEL + "\\.)*(?![0-9]+$)" + LABEL);
 

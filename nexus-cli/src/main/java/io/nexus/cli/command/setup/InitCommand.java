@@ -4,6 +4,7 @@ import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.pki.ClusterDirectory;
 import io.nexus.cli.pki.ClusterDirectory.AddedNode;
+import io.nexus.cli.pki.KubernetesNames;
 import io.nexus.cli.pki.NodeSpec;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -27,6 +28,7 @@ import picocli.CommandLine.Option;
         footer = {
             "  nexus init --dir prod --node n1=10.0.0.1 --node n2=10.0.0.2 --node n3=10.0.0.3",
             "  nexus init --dir prod --node n4=n4.example.net",
+            "  nexus init --dir prod --kubernetes nexus",
             "  nexus init --dir lab --node n1=127.0.0.1:9100 --segments 1"
         })
 public final class InitCommand extends DirectoryCommand {
@@ -35,12 +37,19 @@ public final class InitCommand extends DirectoryCommand {
     @Option(
             names = "--node",
             paramLabel = "NAME=HOST[:PORT]",
-            required = true,
             description =
                     "A node and the DNS name or IP address at which others reach it. PORT is the first of its four"
                             + " ports; default: 9000, then 9010 and so on for nodes on one host. Omit NAME= for an existing"
                             + " member without a peer_id.")
     List<String> nodes = new ArrayList<>();
+
+    @Option(
+            names = "--kubernetes",
+            paramLabel = "NAMESPACE",
+            description =
+                    "Instead of --node: write the secret that all pods of conf/kubernetes share in this namespace.")
+    @Nullable
+    String namespace;
 
     @Option(
             names = "--san",
@@ -67,6 +76,17 @@ public final class InitCommand extends DirectoryCommand {
     void run(PrintWriter out) throws IOException {
         if (segments != null && (segments < 1 || segments > SEGMENTS_MAX)) {
             throw new CommandException(ExitCode.USAGE, "--segments must be from 1 to " + SEGMENTS_MAX + ".");
+        }
+        if (nodes.isEmpty() == (namespace == null)) {
+            throw new CommandException(ExitCode.USAGE, "Give either --node, once for each node, or --kubernetes.");
+        }
+        if (namespace != null) {
+            if (dataParent != null) {
+                throw new CommandException(ExitCode.USAGE, "The StatefulSet sets the data directory. Omit --data-dir.");
+            }
+            new ClusterDirectory(dir).addPods(KubernetesNames.of(namespace), sharedHosts, validity.days(), segments);
+            new InitInstructions(this, out).printKubernetes(namespace);
+            return;
         }
         List<NodeSpec> requested = nodes.stream().map(NodeSpec::parse).toList();
         ClusterDirectory directory = new ClusterDirectory(dir);

@@ -3,6 +3,7 @@ package io.nexus.cli.command.setup;
 import io.nexus.cli.pki.CertificateStore;
 import io.nexus.cli.pki.ClusterDirectory;
 import io.nexus.cli.pki.ClusterDirectory.AddedNode;
+import io.nexus.cli.pki.KubernetesNames;
 import io.nexus.cli.pki.NodeSpec;
 import io.nexus.cli.profile.Profile;
 import java.io.PrintWriter;
@@ -40,6 +41,26 @@ final class InitInstructions {
         } else {
             printJoin(existing.get(0), added, isLocal);
         }
+        printKeyAdvice();
+    }
+
+    void printKubernetes(String namespace) {
+        String kubectl = "kubectl -n " + namespace + " ";
+        out.println("Wrote the pods' secret and an admin profile to " + command.dir + ".");
+        step("Deploy the cluster, with your image in kustomization.yaml (see docs/operations/kubernetes.md):");
+        line("kubectl create namespace " + namespace);
+        line(kubectl + "create secret generic " + KubernetesNames.SECRET + " --from-file="
+                + command.path(KubernetesNames.DIRECTORY));
+        line(kubectl + "apply -k conf/kubernetes");
+        line(kubectl + "rollout status statefulset/nexus");
+        step("Check the cluster. The profile holds the only copy of the admin key:");
+        line(kubectl + "port-forward service/" + KubernetesNames.CLIENT_SERVICE + " 9000 &");
+        exportProfile();
+        line("nexus status --wait 60");
+        printKeyAdvice();
+    }
+
+    private void printKeyAdvice() {
         step("Keep " + command.path(CertificateStore.CA_KEY_FILE) + " off the nodes, and back it up. It can issue a"
                 + " certificate for any node or client.");
     }

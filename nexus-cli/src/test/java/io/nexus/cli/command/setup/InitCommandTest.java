@@ -51,6 +51,37 @@ class InitCommandTest {
     }
 
     @Test
+    void kubernetes_writesOneSecretForAllPodsAndServices() throws Exception {
+        String output = cluster.run(0, "init --kubernetes ipam --san lb.example.net --segments 4");
+        cluster.run(0, "cert renew");
+
+        assertThat(output).contains("kubectl -n ipam create secret generic nexus-tls --from-file='" + dir + "/pods'");
+        assertThat(dir.resolve("pods").toFile().list())
+                .containsExactlyInAnyOrder("config.yaml", "node.crt", "node.key", "ca.crt", "crl.pem");
+        assertThat(cluster.alternativeNames("pods"))
+                .contains("nexus-0.nexus", "nexus-8.nexus", "*.nexus.ipam.svc", "nexus", "lb.example.net", "127.0.0.1")
+                .contains("nexus-client", "nexus-client.ipam", "nexus-client.ipam.svc.cluster.local")
+                .noneMatch(name -> name.toString().startsWith("nexus:node:"));
+        Profile admin = Profile.read(dir.resolve("admin/profile.yaml"));
+        assertThat(cluster.config("pods").security().adminKeyHashes()).containsExactly(ApiKeys.hash(admin.apiKey()));
+        assertThat(cluster.config("pods").cluster().segments()).isEqualTo(4);
+    }
+
+    @Test
+    void kubernetes_refusesBadInputAndChangesNothing() throws Exception {
+        assertThat(cluster.run(2, "init")).contains("either --node");
+        assertThat(cluster.run(2, "init --kubernetes ipam --node n1=a.example.net"))
+                .contains("either --node");
+        assertThat(cluster.run(2, "init --kubernetes a.b")).contains("namespace 'a.b' is invalid");
+        assertThat(cluster.run(2, "init --kubernetes ipam --data-dir /data")).contains("Omit --data-dir");
+        assertThat(dir).doesNotExist();
+
+        cluster.run(0, "init --kubernetes ipam");
+        assertThat(cluster.run(2, "init --kubernetes ipam")).contains("already belongs to a cluster");
+        assertThat(cluster.run(2, "init --node n1=a.example.net")).contains("Scale its StatefulSet");
+    }
+
+    @Test
     void remoteNodes_haveSelfContainedDirectories() throws Exception {
         cluster.run(
                 0, "init --node a=A.example.net --node b=2001:db8::1 --node c=[2001:db8:0::1] --san lb.example.net");
