@@ -8,13 +8,13 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** Small commands of the machine. They end by themselves, soon. */
-final class Shell {
+public final class Shell {
     private static final long LIMIT_SECONDS = 60;
 
     private Shell() {}
 
     /** What it printed; fails if it failed. */
-    static String run(String... command) {
+    public static String run(String... command) {
         Ended ended = end(command);
         if (ended.code != 0) {
             throw new IllegalStateException(String.join(" ", command) + ": " + ended.output.strip());
@@ -23,7 +23,7 @@ final class Shell {
     }
 
     /** What went wrong; empty: nothing. */
-    static Optional<String> attempt(String... command) {
+    public static Optional<String> attempt(String... command) {
         try {
             run(command);
             return Optional.empty();

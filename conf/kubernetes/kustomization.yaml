@@ -1,0 +1,12 @@
+# A three-node Nexus cluster with TLS. docs/operations/kubernetes.md describes how to deploy it.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources:
+  - services.yaml
+  - statefulset.yaml
+  - disruption-budget.yaml
+images:
+  # Set newName and newTag to the image that you built from the Containerfile.
+  - name: nexus
+    newName: nexus
+    newTag: 0.1.0
