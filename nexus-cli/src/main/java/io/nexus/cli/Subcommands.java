@@ -18,6 +18,7 @@ import io.nexus.cli.command.bench.BenchEchoCommand;
 import io.nexus.cli.command.bench.BenchPeersCommand;
 import io.nexus.cli.command.cluster.ArchiveCommand;
 import io.nexus.cli.command.cluster.DemoCommand;
+import io.nexus.cli.command.cluster.DoctorCommand;
 import io.nexus.cli.command.cluster.DrainCommand;
 import io.nexus.cli.command.cluster.JoinCommand;
 import io.nexus.cli.command.cluster.LeaveCommand;
@@ -105,6 +106,7 @@ public final class Subcommands {
                         new KeyCommand(),
                         new ServeCommand(),
                         new StatusCommand(),
+                        new DoctorCommand(),
                         new RingCommand(),
                         new VerifyCommand()),
                 group(

@@ -228,6 +228,7 @@ public final class AccessRules {
                 "nexus.v1.ClusterService/LeaveNode",
                 "nexus.v1.ClusterService/RemoveNode",
                 "nexus.v1.UpgradeService/FinalizeUpgrade",
+                "nexus.v1.DiagnosticsService/Diagnose",
                 "nexus.v1.CredentialService/CreateCredential",
                 "nexus.v1.CredentialService/ListCredentials",
                 "nexus.v1.CredentialService/ExpireCredential",

@@ -10,11 +10,15 @@ import io.nexus.api.admin.backup.CatalogueRestorer;
 import io.nexus.api.admin.backup.PoolRestorer;
 import io.nexus.api.admin.backup.RecordRestorer;
 import io.nexus.api.admin.backup.RestoreEndpoint;
+import io.nexus.api.admin.diagnostics.NodeDiagnostics;
+import io.nexus.api.admin.diagnostics.PeerProber;
 import io.nexus.api.cluster.bootstrap.FeatureLevelProbe;
 import io.nexus.api.cluster.bootstrap.JoinAuthorizer;
 import io.nexus.api.cluster.bootstrap.NamespaceCheck;
 import io.nexus.api.cluster.bootstrap.PeerAuthorizer;
 import io.nexus.api.common.concurrent.ShutdownSequence;
+import io.nexus.api.peer.PeerDialer;
+import io.nexus.api.peer.tls.Members;
 import io.nexus.api.peer.tls.PeerTls;
 import io.nexus.api.service.CatalogueCalls;
 import io.nexus.api.service.CommandIds;
@@ -50,6 +54,7 @@ import io.nexus.api.transport.grpc.AllocationEndpoint;
 import io.nexus.api.transport.grpc.ClusterEndpoint;
 import io.nexus.api.transport.grpc.CredentialEndpoint;
 import io.nexus.api.transport.grpc.DeadlineInterceptor;
+import io.nexus.api.transport.grpc.DiagnosticsEndpoint;
 import io.nexus.api.transport.grpc.GatewayEndpoint;
 import io.nexus.api.transport.grpc.GroupEndpoint;
 import io.nexus.api.transport.grpc.GrpcServer;
@@ -72,10 +77,12 @@ import io.nexus.api.watch.keyspace.ClusterSubtrees;
 import io.nexus.api.watch.keyspace.Keyspace;
 import io.nexus.api.watch.keyspace.PoolsSubtree;
 import io.nexus.api.watch.keyspace.Subtree;
+import io.nexus.statemachine.model.ClusterChanges;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Builds the services of a node and the gRPC and HTTP servers that share them. The servers start before the node has
@@ -206,6 +213,7 @@ final class Endpoints implements AutoCloseable {
                         new FeatureLevelProbe(base.identity(), gate::peers)::probe,
                         gate.router(),
                         ids)),
+                new DiagnosticsEndpoint(diagnostics(base, gate)),
                 new GroupEndpoint(catalogue.groups(), pools),
                 new IspEndpoint(catalogue.isps()),
                 new CredentialEndpoint(credentials, gate.clockWithFallback(InstantSource.system())),
@@ -238,6 +246,23 @@ final class Endpoints implements AutoCloseable {
                         gate.clock()),
                 access,
                 base.meters());
+    }
+
+    private static NodeDiagnostics diagnostics(NodeBase base, StartupGate gate) {
+        String self = base.identity().nodeId();
+        // A restarting node knows its members from node.json before it has rejoined them.
+        Supplier<Members> members = () -> gate.isOpen()
+                ? new Members(gate.cluster().plan(), gate.cluster().changes())
+                : new Members(base.identity().plan(), ClusterChanges.NONE);
+        return new NodeDiagnostics(
+                base.setup().config(),
+                base.tls(),
+                () -> gate.cluster().plan().featureLevel(),
+                new PeerProber(
+                        self,
+                        base.setup().bootstrapConfig().peers(),
+                        members,
+                        new PeerDialer("", self, base.peerTls())));
     }
 
     private static List<Subtree> subtrees(NodeBase base, ClusterService cluster) {

@@ -5,14 +5,16 @@ import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -72,10 +74,7 @@ public final class NodeTls implements AutoCloseable {
         NodeTls tls = new NodeTls(settings, InstantSource.system());
         TlsWarnings.forKeyPermissions(settings).forEach(LOG::warn);
         tls.updateWarnings();
-        tls.registerExpiry(meters, "node", () -> tls.material.node().chain());
-        tls.registerExpiry(meters, "api", () -> tls.material.api().chain());
-        tls.registerExpiry(meters, "ca", () -> tls.material.peers().authorities());
-        tls.registerExpiry(meters, "client_ca", () -> tls.material.clients().authorities());
+        tls.certificatesByUsage().keySet().forEach(usage -> tls.registerExpiry(meters, usage));
         var unused = tls.poller.scheduleWithFixedDelay(
                 tls::poll, POLL_INTERVAL_SECONDS, POLL_INTERVAL_SECONDS, TimeUnit.SECONDS);
         return tls;
@@ -154,6 +153,21 @@ public final class NodeTls implements AutoCloseable {
         }
     }
 
+    /** Returns the certificates in use: the chains {@code node} and {@code api}, and the CAs {@code ca} and {@code client_ca}. */
+    public Map<String, List<X509Certificate>> certificatesByUsage() {
+        TlsMaterial current = material;
+        Map<String, List<X509Certificate>> certificates = new LinkedHashMap<>();
+        certificates.put("node", current.node().chain());
+        certificates.put("api", current.api().chain());
+        certificates.put("ca", current.peers().authorities());
+        certificates.put("client_ca", current.clients().authorities());
+        return certificates;
+    }
+
+    public List<X509CRL> revocationLists() {
+        return material.crls();
+    }
+
     /** Returns the warnings for the node's status, as of the last poll. */
     public List<String> warnings() {
         return warnings;
@@ -230,13 +244,14 @@ public final class NodeTls implements AutoCloseable {
                 .toList();
     }
 
-    private void registerExpiry(Meters meters, String label, Supplier<List<X509Certificate>> certificates) {
+    private void registerExpiry(Meters meters, String usage) {
         meters.gauge(
                 MetricNames.TLS_EXPIRY,
-                () -> Certificates.expiry(Certificates.firstToExpire(certificates.get()))
+                () -> Certificates.expiry(Certificates.firstToExpire(
+                                Objects.requireNonNull(certificatesByUsage().get(usage))))
                         .getEpochSecond(),
                 "certificate",
-                label);
+                usage);
     }
 
     /** Stops polling. The managers keep the files that were loaded last. */

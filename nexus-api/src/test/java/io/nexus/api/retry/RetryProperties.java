@@ -55,6 +55,7 @@ final class RetryProperties {
             "DescribeLogs",
             "ReadLog",
             "GetUpgradeStatus",
+            "Diagnose",
             "Watch");
 
     private static final Set<String> RPCS_WITHOUT_REQUEST_ID = Set.of(

@@ -43,7 +43,8 @@ public final class BootstrapResponder {
 
     public HelloReply hello(HelloRequest request) {
         StoredIdentity stored = identity.stored();
-        if (!stored.stage().isCommitted()) {
+        // A probe names no sender, and does not take part in the bootstrap.
+        if (!stored.stage().isCommitted() && request.hasFrom()) {
             checkPeerList(request);
         }
         ClusterPlan plan = stored.plan();

@@ -1,0 +1,93 @@
+package io.nexus.api.config;
+
+import io.nexus.api.common.ApiKeys;
+import io.nexus.api.tls.TlsSettings;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Lists the effective settings that should be the same on all nodes of a cluster. */
+public final class SharedSettings {
+    private static final int FINGERPRINT_LENGTH = 8;
+
+    private SharedSettings() {}
+
+    /**
+     * Returns the values by key, in a canonical form, so that {@code 60s} equals {@code 1m} and {@code auto} equals the
+     * mode that it selects. No value is secret.
+     */
+    public static Map<String, String> of(NodeConfig config) {
+        Map<String, String> settings = new LinkedHashMap<>();
+        for (ConfigKey key : ConfigKey.values()) {
+            Object value = value(key, config);
+            if (value != null) {
+                settings.put(
+                        key.path(),
+                        value instanceof Enum<?> choice
+                                ? choice.name().toLowerCase(Locale.ROOT)
+                                : ValueKind.format(value));
+            }
+        }
+        return settings;
+    }
+
+    /** Returns null for a setting that may differ. The switch has no default, so that a new key must be classified. */
+    private static @Nullable Object value(ConfigKey key, NodeConfig config) {
+        SecurityConfig security = config.security();
+        TlsSettings tls = security.tls();
+        return switch (key) {
+            case SEGMENTS -> config.cluster().segments();
+            case NAMESPACE -> config.clset().namespace();
+            case SYNC_INTERVAL -> config.clset().syncInterval();
+            case MAX_CLOCK_OFFSET -> config.clset().maxClockOffset();
+            case PEER_TTL -> config.clset().peerTtl();
+            case FAN_OUT -> config.clset().fanOut();
+            case SCRUB_INTERVAL -> config.clset().scrubInterval();
+            case VIRTUAL_NODES -> config.hashring().virtualNodes();
+            case REPLICATION -> config.hashring().replication();
+            case REBALANCE_DELAY -> config.hashring().rebalanceDelay();
+            case QUEUE_COMMANDS -> config.limits().queueCommands();
+            case REQUEST_TIMEOUT -> config.limits().requestTimeout();
+            case REQUEST_TIMEOUT_MAX -> config.limits().requestTimeoutMax();
+            case GRPC_CALLS -> config.limits().grpcCalls();
+            case CLOCK_OFFSET_WARN -> config.limits().clockOffsetWarn();
+            case CLOCK_OFFSET_MAX -> config.limits().clockOffsetMax();
+            case SNAPSHOT_LOG_BYTES -> config.snapshots().logBytes();
+            case SNAPSHOT_INTERVAL -> config.snapshots().interval();
+            case PEER_TLS -> tls == null ? "off" : tls.peerMode();
+            case CLIENT_TLS -> tls == null ? "off" : tls.clientMode();
+            case AUTH -> security.authentication();
+            case ADMIN_KEY_HASHES -> fingerprint(security.adminKeyHashes());
+            case RATE_LIMIT -> security.rateLimit();
+            // Names and addresses. A node that joined later has other peers than the initial nodes.
+            case PEER_ID, PEERS, PEER_ADDR, RAFT_ADDR, ADVERTISE_HOST, GRPC_ADDR, HTTP_ADDR, ALLOWED_HOSTS -> null;
+            // Matters only to a node without data
+            case AUTO_JOIN -> null;
+            // Files
+            case DATA_DIR, TLS_CERT, TLS_KEY, TLS_CA, TLS_CRL, API_TLS_CERT, API_TLS_KEY, CLIENT_CA, AUDIT_LOG -> null;
+            // Sizes that depend on the machine
+            case STORE_MEMORY,
+                    HTTP_THREADS,
+                    HTTP_CONNECTIONS,
+                    WATCHERS,
+                    WATCH_WINDOW,
+                    AUDIT_LOG_BYTES,
+                    AUDIT_LOG_FILES -> null;
+        };
+    }
+
+    /** Identifies a set of key hashes without revealing any of them. */
+    private static String fingerprint(List<String> hashes) {
+        List<String> canonical = hashes.stream()
+                .map(hash -> hash.toLowerCase(Locale.ROOT))
+                .distinct()
+                .sorted()
+                .toList();
+        return canonical.isEmpty()
+                ? "empty"
+                : "a list of " + canonical.size() + " with fingerprint "
+                        + ApiKeys.hash(String.join(",", canonical)).substring(0, FINGERPRINT_LENGTH);
+    }
+}

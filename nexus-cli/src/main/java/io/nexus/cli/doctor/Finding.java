@@ -1,0 +1,39 @@
+package io.nexus.cli.doctor;
+
+import java.util.List;
+
+/**
+ * A problem and its remedy.
+ *
+ * @param nodes the names of the nodes that need attention; empty if the problem belongs to none
+ * @param action empty only if {@code problem} quotes a node's warning that includes the remedy
+ */
+public record Finding(Severity severity, Check check, List<String> nodes, String problem, String action) {
+    /** The severities, highest first. */
+    public enum Severity {
+        FAILURE,
+        WARNING
+    }
+
+    /** The checks, in the order of the output. */
+    public enum Check {
+        NODES,
+        PORTS,
+        QUORUM,
+        DISK,
+        CLOCKS,
+        CERTIFICATES,
+        SECURITY,
+        VERSIONS,
+        SETTINGS,
+        WARNINGS
+    }
+
+    static Finding failure(Check check, List<String> nodes, String problem, String action) {
+        return new Finding(Severity.FAILURE, check, nodes, problem, action);
+    }
+
+    static Finding warning(Check check, List<String> nodes, String problem, String action) {
+        return new Finding(Severity.WARNING, check, nodes, problem, action);
+    }
+}

@@ -1,0 +1,311 @@
+package io.nexus.cli.doctor;
+
+import static io.nexus.cli.doctor.Finding.Severity.FAILURE;
+import static io.nexus.cli.doctor.Finding.Severity.WARNING;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.api.v1.CertificateSummary;
+import io.nexus.api.v1.DiskProbe;
+import io.nexus.api.v1.NodeReport;
+import io.nexus.api.v1.NodeStatus;
+import io.nexus.api.v1.PortProbe;
+import io.nexus.api.v1.PortProbe.Port;
+import io.nexus.api.v1.PortProbe.Result;
+import io.nexus.api.v1.SegmentStatus;
+import io.nexus.api.v1.StatusResponse;
+import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.doctor.Finding.Check;
+import io.nexus.cli.doctor.Finding.Severity;
+import io.nexus.cli.doctor.NodeSurvey.CallError;
+import io.nexus.cli.doctor.NodeSurvey.ClockOffset;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Each test damages the survey of a healthy three-node cluster. */
+final class DiagnosisTest {
+    private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
+    private static final List<String> NAMES = List.of("n1", "n2", "n3");
+    private static final long GIB = 1L << 30;
+
+    private final Node n1 = new Node("n1");
+    private final Node n2 = new Node("n2");
+    private final Node n3 = new Node("n3");
+    private final List<Node> nodes = List.of(n1, n2, n3);
+
+    @Test
+    void healthyCluster_hasNoFindings() {
+        assertThat(diagnose().findings()).isEmpty();
+        assertThat(diagnose().exitCode(true)).isEqualTo(ExitCode.OK);
+    }
+
+    @Test
+    void stoppedNode_isOneFindingDespiteItsPortsAndTheWarningsOfItsPeers() {
+        stop(n3);
+        n1.status.addWarnings("node n3 does not answer: segments [0] (0 is the meta group) are under-replicated");
+
+        assertThat(only(FAILURE, Check.NODES).nodes()).containsExactly("n3");
+        assertThat(diagnose().exitCode(false)).isEqualTo(ExitCode.VIOLATED);
+    }
+
+    @Test
+    void twoStoppedNodes_loseTheQuorum() {
+        stop(n2);
+        stop(n3);
+
+        assertThat(diagnose().findings())
+                .extracting(Finding::check)
+                .containsExactly(Check.NODES, Check.NODES, Check.QUORUM);
+        assertThat(diagnose().findings().get(2).problem()).contains("no quorum without n2, n3");
+    }
+
+    @Test
+    void noRespondingNode_isUnavailable() {
+        nodes.forEach(this::stop);
+
+        assertThat(diagnose().exitCode(false)).isEqualTo(ExitCode.UNAVAILABLE);
+    }
+
+    @Test
+    void segmentWithoutLeaderInAnyView_fails() {
+        n1.status.getSegmentsBuilder(0).clearOwner();
+        assertThat(diagnose().findings()).isEmpty();
+
+        nodes.forEach(node -> node.status.getSegmentsBuilder(0).clearOwner());
+        assertThat(only(FAILURE, Check.QUORUM).problem()).contains("segment meta has no leader");
+    }
+
+    @Test
+    void nodeThatOnlyItsPeersReach_isNotDown() {
+        n3.grpc = Result.NO_RESPONSE;
+
+        assertThat(only(FAILURE, Check.PORTS).problem()).startsWith("This machine cannot reach the gRPC port of n3");
+    }
+
+    @Test
+    void raftPortBlockedInOneDirection_namesThatDirection() {
+        n1.probe(Port.RAFT, n2).setResult(Result.NO_RESPONSE);
+
+        assertThat(only(FAILURE, Check.PORTS).action()).startsWith("Allow TCP from n1 to n2:RAFT");
+    }
+
+    @Test
+    void nodeOutsideTheCluster_showsItsReasonsButNotItsClosedRaftPort() {
+        n3.status.clearClusterId().clearSegments().setReady(false).addNotReadyBecause("no reply from peer n9:9002");
+        n3.report.setFeatureLevel(0);
+        n1.probe(Port.RAFT, n3).setResult(Result.REFUSED);
+
+        assertThat(only(FAILURE, Check.NODES).problem()).contains("Not in a cluster yet: n3", "n9:9002");
+    }
+
+    @Test
+    void nodeOfAnotherCluster_fails() {
+        n3.status.setClusterId("other");
+
+        assertThat(only(FAILURE, Check.NODES).nodes()).containsExactly("n3");
+    }
+
+    @Test
+    void freeSpace_countsBytesAndOnSmallerDisksThePercentage() {
+        DiskProbe.Builder disk = n1.report.getDiskBuilder();
+        disk.setTotalBytes(4000 * GIB).setFreeBytes(21 * GIB);
+        assertThat(diagnose().findings()).isEmpty();
+
+        disk.setTotalBytes(100 * GIB).setFreeBytes(9 * GIB);
+        assertThat(only(WARNING, Check.DISK).problem()).contains("9.0 GiB free of 100.0 GiB");
+
+        disk.setTotalBytes(GIB).setFreeBytes(GIB / 8);
+        assertThat(only(FAILURE, Check.DISK).problem()).contains("128 MiB free");
+    }
+
+    @Test
+    void slowOrFailingFsync_warnsThenFails() {
+        DiskProbe.Builder disk = n1.report.getDiskBuilder().setFsyncMedianMicros(11_000);
+        assertThat(only(WARNING, Check.DISK).problem()).contains("11.0 ms");
+
+        disk.setFsyncMedianMicros(251_000);
+        assertThat(only(FAILURE, Check.DISK).problem()).contains("251.0 ms");
+
+        disk.clear().setFailure("Input/output error");
+        assertThat(only(FAILURE, Check.DISK).problem()).contains("Input/output error");
+    }
+
+    @Test
+    void nodeClock_isJudgedByItsOwnLimitsBeyondTheMeasurementError() {
+        n2.clock = new ClockOffset(900, 600);
+        assertThat(diagnose().findings()).isEmpty();
+
+        n2.clock = new ClockOffset(900, 5);
+        n2.status.addWarnings("this node's clock is 901 ms ahead of the median of the cluster's clocks");
+        assertThat(only(WARNING, Check.CLOCKS).problem()).contains("n2 is 900 ms ahead");
+
+        n2.report.putSettings("limits.clock_offset_max", "800ms");
+        assertThat(only(FAILURE, Check.CLOCKS).nodes()).containsExactly("n2");
+    }
+
+    @Test
+    void callerClock_isNotBlamedOnTheNodes() {
+        nodes.forEach(node -> node.clock = new ClockOffset(60_000, 5));
+
+        assertThat(only(WARNING, Check.CLOCKS).problem()).startsWith("This machine's clock is 60000 ms behind");
+    }
+
+    @Test
+    void clockOffset_excludesTheTimeOfTheProbes() {
+        NodeReport report = NodeReport.newBuilder()
+                .setReceivedAtMs(5_010)
+                .setSentAtMs(8_010)
+                .build();
+
+        assertThat(ClockOffset.of(0, report, 3_020)).isEqualTo(new ClockOffset(5_000, 11));
+    }
+
+    @Test
+    void certificate_warnsOnceBeforeItExpiresAndFailsAfterwards() {
+        n2.report.addCertificates(certificate("node", "leaf", 13)).addCertificates(certificate("api", "leaf", 13));
+        n2.status.addWarnings("In node.crt, the certificate CN=leaf expires at 2030-01-14T00:00:00Z. Replace it.");
+        assertThat(only(WARNING, Check.CERTIFICATES).action()).contains("nexus cert renew");
+
+        n2.report.removeCertificates(2).setCertificates(1, certificate("node", "leaf", -1));
+        assertThat(only(FAILURE, Check.CERTIFICATES).problem()).contains("CN=leaf on n2 expired");
+    }
+
+    @Test
+    void differentCasOrCrls_nameTheOddNode() {
+        n1.report.addCertificates(certificate("ca", "next", 999));
+        assertThat(only(WARNING, Check.CERTIFICATES).problem()).contains("next+root on n1; root on n2, n3");
+
+        n1.report.removeCertificates(1);
+        n3.report.addCrlSha256("abcd");
+        assertThat(only(WARNING, Check.CERTIFICATES).nodes()).containsExactly("n3");
+    }
+
+    @Test
+    void oldNode_isReportedAsUncheckedDuringAnUnfinalizedUpgrade() {
+        n3.isOld = true;
+        nodes.forEach(node -> node.report.setFeatureLevel(0));
+        n1.status.addWarnings("The upgrade is not finalized: the cluster is at feature level 0");
+
+        assertThat(diagnose().findings()).hasSize(2).allMatch(finding -> finding.check() == Check.VERSIONS);
+        assertThat(diagnose().findings().get(0).problem()).contains("n3", "not checked");
+        assertThat(diagnose().findings().get(1).action()).contains("nexus upgrade finalize");
+    }
+
+    @Test
+    void differentVersions_warn() {
+        n2.status.setVersion("2.0");
+
+        assertThat(only(WARNING, Check.VERSIONS).nodes()).containsExactly("n2");
+    }
+
+    @Test
+    void driftedSetting_isAWarningThatOnlyStrictModeFails() {
+        n2.report.putSettings("clset.peer_ttl", "1m").putSettings("only.in_newer_version", "1");
+
+        assertThat(only(WARNING, Check.SETTINGS).problem())
+                .isEqualTo("clset.peer_ttl differs: 30s on n1, n3; 1m on n2.");
+        assertThat(diagnose().exitCode(false)).isEqualTo(ExitCode.OK);
+        assertThat(diagnose().exitCode(true)).isEqualTo(ExitCode.VIOLATED);
+    }
+
+    @Test
+    void warningOfSeveralNodes_isQuotedOnce() {
+        nodes.forEach(node -> node.status.addWarnings("security.auth is off"));
+
+        assertThat(only(WARNING, Check.SECURITY).problem()).isEqualTo("Reported by n1, n2, n3: security.auth is off.");
+    }
+
+    @Test
+    void refusedCredentials_areAFindingUnlessNoNodeAcceptsThem() {
+        n1.error = new CallError(true, "unknown key");
+        assertThat(only(FAILURE, Check.NODES).action()).contains("admin");
+        assertThat(diagnose().survey().denial()).isEmpty();
+
+        nodes.forEach(node -> node.error = new CallError(true, "unknown key"));
+        assertThat(diagnose().survey().denial()).contains("unknown key");
+    }
+
+    private Diagnosis diagnose() {
+        return Diagnosis.of(new Survey(nodes.stream().map(Node::survey).toList(), false, NOW));
+    }
+
+    private Finding only(Severity severity, Check check) {
+        List<Finding> findings = diagnose().findings();
+        assertThat(findings).hasSize(1).allMatch(finding -> finding.severity() == severity && finding.check() == check);
+        return findings.get(0);
+    }
+
+    private void stop(Node stopped) {
+        stopped.grpc = Result.REFUSED;
+        nodes.stream()
+                .flatMap(node -> node.report.getPortsBuilderList().stream())
+                .filter(probe -> probe.getNodeId().equals(stopped.name))
+                .forEach(probe -> probe.setResult(Result.REFUSED));
+    }
+
+    private static CertificateSummary certificate(String usage, String name, int daysLeft) {
+        return CertificateSummary.newBuilder()
+                .setUsage(usage)
+                .setSubject("CN=" + name)
+                .setSha256(name)
+                .setExpiresAtMs(NOW.plus(Duration.ofDays(daysLeft)).toEpochMilli())
+                .build();
+    }
+
+    /** A healthy node whose name is also its id. */
+    private static final class Node {
+        final String name;
+        final StatusResponse.Builder status = StatusResponse.newBuilder()
+                .setClusterId("cluster")
+                .setVersion("1.0")
+                .setReady(true)
+                .addSegments(SegmentStatus.newBuilder().setOwner("n1").addAllMembers(NAMES));
+        final NodeReport.Builder report = NodeReport.newBuilder()
+                .setFeatureLevel(1)
+                .setSupportedFeatureLevel(1)
+                .setDisk(DiskProbe.newBuilder().setTotalBytes(100 * GIB).setFreeBytes(50 * GIB))
+                .addCertificates(certificate("ca", "root", 999))
+                .putSettings("clset.peer_ttl", "30s");
+        Result grpc = Result.OK;
+        ClockOffset clock = new ClockOffset(0, 5);
+        CallError error;
+        boolean isOld;
+
+        Node(String name) {
+            this.name = name;
+            for (String other : NAMES) {
+                for (Port port : other.equals(name) ? List.<Port>of() : List.of(Port.PEER, Port.RAFT)) {
+                    report.addPorts(PortProbe.newBuilder()
+                            .setPort(port)
+                            .setAddress(other + ":" + port)
+                            .setNodeId(other)
+                            .setResult(Result.OK));
+                }
+            }
+        }
+
+        PortProbe.Builder probe(Port port, Node target) {
+            return report.getPortsBuilderList().stream()
+                    .filter(probe ->
+                            probe.getPort() == port && probe.getNodeId().equals(target.name))
+                    .findFirst()
+                    .orElseThrow();
+        }
+
+        NodeSurvey survey() {
+            boolean reports = grpc == Result.OK && !isOld && error == null;
+            return new NodeSurvey(
+                    NodeStatus.newBuilder().setNodeId(name).setName(name).build(),
+                    List.of(PortProbe.newBuilder()
+                            .setPort(Port.GRPC)
+                            .setAddress(name + ":9000")
+                            .setResult(grpc)
+                            .build()),
+                    grpc == Result.OK ? status.build() : null,
+                    reports ? report.build() : null,
+                    reports ? clock : null,
+                    error);
+        }
+    }
+}
