@@ -32,6 +32,7 @@ import io.nexus.api.peer.tls.PeerTls;
 import io.nexus.api.peer.tls.RefusalLog;
 import io.nexus.api.raft.log.PersistedTerms;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
+import io.nexus.api.raft.transport.EpollCheck;
 import io.nexus.api.raft.transport.RaftPort;
 import io.nexus.api.replication.FeedMetrics;
 import io.nexus.api.replication.records.RecordMetrics;

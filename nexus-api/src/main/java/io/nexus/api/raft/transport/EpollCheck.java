@@ -1,4 +1,4 @@
-package io.nexus.api.node;
+package io.nexus.api.raft.transport;
 
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -6,14 +6,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Warns if Netty lacks its native epoll transport, without which peer and Raft sockets have no TCP user timeout. */
-final class EpollCheck {
+public final class EpollCheck {
     private static final Logger LOG = LoggerFactory.getLogger(EpollCheck.class);
     private static final AtomicBoolean CHECKED = new AtomicBoolean();
 
     private EpollCheck() {}
 
     /** Checks gRPC's and Ratis's copy of Netty, once in this JVM. */
-    static void warnOnce() {
+    public static void warnOnce() {
         if (CHECKED.getAndSet(true)) {
             return;
         }
