@@ -14,6 +14,8 @@ import io.nexus.api.tls.GrpcTls;
 import io.nexus.api.tls.HandshakeFailures;
 import io.nexus.api.tls.NodeTls;
 import io.nexus.api.tls.TlsSettings;
+import io.nexus.api.transport.grpc.standard.ReadyHealth;
+import io.nexus.api.transport.grpc.standard.ReflectionServices;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

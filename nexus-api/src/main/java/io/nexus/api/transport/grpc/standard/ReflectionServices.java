@@ -1,4 +1,4 @@
-package io.nexus.api.transport.grpc;
+package io.nexus.api.transport.grpc.standard;
 
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
@@ -12,14 +12,14 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.grpc.reflection.v1.ServerReflectionProto;
 
 /** Creates both versions of the gRPC reflection service. */
-final class ReflectionServices {
+public final class ReflectionServices {
     private ReflectionServices() {}
 
     /**
      * Returns the v1 service, and makes both versions describe the error details. Reflection knows only the files that
      * a service's schema imports, and no schema imports the details, so tools could not decode an error's reason.
      */
-    static ServerServiceDefinition v1() {
+    public static ServerServiceDefinition v1() {
         ServerServiceDefinition service = ProtoReflectionServiceV1.newInstance().bindService();
         FileDescriptor schema = importing(ServerReflectionProto.getDescriptor(), ErrorDetailsProto.getDescriptor());
         ServiceDescriptor.Builder descriptor = ServiceDescriptor.newBuilder(
@@ -32,7 +32,7 @@ final class ReflectionServices {
     }
 
     @SuppressWarnings("deprecation") // Many tools, such as Python's reflection client, know only v1alpha.
-    static ServerServiceDefinition v1Alpha() {
+    public static ServerServiceDefinition v1Alpha() {
         return ProtoReflectionService.newInstance().bindService();
     }
 

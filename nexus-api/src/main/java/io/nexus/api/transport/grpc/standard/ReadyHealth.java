@@ -1,4 +1,4 @@
-package io.nexus.api.transport.grpc;
+package io.nexus.api.transport.grpc.standard;
 
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
  * Keeps the health service name {@code ready} equal to {@code /ready}. It updates the status before each call of the
  * health service, and once a second for open watches.
  */
-final class ReadyHealth implements ServerInterceptor, AutoCloseable {
+public final class ReadyHealth implements ServerInterceptor, AutoCloseable {
     private static final String SERVICE_NAME = "ready";
 
     private final HealthStatusManager health;
@@ -23,11 +23,11 @@ final class ReadyHealth implements ServerInterceptor, AutoCloseable {
             Threads.daemons("grpc-ready").scheduler();
     private BooleanSupplier ready = () -> false;
 
-    ReadyHealth(HealthStatusManager health) {
+    public ReadyHealth(HealthStatusManager health) {
         this.health = health;
     }
 
-    synchronized void follow(BooleanSupplier readiness) {
+    public synchronized void follow(BooleanSupplier readiness) {
         ready = readiness;
         var unused = poller.scheduleWithFixedDelay(this::update, 1, 1, TimeUnit.SECONDS);
     }
