@@ -142,10 +142,12 @@ final class RetryingCall<Q, R> implements Attempt.Listener<Q, R>, Runnable {
         if (System.nanoTime() - deadlineNanos < 0) {
             run();
         } else {
+            String cause = caller.resolver().lastError();
             fail(Failure.local(
                     Status.Code.UNAVAILABLE,
                     "",
-                    "Cannot reach a node: " + caller.resolver().lastError()));
+                    "Cannot reach a node: "
+                            + (cause.isEmpty() ? "The timeout passed before a host name was resolved." : cause)));
         }
     }
 
