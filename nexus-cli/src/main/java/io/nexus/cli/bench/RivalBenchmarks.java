@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * main jar, so that help and shell completion work without that directory.
  */
 public interface RivalBenchmarks {
-    /** The values of {@code bench peers --systems}, in the default order of measurement. */
+    /** The values of {@code bench peers --systems}. */
     enum ComparedSystem {
         echo,
         /** One echo process per Nexus node, which shows the limit for three processes on this machine. */
@@ -28,7 +28,14 @@ public interface RivalBenchmarks {
         nexus_streamed,
         etcd,
         redis,
-        postgresql
+        postgresql,
+        /** The first minute after the nodes have started. It shares its cluster with {@link #nexus}. */
+        nexus_cold;
+
+        /** The systems that run without {@code --systems}, in the order of measurement. */
+        public static List<ComparedSystem> defaults() {
+            return List.of(echo, echo_three, echo_streamed, nexus, nexus_streamed, etcd, redis, postgresql);
+        }
     }
 
     /**

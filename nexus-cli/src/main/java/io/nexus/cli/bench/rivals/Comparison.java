@@ -20,6 +20,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Measures one system at a time with the same job on the same machine: allocations for unique subscribers in a closed
@@ -33,8 +35,8 @@ public final class Comparison {
     private static final Duration NATIVE_WARMUP = Duration.ofSeconds(20);
     /** The echo server has little code, so the JIT compiler is done within this time. */
     private static final Duration ECHO_WARMUP = Duration.ofSeconds(60);
-    /** Three nodes on two cores need this much warm-up before C2 compilation pays off. */
-    private static final Duration C2_WARMUP = Duration.ofSeconds(200);
+    /** The part of the warm-up that counts as the cold start. */
+    private static final Duration COLD_START = Duration.ofSeconds(60);
     /** Nexus warms up for longer, so it gets this multiple of the measured addresses in addition. */
     private static final int WARMUP_ADDRESS_FACTOR = 2;
 
@@ -44,6 +46,7 @@ public final class Comparison {
      * The results of one system.
      *
      * @param allocateCpuMicros the CPU time of the system's own processes per allocation
+     * @param lookup null if only allocations were measured
      */
     public record Row(
             String system,
@@ -51,7 +54,7 @@ public final class Comparison {
             String durability,
             LoadResult allocate,
             double allocateCpuMicros,
-            LoadResult lookup,
+            @Nullable LoadResult lookup,
             double lookupCpuMicros) {}
 
     private final PeersOptions options;
@@ -69,13 +72,19 @@ public final class Comparison {
         Rival start(Path dir);
     }
 
-    /** Measures a system and returns one row for each of its durability settings. */
+    /**
+     * Measures a system and returns one row for each of its durability settings. Selected systems that share a cluster
+     * are all measured with the first of them, and the others return no rows.
+     */
     public List<Row> run(ComparedSystem system) throws InterruptedException {
         return switch (system) {
             case echo -> List.of(echo("echo", 1, CallMode.unary, options.inFlight()));
             case echo_three -> List.of(echo("echo three", NODES, CallMode.unary, options.inFlight()));
             case echo_streamed -> List.of(echo("echo streamed", 1, CallMode.streamed, streamedInFlight()));
-            case nexus -> List.of(nexus("nexus", CallMode.unary, options.inFlight()));
+            case nexus, nexus_cold ->
+                isFirstSelected(system, List.of(ComparedSystem.nexus, ComparedSystem.nexus_cold))
+                        ? unaryNexus()
+                        : List.of();
             case nexus_streamed -> List.of(nexus("nexus streamed", CallMode.streamed, streamedInFlight()));
             case etcd -> {
                 Path program = requireProgram("etcd", "etcd-server", List.of());
@@ -92,6 +101,10 @@ public final class Comparison {
         };
     }
 
+    private boolean isFirstSelected(ComparedSystem system, List<ComparedSystem> group) {
+        return options.systems().stream().filter(group::contains).findFirst().orElseThrow() == system;
+    }
+
     private Row echo(String name, int processes, CallMode callMode, int inFlight) throws InterruptedException {
         int connections = Math.max(ECHO_CONNECTIONS, 2 * processes);
         RivalFactory factory =
@@ -102,9 +115,46 @@ public final class Comparison {
     private Row nexus(String name, CallMode callMode, int inFlight) throws InterruptedException {
         int warmupAddresses = WARMUP_ADDRESS_FACTOR * options.addresses();
         int addresses = warmupAddresses + options.addresses();
-        boolean useC2 = options.warmup().compareTo(C2_WARMUP) >= 0;
-        RivalFactory factory = dir -> new NexusSystem(options, dir, addresses, callMode, useC2);
+        Map<String, String> environment = NodeEnvironment.forWarmup(options, System.getenv());
+        RivalFactory factory = dir -> new NexusSystem(options, dir, addresses, callMode, environment);
         return measure(name, factory, inFlight, options.warmup(), warmupAddresses);
+    }
+
+    /** Measures the cold start, the warm cluster or both. The cold start is the first part of the warm-up. */
+    private List<Row> unaryNexus() throws InterruptedException {
+        if (!options.systems().contains(ComparedSystem.nexus_cold)) {
+            return List.of(nexus("nexus", CallMode.unary, options.inFlight()));
+        }
+        int warmupAddresses = WARMUP_ADDRESS_FACTOR * options.addresses();
+        Map<String, String> environment = NodeEnvironment.withDefaultCompiler(options, System.getenv());
+        Duration coldStart = warmup(COLD_START);
+        progress.step("nexus: start");
+        Path dir = directory("nexus");
+        List<Row> rows = new ArrayList<>();
+        try (Rival nexus =
+                new NexusSystem(options, dir, warmupAddresses + options.addresses(), CallMode.unary, environment)) {
+            LoadModel loadModel = new LoadModel.Closed(options.inFlight());
+            Round cold = round("nexus: cold start", nexus, nexus.allocate(), loadModel, coldStart, warmupAddresses);
+            String version =
+                    nexus.version() + ", first " + Math.round(cold.result().seconds()) + " s";
+            rows.add(new Row("nexus cold", version, nexus.durability(), cold.result(), cold.cpuMicros(), null, 0));
+            if (options.systems().contains(ComparedSystem.nexus)) {
+                long remaining = Math.max(
+                        1,
+                        warmupAddresses
+                                - cold.result().succeeded()
+                                - cold.result().failed());
+                rows.add(measure(
+                        "nexus",
+                        nexus,
+                        options.inFlight(),
+                        options.warmup().minus(coldStart),
+                        options.warmup().dividedBy(3),
+                        remaining));
+            }
+        }
+        DataDirectories.remove(dir);
+        return rows;
     }
 
     /** Measures a native program, which needs no JIT warm-up. */
@@ -143,29 +193,35 @@ public final class Comparison {
      */
     private Row measure(String name, RivalFactory factory, int inFlight, Duration warmup, long warmupCallsMax)
             throws InterruptedException {
-        LoadModel loadModel = new LoadModel.Closed(inFlight);
         progress.step(name + ": start");
         Path dir = directory(name);
         Row row;
         try (Rival rival = factory.start(dir)) {
-            Job allocate = rival.allocate();
-            run(name + ": warm up", allocate, loadModel, warmup, warmupCallsMax);
-            Round allocated = median(
-                    name + ": allocate", rival, allocate, loadModel, options.addresses() * 2L / 3 / options.rounds());
-            Job lookup = rival.lookup();
-            run(name + ": warm up", lookup, loadModel, warmup.dividedBy(3), Long.MAX_VALUE);
-            Round found = median(name + ": look up", rival, lookup, loadModel, Long.MAX_VALUE);
-            row = new Row(
-                    name,
-                    rival.version() + (inFlight == options.inFlight() ? "" : ", streamed, " + inFlight + " in flight"),
-                    rival.durability(),
-                    allocated.result(),
-                    allocated.cpuMicros(),
-                    found.result(),
-                    found.cpuMicros());
+            row = measure(name, rival, inFlight, warmup, warmup.dividedBy(3), warmupCallsMax);
         }
         DataDirectories.remove(dir); // Not reached after a failure, so the logs stay.
         return row;
+    }
+
+    private Row measure(
+            String name, Rival rival, int inFlight, Duration warmup, Duration lookupWarmup, long warmupCallsMax)
+            throws InterruptedException {
+        LoadModel loadModel = new LoadModel.Closed(inFlight);
+        Job allocate = rival.allocate();
+        run(name + ": warm up", allocate, loadModel, warmup, warmupCallsMax);
+        Round allocated = median(
+                name + ": allocate", rival, allocate, loadModel, options.addresses() * 2L / 3 / options.rounds());
+        Job lookup = rival.lookup();
+        run(name + ": warm up", lookup, loadModel, lookupWarmup, Long.MAX_VALUE);
+        Round found = median(name + ": look up", rival, lookup, loadModel, Long.MAX_VALUE);
+        return new Row(
+                name,
+                rival.version() + (inFlight == options.inFlight() ? "" : ", streamed, " + inFlight + " in flight"),
+                rival.durability(),
+                allocated.result(),
+                allocated.cpuMicros(),
+                found.result(),
+                found.cpuMicros());
     }
 
     /** The result of one round, and the CPU time of the system's own processes per call. */
@@ -178,13 +234,18 @@ public final class Comparison {
             throws InterruptedException {
         List<Round> rounds = new ArrayList<>();
         for (int i = 0; i < options.rounds(); i++) {
-            double before = rival.cpuSeconds();
-            LoadResult result = run(phase, job, loadModel, options.duration(), countEach);
-            double used = rival.cpuSeconds() - before;
-            rounds.add(new Round(result, used * 1e6 / Math.max(1, result.succeeded())));
+            rounds.add(round(phase, rival, job, loadModel, options.duration(), countEach));
         }
         rounds.sort(Comparator.comparingDouble(round -> round.result().perSecond()));
         return rounds.get((rounds.size() - 1) / 2);
+    }
+
+    private Round round(String phase, Rival rival, Job job, LoadModel loadModel, Duration time, long count)
+            throws InterruptedException {
+        double before = rival.cpuSeconds();
+        LoadResult result = run(phase, job, loadModel, time, count);
+        double used = rival.cpuSeconds() - before;
+        return new Round(result, used * 1e6 / Math.max(1, result.succeeded()));
     }
 
     private LoadResult run(String phase, Job job, LoadModel loadModel, Duration time, long count)

@@ -6,22 +6,34 @@ import io.nexus.cli.bench.report.ReportJson;
 import io.nexus.cli.output.JsonOutput;
 import io.nexus.cli.output.Table;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Renders a comparison as a table with ratios to Nexus, or as JSON. */
 public final class ComparisonReport {
     private static final String SCHEMA = "nexus-bench-peers/1";
+
+    private static final int COLD_INTERVAL_SECONDS = 10;
+    private static final List<NamedRatio> RATIOS =
+            List.of(new NamedRatio("cold_of_etcd", "Cold Nexus / warm etcd", "nexus cold", "etcd"));
+
+    /** The quotient of two systems' allocation rates. */
+    private record NamedRatio(String key, String label, String numerator, String denominator) {}
 
     private final PeersOptions options;
     private final List<Comparison.Row> rows;
     private final List<String> notes;
 
     /**
-     * @param notes explanations of skipped systems and failed calls
+     * @param notes explanations of skipped systems
      */
     public ComparisonReport(PeersOptions options, List<Comparison.Row> rows, List<String> notes) {
         this.options = options;
@@ -29,8 +41,8 @@ public final class ComparisonReport {
         this.notes = List.copyOf(notes);
     }
 
-    private Optional<Comparison.Row> nexus() {
-        return rows.stream().filter(row -> row.system().equals("nexus")).findFirst();
+    private Optional<Comparison.Row> row(String system) {
+        return rows.stream().filter(row -> row.system().equals(system)).findFirst();
     }
 
     public Table table() {
@@ -48,23 +60,25 @@ public final class ComparisonReport {
                 "P99 MS",
                 "CPU US");
         for (Comparison.Row row : rows) {
-            table.row(
-                    row.version(),
-                    row.durability(),
-                    String.format(Locale.ROOT, "%,.0f", row.allocate().perSecond()),
-                    ratio(
-                            row.allocate().perSecond(),
-                            nexus().map(n -> n.allocate().perSecond())),
-                    millis(row.allocate(), 50),
-                    millis(row.allocate(), 99),
-                    String.format(Locale.ROOT, "%,.0f", row.allocateCpuMicros()),
-                    String.format(Locale.ROOT, "%,.0f", row.lookup().perSecond()),
-                    ratio(row.lookup().perSecond(), nexus().map(n -> n.lookup().perSecond())),
-                    millis(row.lookup(), 50),
-                    millis(row.lookup(), 99),
-                    String.format(Locale.ROOT, "%,.0f", row.lookupCpuMicros()));
+            List<String> cells = new ArrayList<>(List.of(row.version(), row.durability()));
+            cells.addAll(
+                    cells(row.allocate(), row.allocateCpuMicros(), row("nexus").map(Comparison.Row::allocate)));
+            cells.addAll(cells(row.lookup(), row.lookupCpuMicros(), row("nexus").map(Comparison.Row::lookup)));
+            table.row(cells.toArray());
         }
         return table;
+    }
+
+    private static List<String> cells(@Nullable LoadResult result, double cpuMicros, Optional<LoadResult> nexus) {
+        if (result == null) {
+            return Collections.nCopies(5, "-");
+        }
+        return List.of(
+                String.format(Locale.ROOT, "%,.0f", result.perSecond()),
+                ratio(result.perSecond(), nexus.map(LoadResult::perSecond)),
+                millis(result, 50),
+                millis(result, 99),
+                String.format(Locale.ROOT, "%,.0f", cpuMicros));
     }
 
     private static String millis(LoadResult result, double percentile) {
@@ -77,8 +91,57 @@ public final class ComparisonReport {
                 .orElse("-");
     }
 
+    /** Returns the ratios for which both systems were measured. */
+    private Map<NamedRatio, Double> ratios() {
+        Map<NamedRatio, Double> ratios = new LinkedHashMap<>();
+        for (NamedRatio ratio : RATIOS) {
+            Optional<Double> numerator = rate(ratio.numerator());
+            Optional<Double> denominator = rate(ratio.denominator()).filter(rate -> rate > 0);
+            if (numerator.isPresent() && denominator.isPresent()) {
+                ratios.put(ratio, numerator.get() / denominator.get());
+            }
+        }
+        return ratios;
+    }
+
+    private Optional<Double> rate(String system) {
+        return row(system).map(row -> row.allocate().perSecond());
+    }
+
+    public List<String> ratioLines() {
+        return ratios().entrySet().stream()
+                .map(entry ->
+                        String.format(Locale.ROOT, "%s: %.2f", entry.getKey().label(), entry.getValue()))
+                .toList();
+    }
+
+    /** Returns the notes on the cold start, skipped systems and failed calls. */
     public List<String> notes() {
-        return notes;
+        List<String> all = new ArrayList<>();
+        row("nexus cold").ifPresent(row -> all.add(coldStartNote(row.allocate())));
+        all.addAll(notes);
+        for (Comparison.Row row : rows) {
+            Map<String, Long> lookupFailures =
+                    row.lookup() == null ? Map.of() : row.lookup().failures();
+            if (row.allocate().failed() > 0 || !lookupFailures.isEmpty()) {
+                all.add(row.version() + " had failed calls (allocate, lookup): "
+                        + row.allocate().failures() + " " + lookupFailures);
+            }
+        }
+        return all;
+    }
+
+    private static String coldStartNote(LoadResult result) {
+        // A tick ends slightly after a full second, so its midpoint decides the interval.
+        Map<Integer, Double> rates = result.timeline().stream()
+                .collect(Collectors.groupingBy(
+                        tick -> (int) ((tick.atSeconds() - 0.5) / COLD_INTERVAL_SECONDS),
+                        TreeMap::new,
+                        Collectors.averagingDouble(LoadResult.Tick::perSecond)));
+        return rates.values().stream()
+                .map(rate -> Long.toString(Math.round(rate)))
+                .collect(Collectors.joining(
+                        ", ", "Cold start, allocations/s in each " + COLD_INTERVAL_SECONDS + " s: ", ""));
     }
 
     public String json() {
@@ -92,7 +155,10 @@ public final class ComparisonReport {
         root.put("rounds", options.rounds());
         root.put("pools", options.pools());
         root.put("systems", rows.stream().map(this::tree).toList());
-        root.put("notes", notes);
+        Map<String, Double> ratios = new LinkedHashMap<>();
+        ratios().forEach((ratio, value) -> ratios.put(ratio.key(), value));
+        root.put("ratios", ratios);
+        root.put("notes", notes());
         return JsonOutput.write(root);
     }
 
@@ -102,7 +168,9 @@ public final class ComparisonReport {
         tree.put("version", row.version());
         tree.put("durability", row.durability());
         tree.put("allocate", tree(row.allocate(), row.allocateCpuMicros()));
-        tree.put("lookup", tree(row.lookup(), row.lookupCpuMicros()));
+        if (row.lookup() != null) {
+            tree.put("lookup", tree(row.lookup(), row.lookupCpuMicros()));
+        }
         return tree;
     }
 

@@ -14,7 +14,6 @@ import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Version;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -32,16 +31,9 @@ public final class NexusSystem implements Rival {
     private final StripedCalls calls;
     private final SubscriberJobs jobs;
 
-    /**
-     * @param useC2 whether the nodes use the C2 compiler, as they do on dedicated machines. On a few shared cores,
-     *     C2 only pays off after minutes of warm-up.
-     */
-    NexusSystem(PeersOptions options, Path dir, int addresses, CallMode callMode, boolean useC2) {
+    /** @param environment the nodes' additional environment variables */
+    NexusSystem(PeersOptions options, Path dir, int addresses, CallMode callMode, Map<String, String> environment) {
         this.jobs = new SubscriberJobs(addresses);
-        Map<String, String> environment = new HashMap<>(BenchCluster.segmentsEnvironment(options.segments()));
-        if (useC2) {
-            environment.put("NEXUS_COMPILER", "full");
-        }
         this.cluster = BenchCluster.start(NODES, dir, options.basePort(), options.launcher(), false, environment);
         try {
             this.fleet = Fleet.open(cluster.servers(), cluster.security(), CONNECTIONS, callMode, TIMEOUT);

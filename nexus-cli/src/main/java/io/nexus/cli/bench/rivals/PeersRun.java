@@ -14,10 +14,14 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@code nexus bench peers}. A rival that cannot run is reported in a note; a failure of Nexus ends the run. */
 public final class PeersRun {
+    private static final Set<ComparedSystem> REQUIRED =
+            Set.of(ComparedSystem.nexus, ComparedSystem.nexus_streamed, ComparedSystem.nexus_cold);
+
     private PeersRun() {}
 
     public static void run(PeersOptions options, PrintWriter out, ProgressLine progress) throws InterruptedException {
@@ -25,6 +29,7 @@ public final class PeersRun {
         ComparisonReport report = compare(new Comparison(options, dir, progress), options);
         progress.clear();
         report.table().print(out, Colors.detect());
+        report.ratioLines().forEach(out::println);
         report.notes().forEach(out::println);
         removeIfEmpty(dir, out);
         out.flush();
@@ -38,16 +43,12 @@ public final class PeersRun {
             try {
                 rows.addAll(comparison.run(system));
             } catch (CommandException e) {
-                if (system == ComparedSystem.nexus || system == ComparedSystem.nexus_streamed) {
+                if (REQUIRED.contains(system)) {
                     throw e;
                 }
                 notes.add(system + " was skipped: " + e.getMessage());
             }
         }
-        rows.stream()
-                .filter(row -> row.allocate().failed() + row.lookup().failed() > 0)
-                .forEach(row -> notes.add(row.version() + " had failed calls (allocate, lookup): "
-                        + row.allocate().failures() + " " + row.lookup().failures()));
         return new ComparisonReport(options, rows, notes);
     }
 

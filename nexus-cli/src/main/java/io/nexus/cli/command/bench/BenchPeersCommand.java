@@ -37,8 +37,8 @@ public final class BenchPeersCommand implements Callable<Integer> {
             names = "--systems",
             split = ",",
             paramLabel = "NAME",
-            description = "Systems to measure: ${COMPLETION-CANDIDATES}. Default: all")
-    List<ComparedSystem> systems = List.of(ComparedSystem.values());
+            description = "Systems to measure: ${COMPLETION-CANDIDATES}. Default: those up to postgresql")
+    List<ComparedSystem> systems = ComparedSystem.defaults();
 
     @Option(
             names = "--in-flight",
@@ -51,7 +51,7 @@ public final class BenchPeersCommand implements Callable<Integer> {
             paramLabel = DurationConverter.LABEL,
             converter = DurationConverter.FractionalSeconds.class,
             description = "Warm-up time per system. The echo server gets at most 60 seconds, and other systems than"
-                    + " Nexus at most 20. Default: ${DEFAULT-VALUE}")
+                    + " Nexus at most 20. nexus_cold measures its first 60 seconds. Default: ${DEFAULT-VALUE}")
     double warmupSeconds = 60;
 
     @Option(
