@@ -20,10 +20,11 @@ cluster:
   # that matches peer_id, else the machine's host name (127.0.0.1 without peers). (host name or IP
   # address; NEXUS_ADVERTISE_HOST)
   advertise_host: ""
-  # Number of segments, each a Raft group. Fixed at bootstrap. A node failure pauses only the
-  # segments that the node leads. With few clients and nodes that share a few cores, 1 gives several
-  # times the throughput. (whole number from 1 to 64; NEXUS_SEGMENTS)
-  segments: 12
+  # Number of segments, each a Raft group. Fixed at bootstrap. auto: a new cluster gets one per
+  # founding node, at least 3, and any other node takes its cluster's number. If the cluster will
+  # grow, set its final number of nodes. More segments than nodes cost throughput. (whole number
+  # from 1 to 64, or auto; NEXUS_SEGMENTS)
+  segments: auto
 
 clset:
   # Nodes with different namespaces refuse to bootstrap or join together, also after a disk loss. A

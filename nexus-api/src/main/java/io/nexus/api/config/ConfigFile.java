@@ -154,7 +154,7 @@ final class ConfigFile {
             error(node, key.path(), "expected a " + key.kind().description() + ", got " + describe(node));
             return null;
         }
-        if (key.kind().number() && !scalar.getTag().equals(Tag.INT)) {
+        if (key.kind().requiresNumber(scalar.getValue()) && !scalar.getTag().equals(Tag.INT)) {
             error(node, key.path(), "expected a " + key.kind().description() + ", got " + describe(node));
             return null;
         }

@@ -36,11 +36,11 @@ public enum ConfigKey {
                     + " peers that matches peer_id, else the machine's host name (127.0.0.1 without peers)."),
     SEGMENTS(
             "cluster.segments",
-            ValueKind.count(1, 64),
-            "12",
-            "Number of segments, each a Raft group. Fixed at bootstrap. A node failure pauses only the"
-                    + " segments that the node leads. With few clients and nodes that share a few cores, 1 gives"
-                    + " several times the throughput."),
+            ValueKind.countOrAuto(1, 64),
+            "auto",
+            "Number of segments, each a Raft group. Fixed at bootstrap. auto: a new cluster gets one per founding"
+                    + " node, at least 3, and any other node takes its cluster's number. If the cluster will grow,"
+                    + " set its final number of nodes. More segments than nodes cost throughput."),
     NAMESPACE(
             "clset.namespace",
             ValueKind.name(),

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -207,6 +208,7 @@ public final class ConfigLoader {
 
     private NodeConfig config() {
         int replication = get(ConfigKey.REPLICATION);
+        Optional<Integer> segments = get(ConfigKey.SEGMENTS);
         return new NodeConfig(
                 new NodeConfig.Cluster(
                         get(ConfigKey.PEER_ID),
@@ -214,7 +216,7 @@ public final class ConfigLoader {
                         get(ConfigKey.PEER_ADDR),
                         get(ConfigKey.RAFT_ADDR),
                         get(ConfigKey.ADVERTISE_HOST),
-                        get(ConfigKey.SEGMENTS),
+                        segments.orElse(NodeConfig.Cluster.AUTO_SEGMENTS),
                         autoJoin()),
                 new NodeConfig.Clset(
                         get(ConfigKey.NAMESPACE),

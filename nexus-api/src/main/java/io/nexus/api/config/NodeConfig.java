@@ -29,6 +29,7 @@ public record NodeConfig(
      * @param peerId the node's name; if it is empty, see {@link #nodeName}
      * @param peers the peer addresses of the bootstrap nodes, without duplicates
      * @param advertiseHost the host that other nodes dial; if it is empty, see {@link #advertisedHost}
+     * @param segments the number of segments, or {@link #AUTO_SEGMENTS}
      * @param autoJoin whether this node admits new nodes without a join token
      */
     public record Cluster(
@@ -39,6 +40,9 @@ public record NodeConfig(
             String advertiseHost,
             int segments,
             boolean autoJoin) {
+        /** The value of {@code segments} if the configuration leaves the number to the cluster. */
+        public static final int AUTO_SEGMENTS = 0;
+
         public Cluster {
             peers = peers.stream().distinct().toList();
         }
@@ -52,6 +56,10 @@ public record NodeConfig(
                 String advertiseHost,
                 int segments) {
             this(peerId, peers, peerAddr, raftAddr, advertiseHost, segments, false);
+        }
+
+        public boolean hasAutoSegments() {
+            return segments == AUTO_SEGMENTS;
         }
     }
 

@@ -38,7 +38,9 @@ public final class SharedSettings {
         SecurityConfig security = config.security();
         TlsSettings tls = security.tls();
         return switch (key) {
-            case SEGMENTS -> config.cluster().segments();
+            // auto agrees with every number
+            case SEGMENTS ->
+                config.cluster().hasAutoSegments() ? null : config.cluster().segments();
             case NAMESPACE -> config.clset().namespace();
             case SYNC_INTERVAL -> config.clset().syncInterval();
             case MAX_CLOCK_OFFSET -> config.clset().maxClockOffset();

@@ -187,13 +187,26 @@ public record ValueKind(String description, boolean list, boolean number, Functi
 
     /** A size as an {@code Optional}, which is empty for {@code auto}. */
     static ValueKind bytesOrAuto(String min, String max) {
-        ValueKind bytes = bytes(min, max);
-        return new ValueKind(bytes.description + ", or " + AUTO, false, false, text -> {
+        return orAuto(bytes(min, max));
+    }
+
+    /** A whole number as an {@code Optional}, which is empty for {@code auto}. */
+    static ValueKind countOrAuto(int min, int max) {
+        return orAuto(count(min, max));
+    }
+
+    /** Returns whether the file must give this text as an unquoted number. */
+    boolean requiresNumber(String text) {
+        return number && !(text.equals(AUTO) && read.apply(text).isOk());
+    }
+
+    private static ValueKind orAuto(ValueKind kind) {
+        return new ValueKind(kind.description + ", or " + AUTO, false, kind.number, text -> {
             if (text.equals(AUTO)) {
                 return Parsed.ok(Optional.empty());
             }
-            Parsed<Object> size = bytes.read.apply(text);
-            return size.isOk() ? Parsed.ok(Optional.of(size.get())) : size;
+            Parsed<Object> value = kind.read.apply(text);
+            return value.isOk() ? Parsed.ok(Optional.of(value.get())) : value;
         });
     }
 

@@ -155,9 +155,10 @@ public final class NexusNode implements AutoCloseable {
         PeerTls peerTls = openPeerTls(identity, store, auditLog);
         StorePoolDirectory pools = new StorePoolDirectory(store, setup.maxSegments());
         pools.start();
+        int expectedSegments = setup.expectedSegments(identity.plan());
         StartupGate gate = new StartupGate(
                 setup.self(identity.nodeId()),
-                setup.segments(),
+                expectedSegments,
                 setup.immutableSettings().virtualNodes());
         Records records =
                 components.register(openRecords(directory, identity, gate.clockWithFallback(InstantSource.system())));
@@ -175,7 +176,7 @@ public final class NexusNode implements AutoCloseable {
         bootstrap.joinIfInstructed(setup.config().hashring().replication(), new JoinInstructionFile(directory.root()));
         bootstrap.checkForRollback(() -> PersistedTerms.read(directory.raft()));
         bootstrap.mustStop().thenAccept(this::failStartup);
-        WatchHub changes = new WatchHub(setup.segments() + 1, store, pools, setup.watchWindowBytes());
+        WatchHub changes = new WatchHub(expectedSegments + 1, store, pools, setup.watchWindowBytes());
         changes.start();
         List<Subtree> recordSubtrees = RecordSubtrees.of(records);
         Watches watches = components.register(

@@ -29,19 +29,35 @@ record NodeSetup(NodeConfig config, String machineName) {
         return new DataDirectory(config.node().dataDir().toAbsolutePath());
     }
 
-    int segments() {
-        return config.cluster().segments();
+    /**
+     * Returns the number of segments to report until the node runs in its cluster, which may have another number.
+     *
+     * @param stored the topology in the data directory; null if the node is blank
+     */
+    int expectedSegments(@Nullable ClusterPlan stored) {
+        if (stored != null) {
+            return stored.segmentCount();
+        }
+        return config.cluster().hasAutoSegments()
+                ? ImmutableSettings.defaultSegments(
+                        config.peerAddresses(machineName).all().size())
+                : config.cluster().segments();
     }
 
-    /** Returns the largest possible number of segments, including single-replica segments. */
+    /**
+     * Returns the largest possible number of segments, including single-replica segments. It sizes the components that
+     * exist before the topology is known.
+     */
     int maxSegments() {
-        return ClusterPlan.streamsMax(segments()) - 1;
+        return ClusterPlan.streamsMax(ImmutableSettings.MAX_SEGMENTS) - 1;
     }
 
     ImmutableSettings immutableSettings() {
         return new ImmutableSettings(
                 null,
-                segments(),
+                config.cluster().hasAutoSegments()
+                        ? ImmutableSettings.AUTO_SEGMENTS
+                        : config.cluster().segments(),
                 HASH_SEED,
                 ImmutableSettings.FORMAT_VERSION,
                 config.hashring().virtualNodes());

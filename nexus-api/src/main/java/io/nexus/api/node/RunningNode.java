@@ -116,6 +116,7 @@ final class RunningNode implements AutoCloseable {
                 new LeaseClock(clock, System::nanoTime, base.setup().clock().max(), this::latestAppliedTimestamp);
         feedMetrics = new FeedMetrics(base.meters());
         hub = new FeedHub(initialTopology.segmentCount() + 1, base.store(), feedMetrics);
+        base.changes().divideWindow(initialTopology.segmentCount() + 1);
         PositionWaiters waiters = new PositionWaiters(base.store(), base.setup().maxSegments());
         repairs = new RepairDispatcher(new RepairDispatcher.Dependencies(
                 this::raft,

@@ -20,8 +20,8 @@ final class ChangeRing {
     private static final int ROW_BYTES = 128; // An initial estimate; most rows are smaller.
     private static final int SLOT_BYTES = 48; // The approximate object overhead of a slot.
 
-    private final long maxBytes;
     private final int maxChangeSets;
+    private volatile long maxBytes;
     private Slot[] slots = {};
     private @Nullable Cursor head;
     private int count;
@@ -32,6 +32,11 @@ final class ChangeRing {
     ChangeRing(long maxBytes, int maxChangeSets) {
         this.maxBytes = maxBytes;
         this.maxChangeSets = maxChangeSets;
+    }
+
+    /** Changes the size limit, which applies from the next change set. */
+    void setMaxBytes(long limit) {
+        maxBytes = limit;
     }
 
     /** One change set. The serving thread caches its decoded form here, for all watchers. */

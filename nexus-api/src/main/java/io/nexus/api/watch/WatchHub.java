@@ -7,6 +7,7 @@ import io.nexus.api.watch.keyspace.CatalogueSubtrees;
 import io.nexus.crdt.Cursor;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.Step;
+import io.nexus.statemachine.catalogue.CatalogueEngine;
 import io.nexus.statemachine.catalogue.CatalogueKeys;
 import io.nexus.statemachine.codec.GroupEntryCodec;
 import io.nexus.statemachine.codec.PoolEntryCodec;
@@ -44,6 +45,7 @@ public final class WatchHub implements CommitListener, FeedListener {
 
     private final NodeStore store;
     private final PoolDirectory pools;
+    private final long windowBytes;
     private final List<ChangeRing> rings = new ArrayList<>();
     private final AtomicReferenceArray<@Nullable Committed> committed;
     private final Deque<ChangeRing.Slot> decoded = new ArrayDeque<>();
@@ -68,11 +70,17 @@ public final class WatchHub implements CommitListener, FeedListener {
     WatchHub(int streams, NodeStore store, PoolDirectory pools, long windowBytes, int maxChangeSets) {
         this.store = store;
         this.pools = pools;
-        int maxStreams = ClusterPlan.streamsMax(streams - 1);
+        this.windowBytes = windowBytes;
+        int maxStreams = ClusterPlan.streamsMax(CatalogueEngine.SEGMENTS_MAX);
         this.committed = new AtomicReferenceArray<>(maxStreams);
         for (int i = 0; i < maxStreams; i++) {
             rings.add(new ChangeRing(windowBytes / streams, maxChangeSets));
         }
+    }
+
+    /** Shares the window anew, for a node that has learned the number of segments from its cluster. */
+    public void divideWindow(int streams) {
+        rings.forEach(ring -> ring.setMaxBytes(windowBytes / streams));
     }
 
     /** Registers with the store. Call it before the first commit. */

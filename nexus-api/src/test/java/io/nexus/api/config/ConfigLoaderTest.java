@@ -28,7 +28,13 @@ final class ConfigLoaderTest {
         NodeConfig config = good(read(null, Map.of()));
         assertThat(config)
                 .isEqualTo(new NodeConfig(
-                        new NodeConfig.Cluster("", List.of(), new HostPort("", 9002), new HostPort("", 9003), "", 12),
+                        new NodeConfig.Cluster(
+                                "",
+                                List.of(),
+                                new HostPort("", 9002),
+                                new HostPort("", 9003),
+                                "",
+                                NodeConfig.Cluster.AUTO_SEGMENTS),
                         new NodeConfig.Clset(
                                 "nexus",
                                 Duration.ofSeconds(5),
@@ -246,7 +252,7 @@ final class ConfigLoaderTest {
                         "f:2:12 cluster.peer_id: expected letters, digits and . _ : -, at most 128, got \"two words\"",
                         "f:3:10 cluster.peers: expected a list, got \"nexus-1:9002\"",
                         "f:4:3 cluster.segmets: unknown key; did you mean segments?",
-                        "f:5:13 cluster.segments: expected a whole number from 1 to 64, got the string \"12\"",
+                        "f:5:13 cluster.segments: expected a whole number from 1 to 64, or auto, got the string \"12\"",
                         "f:8:3 clset.sync_interval: duplicate key; remove one of the two",
                         "f:7:18 clset.sync_interval: expected a duration like 5s (units ms, s, m, h), got \"5\"",
                         "f:10:18 hashring.virtual_nodes: expected a whole number from 1 to 1000, got \"many\"",

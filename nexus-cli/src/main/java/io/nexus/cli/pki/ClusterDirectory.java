@@ -1,7 +1,6 @@
 package io.nexus.cli.pki;
 
 import io.nexus.api.common.ApiKeys;
-import io.nexus.api.config.ConfigKey;
 import io.nexus.api.config.NodeConfig;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
@@ -117,8 +116,7 @@ public final class ClusterDirectory {
         String adminKey = ApiKeys.generate();
         createCluster(List.of("127.0.0.1:" + NodeSpec.DEFAULT_PORT), adminKey);
         store.issueNode(KubernetesNames.DIRECTORY, false, hosts, days);
-        ConfigWriter.writeForPods(
-                store.dir().resolve(KubernetesNames.DIRECTORY), segmentsOrDefault(segments), ApiKeys.hash(adminKey));
+        ConfigWriter.writeForPods(store.dir().resolve(KubernetesNames.DIRECTORY), segments, ApiKeys.hash(adminKey));
     }
 
     private void createCluster(List<String> servers, String adminKey) throws IOException {
@@ -126,10 +124,6 @@ public final class ClusterDirectory {
         store.initialize();
         new Profile(servers, CA_FILE, null, null, adminKey)
                 .write(store.copyTrustFiles(CertificateStore.ADMIN, false).resolve(Profile.FILE_NAME));
-    }
-
-    private static int segmentsOrDefault(@Nullable Integer segments) {
-        return segments != null ? segments : Integer.parseInt(ConfigKey.SEGMENTS.defaultText());
     }
 
     /** Writes a client's certificate, key and CLI profile. */
@@ -152,18 +146,18 @@ public final class ClusterDirectory {
                 .toList();
         Integer segments = request.segments();
         if (existing.isEmpty()) {
-            return new SharedSettings(peers, segmentsOrDefault(segments), null, List.of(ApiKeys.hash(adminKey)));
+            return new SharedSettings(peers, segments, null, List.of(ApiKeys.hash(adminKey)));
         }
         NodeConfig model = existing.get(0).config();
-        if (segments != null && segments != model.cluster().segments()) {
+        Integer fixed =
+                model.cluster().hasAutoSegments() ? null : model.cluster().segments();
+        if (segments != null && fixed != null && !segments.equals(fixed)) {
             throw new CommandException(
-                    ExitCode.USAGE,
-                    "The cluster's number of segments is fixed at "
-                            + model.cluster().segments() + ". Omit --segments.");
+                    ExitCode.USAGE, "The cluster's number of segments is fixed at " + fixed + ". Omit --segments.");
         }
         return new SharedSettings(
                 peers,
-                model.cluster().segments(),
+                fixed == null ? segments : fixed,
                 model.hashring(),
                 model.security().adminKeyHashes());
     }

@@ -21,10 +21,14 @@ final class ConfigWriter {
     /**
      * The settings that are equal on all nodes.
      *
+     * @param segments null for the default
      * @param hashring null for the defaults
      */
     record SharedSettings(
-            List<String> peers, int segments, NodeConfig.@Nullable Hashring hashring, List<String> adminKeyHashes) {}
+            List<String> peers,
+            @Nullable Integer segments,
+            NodeConfig.@Nullable Hashring hashring,
+            List<String> adminKeyHashes) {}
 
     private ConfigWriter() {}
 
@@ -37,7 +41,7 @@ final class ConfigWriter {
                   raft_addr: %s
                   # A node with an empty data directory finds its cluster through these addresses.
                   peers: %s
-                  # Fixed at bootstrap.
+                  # Fixed at bootstrap. auto: one per founding node, at least 3. Set more if the cluster will grow.
                   segments: %s
                 %s
                 api:
@@ -63,7 +67,7 @@ final class ConfigWriter {
                         listenAddress(node, 2),
                         listenAddress(node, 3),
                         list(shared.peers()),
-                        shared.segments(),
+                        segments(shared.segments()),
                         hashring(shared.hashring()),
                         listenAddress(node, 0),
                         listenAddress(node, 1),
@@ -72,11 +76,11 @@ final class ConfigWriter {
         DurableFile.replace(home.resolve(FILE_NAME), text.getBytes(StandardCharsets.UTF_8));
     }
 
-    static void writeForPods(Path home, int segments, String adminKeyHash) throws IOException {
+    static void writeForPods(Path home, @Nullable Integer segments, String adminKeyHash) throws IOException {
         String text = """
                 # Every pod reads this file. The StatefulSet sets each pod's name, peers and data directory.
                 cluster:
-                  # Fixed at bootstrap.
+                  # Fixed at bootstrap. auto: one per founding node, at least 3. Set more if the cluster will grow.
                   segments: %s
 
                 security:
@@ -86,8 +90,12 @@ final class ConfigWriter {
                   tls_crl: crl.pem
                   # The SHA-256 hash of the key in the admin profile.
                   admin_key_hashes: %s
-                """.formatted(segments, list(List.of(adminKeyHash)));
+                """.formatted(segments(segments), list(List.of(adminKeyHash)));
         DurableFile.replace(home.resolve(FILE_NAME), text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static String segments(@Nullable Integer count) {
+        return count == null ? ConfigKey.SEGMENTS.defaultText() : count.toString();
     }
 
     private static String hashring(NodeConfig.@Nullable Hashring hashring) {

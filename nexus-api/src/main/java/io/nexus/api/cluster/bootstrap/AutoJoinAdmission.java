@@ -44,11 +44,12 @@ public final class AutoJoinAdmission {
     }
 
     /** Describes each setting that keeps the node which sent this reply out of the cluster. */
-    List<String> differences(HelloReply reply) {
+    List<String> differences(HelloReply reply, int clusterSegments) {
         // Each node caps its replication factor at the length of its own peer list, and a new node's list is longer.
         FoundingSettings theirs = reply.getSettings();
         int replication = Math.min(theirs.getMembers(), config.peers().all().size());
-        return config.differences(theirs.toBuilder().setMembers(replication).build());
+        return config.withSegmentCount(clusterSegments)
+                .differences(theirs.toBuilder().setMembers(replication).build());
     }
 
     CompletableFuture<CommandResult> admit(NodeEntry node, long deadlineNanos) {

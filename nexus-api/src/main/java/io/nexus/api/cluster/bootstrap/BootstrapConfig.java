@@ -40,6 +40,11 @@ public record BootstrapConfig(
         this(self, peers, settings, replicationFactor, namespace, false);
     }
 
+    BootstrapConfig withSegmentCount(int count) {
+        return new BootstrapConfig(
+                self, peers, settings.withSegmentCount(count), replicationFactor, namespace, autoJoin);
+    }
+
     FoundingSettings toMessage() {
         String clusterId = settings.clusterId();
         return FoundingSettings.newBuilder()

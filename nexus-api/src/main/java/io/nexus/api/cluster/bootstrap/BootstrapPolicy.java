@@ -4,6 +4,7 @@ import io.nexus.api.cluster.identity.ImmutableSettings;
 import io.nexus.api.cluster.identity.StoredIdentity;
 import io.nexus.api.peer.v1.HelloReply;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.NodeEntry;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -73,6 +74,9 @@ final class BootstrapPolicy {
                 }
             }
         });
+        if (reasons.isEmpty()) {
+            reasons.addAll(segmentCountConflicts(results));
+        }
         if (!reasons.isEmpty()) {
             return new Decision(Action.WAIT, reasons, List.of());
         }
@@ -81,6 +85,59 @@ final class BootstrapPolicy {
                 ? new Decision(Action.CREATE_TOPOLOGY, List.of(), List.of())
                 : new Decision(
                         Action.WAIT, List.of("waiting for " + proposer + " to bootstrap the cluster"), List.of());
+    }
+
+    /**
+     * Returns the segment count of the new cluster: the one that any founding node configures, or else the default.
+     *
+     * @param results the replies that led to {@link Action#CREATE_TOPOLOGY}
+     */
+    int initialSegmentCount(Map<String, CallResult<HelloReply>> results) {
+        if (!config.settings().hasAutoSegments()) {
+            return config.settings().segmentCount();
+        }
+        return configuredSegmentCounts(results).values().stream()
+                .findFirst()
+                .orElse(ImmutableSettings.defaultSegments(config.peers().all().size()));
+    }
+
+    /**
+     * Returns the segment count for this node's Hello replies. A node of the first release bootstraps only with peers
+     * that report its own count, so a node without a configured count repeats that one.
+     */
+    int advertisedSegmentCount(Map<String, CallResult<HelloReply>> results) {
+        if (config.settings().hasAutoSegments()) {
+            for (CallResult<HelloReply> result : new TreeMap<>(results).values()) {
+                HelloReply reply = result.reply();
+                if (reply != null && reply.getSupportedFeatureLevel() == FeatureLevel.BASE) {
+                    return reply.getSettings().getSegmentCount();
+                }
+            }
+        }
+        return config.settings().segmentCount();
+    }
+
+    /** Reports peers that disagree with each other. Each of them matches this node if it configures no count. */
+    private static List<String> segmentCountConflicts(Map<String, CallResult<HelloReply>> results) {
+        Map<String, Integer> counts = configuredSegmentCounts(results);
+        if (Set.copyOf(counts.values()).size() <= 1) {
+            return List.of();
+        }
+        return List.of(counts.entrySet().stream()
+                .map(count -> count.getValue() + " at " + count.getKey())
+                .collect(Collectors.joining(", ", "the peers are configured differently: cluster.segments is ", "")));
+    }
+
+    /** Returns the segment count of each peer that requires one, by address. */
+    private static Map<String, Integer> configuredSegmentCounts(Map<String, CallResult<HelloReply>> results) {
+        Map<String, Integer> counts = new TreeMap<>();
+        results.forEach((address, result) -> {
+            HelloReply reply = result.reply();
+            if (reply != null && reply.getSettings().getSegmentCount() != ImmutableSettings.AUTO_SEGMENTS) {
+                counts.put(address, reply.getSettings().getSegmentCount());
+            }
+        });
+        return counts;
     }
 
     private static List<String> largestCluster(Map<String, CallResult<HelloReply>> results) {

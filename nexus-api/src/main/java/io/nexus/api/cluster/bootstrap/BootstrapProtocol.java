@@ -254,6 +254,7 @@ public final class BootstrapProtocol implements AutoCloseable {
             runRound();
             return;
         }
+        responder.advertiseSegmentCount(policy.advertisedSegmentCount(results));
         Decision decision = policy.decide(stored, results);
         switch (decision.action()) {
             case WAIT -> retryLater(decision.reasons());
@@ -282,10 +283,13 @@ public final class BootstrapProtocol implements AutoCloseable {
         }
         String configured = config.settings().clusterId();
         String clusterId = configured == null ? UUID.randomUUID().toString() : configured;
-        identity.accept(InitialTopology.create(config, nodes, clusterId).withFeatureLevel(level));
+        int segments = policy.initialSegmentCount(results);
+        identity.accept(InitialTopology.create(config.withSegmentCount(segments), nodes, clusterId)
+                .withFeatureLevel(level));
         log.atInfo()
                 .addKeyValue("cluster", clusterId)
                 .addKeyValue("nodes", nodes.size())
+                .addKeyValue("segments", segments)
                 .log("Created the initial topology of a new cluster");
         runRound();
     }

@@ -16,6 +16,7 @@ public final class InitialTopology {
     /**
      * Returns version 1 of the topology.
      *
+     * @param config must have a definite segment count
      * @param nodes all initial nodes, in any order
      */
     public static ClusterPlan create(BootstrapConfig config, Collection<NodeEntry> nodes, String clusterId) {

@@ -127,9 +127,9 @@ public final class NodeReplacementHandler {
         return reply.getNode().getNodeId().equals(node.nodeId()) && reply.getBlank();
     }
 
-    private static CompletableFuture<ReplaceReply> admit(
-            AutoJoinAdmission admission, NodeEntry node, HelloReply reply) {
-        List<String> differences = admission.differences(reply);
+    private CompletableFuture<ReplaceReply> admit(AutoJoinAdmission admission, NodeEntry node, HelloReply reply) {
+        List<String> differences =
+                admission.differences(reply, topology.current().segmentCount());
         return differences.isEmpty()
                 ? admission.admit(node, deadlineNanos()).thenApply(NodeReplacementHandler::toReply)
                 : refused("node " + node.name() + " is configured differently: " + String.join("; ", differences));

@@ -66,7 +66,7 @@ class AutoJoinAdmissionTest {
 
     private List<String> differences(FoundingSettings.Builder settings) {
         return admission.differences(
-                HelloReply.newBuilder().setSettings(settings).build());
+                HelloReply.newBuilder().setSettings(settings).build(), 12);
     }
 
     private static BootstrapConfig config(String host, int replication) {

@@ -57,7 +57,10 @@ public final class InitCommand extends DirectoryCommand {
             description = "A further name or address for every new certificate, such as a load balancer's.")
     List<String> sharedHosts = new ArrayList<>();
 
-    @Option(names = "--segments", paramLabel = "COUNT", description = "Number of segments, 1 to 64. Default: 12.")
+    @Option(
+            names = "--segments",
+            paramLabel = "COUNT",
+            description = "Number of segments, 1 to 64. Default: one per founding node, at least 3.")
     @Nullable
     Integer segments;
 

@@ -46,7 +46,8 @@ class ElasticSystemTest {
         List<Integer> alone = List.of(basePort + 2);
         for (int i = 0; i < NODES; i++) {
             String name = "n" + (i + 1);
-            nodes.add(new NodeProcess(name, dir.resolve(name), basePort + 10 * i, alone, launcher, Map.of()));
+            nodes.add(new NodeProcess(
+                    name, dir.resolve(name), basePort + 10 * i, alone, launcher, Map.of("NEXUS_SEGMENTS", "12")));
         }
         nodes.get(0).start();
         new LocalCluster(nodes).awaitReady(nodes.get(0), READY);

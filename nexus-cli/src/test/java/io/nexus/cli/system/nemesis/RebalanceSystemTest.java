@@ -60,7 +60,7 @@ class RebalanceSystemTest {
     void fourthNode_getsItsShare(@TempDir Path dir) throws Exception {
         Path launcher = Path.of(System.getProperty("nexus.launcher"));
         int basePort = FreePorts.base();
-        cluster = new LocalCluster(3, dir, basePort, launcher, Map.of());
+        cluster = new LocalCluster(3, dir, basePort, launcher, Map.of("NEXUS_SEGMENTS", "12"));
         List<Integer> peers =
                 IntStream.range(0, 4).map(i -> basePort + 10 * i + 2).boxed().toList();
         newcomer = new NodeProcess("n4", dir.resolve("n4"), basePort + 30, peers, launcher, Map.of());
