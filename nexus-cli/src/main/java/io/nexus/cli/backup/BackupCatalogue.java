@@ -6,6 +6,7 @@ import io.nexus.statemachine.catalogue.CatalogueKeys;
 import io.nexus.statemachine.codec.CredentialCodec;
 import io.nexus.statemachine.codec.GroupEntryCodec;
 import io.nexus.statemachine.codec.IspEntryCodec;
+import io.nexus.statemachine.codec.PlanCodec;
 import io.nexus.statemachine.codec.PoolEntryCodec;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.GroupEntry;
@@ -26,6 +27,7 @@ final class BackupCatalogue {
     private final Map<Integer, GroupEntry> groups = new TreeMap<>();
     private final List<IspEntry> isps = new ArrayList<>();
     private final List<Credential> credentials = new ArrayList<>();
+    private int ringSegments;
 
     /** Reads all rows of the meta group. Blocks. */
     static BackupCatalogue of(BackupChain.Rows rows) throws IOException {
@@ -47,7 +49,14 @@ final class BackupCatalogue {
             isps.add(IspEntryCodec.decode(value));
         } else if (kind == CatalogueKeys.CREDENTIAL) {
             credentials.add(CredentialCodec.decode(value));
+        } else if (kind == CatalogueKeys.PLAN) {
+            ringSegments = PlanCodec.decode(value).segmentCount();
         }
+    }
+
+    /** Returns the number of segments, without the meta group and single-replica segments. */
+    int ringSegments() {
+        return ringSegments;
     }
 
     Map<Integer, PoolEntry> pools() {
@@ -59,9 +68,9 @@ final class BackupCatalogue {
     }
 
     /** Returns the pool groups in instance order, so that a restore assigns the same numbers. */
-    List<ByteString> groupEntries() {
+    List<ByteString> groupEntries(SegmentMapping mapping) {
         return groups.values().stream()
-                .map(group -> ByteString.copyFrom(GroupEntryCodec.encode(group)))
+                .map(group -> ByteString.copyFrom(GroupEntryCodec.encode(mapping.map(group))))
                 .toList();
     }
 

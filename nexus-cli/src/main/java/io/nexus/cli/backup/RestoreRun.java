@@ -126,12 +126,13 @@ public final class RestoreRun {
                 segments.add(BackupSegment.of(backup, part.segment()));
             }
         }
-        createPools(target, segments);
+        SegmentMapping mapping = new SegmentMapping(catalogue.ringSegments(), target.ringSegments());
+        createPools(target, segments, mapping);
         restoreCredentials(target, catalogue.credentialEntries(false));
         sendRows(segments, BackupSegment::forEachAddressRow, RestoreStage.RESTORE_SERVING);
         long records = 0;
         if (options.pool == null) {
-            restoreCatalogue(target, catalogue, segments);
+            restoreCatalogue(target, catalogue, segments, mapping);
             records = restoreRecords(target);
         }
         sendRows(segments, BackupSegment::forEachHistoryRow, RestoreStage.RESTORE_COMPLETE);
@@ -187,7 +188,7 @@ public final class RestoreRun {
      * Creates the pools in instance order, so that they get the same numbers. A deleted pool is included only if it has
      * history.
      */
-    private void createPools(RestoreTarget target, List<BackupSegment> segments) {
+    private void createPools(RestoreTarget target, List<BackupSegment> segments, SegmentMapping mapping) {
         Map<Integer, PoolSummary> summaries = new TreeMap<>();
         segments.forEach(segment -> summaries.putAll(segment.summaries()));
         selectedPools.forEach(
@@ -202,7 +203,7 @@ public final class RestoreRun {
                         .mapToLong(summary -> summary.addressRowCount() + summary.historyRowCount())
                         .sum();
         summaries.forEach((instance, summary) -> {
-            PoolEntry pool = selectedPools.getOrDefault(instance, summary.entry());
+            PoolEntry pool = mapping.map(selectedPools.getOrDefault(instance, summary.entry()));
             boolean deleted = !selectedPools.containsKey(instance);
             progress.update(done, expected, pool.spec().id());
             try {
@@ -273,9 +274,10 @@ public final class RestoreRun {
         }
     }
 
-    private void restoreCatalogue(RestoreTarget target, BackupCatalogue catalogue, List<BackupSegment> segments)
+    private void restoreCatalogue(
+            RestoreTarget target, BackupCatalogue catalogue, List<BackupSegment> segments, SegmentMapping mapping)
             throws IOException {
-        for (List<ByteString> groups : batches(catalogue.groupEntries())) {
+        for (List<ByteString> groups : batches(catalogue.groupEntries(mapping))) {
             sendCatalogue(target, RestoreCatalogueRequest.newBuilder().addAllGroups(groups));
         }
         for (List<ByteString> isps : batches(catalogue.ispEntries())) {

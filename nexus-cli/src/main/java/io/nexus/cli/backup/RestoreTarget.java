@@ -4,6 +4,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.nexus.api.client.call.Failure;
 import io.nexus.api.client.call.RetryFields;
+import io.nexus.api.v1.ClusterServiceGrpc;
+import io.nexus.api.v1.HashringRequest;
 import io.nexus.api.v1.RestoreServiceGrpc.RestoreServiceBlockingStub;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -58,6 +60,14 @@ record RestoreTarget(RestoreServiceBlockingStub node, long origin, long backup) 
                             ? RetryFields.withRetryAge(identified, System.nanoTime() - start)
                             : identified);
         });
+    }
+
+    /** Returns the cluster's number of segments, without the meta group and single-replica segments. */
+    int ringSegments() {
+        return call(stub -> ClusterServiceGrpc.newBlockingStub(stub.getChannel())
+                .withDeadline(stub.getCallOptions().getDeadline())
+                .getHashring(HashringRequest.getDefaultInstance())
+                .getSegmentCount());
     }
 
     /** Returns whether the failure is a rejection that a retry would not change. */
