@@ -30,7 +30,13 @@ public interface RivalBenchmarks {
         redis,
         postgresql,
         /** The first minute after the nodes have started. It shares its cluster with {@link #nexus}. */
-        nexus_cold;
+        nexus_cold,
+        /** The RADIUS access route and the plain allocation route over HTTP. */
+        radius_http,
+        /** Logins through FreeRADIUS with Nexus. It shares its cluster with {@link #radius_http}. */
+        login_nexus,
+        /** Logins through FreeRADIUS with rlm_sqlippool, on PostgreSQL with a synchronous standby. */
+        login_sqlippool;
 
         /** The systems that run without {@code --systems}, in the order of measurement. */
         public static List<ComparedSystem> defaults() {
@@ -45,7 +51,7 @@ public interface RivalBenchmarks {
      * @param duration the maximum length of one round
      * @param rounds the number of measurements after one warm-up; the median is reported
      * @param addresses the pool size; Nexus gets additional addresses for its longer warm-up
-     * @param pools the number of Nexus pools; the other systems have one
+     * @param pools the number of pools in Nexus and rlm_sqlippool; the other systems have one
      * @param segments the number of Nexus segments, or 0 for a node's default
      * @param launcher the {@code nexus} script that starts nodes and echo servers
      * @param basePort the first of 40 ports to use

@@ -6,19 +6,14 @@ import io.nexus.cli.bench.fleet.CallMode;
 import io.nexus.cli.bench.load.Job;
 import io.nexus.cli.bench.load.LoadModel;
 import io.nexus.cli.bench.load.LoadResult;
-import io.nexus.cli.bench.load.LoadRun;
-import io.nexus.cli.bench.load.RunLimits;
+import io.nexus.cli.bench.rivals.RoundRunner.Round;
+import io.nexus.cli.bench.rivals.process.PostgresServer;
+import io.nexus.cli.bench.rivals.process.ServerProcess;
 import io.nexus.cli.bench.workload.ProgressListener;
-import io.nexus.cli.common.CommandException;
-import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.local.DataDirectories;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * loop, then lookups of those subscribers. Not thread-safe.
  */
 public final class Comparison {
-    private static final Duration DRAIN = Duration.ofSeconds(12);
     private static final int ECHO_CONNECTIONS = 4;
     private static final int NODES = 3;
     /** A native program reaches its full speed within this time. */
@@ -38,7 +32,7 @@ public final class Comparison {
     /** The part of the warm-up that counts as the cold start. */
     private static final Duration COLD_START = Duration.ofSeconds(60);
     /** Nexus warms up for longer, so it gets this multiple of the measured addresses in addition. */
-    private static final int WARMUP_ADDRESS_FACTOR = 2;
+    static final int WARMUP_ADDRESS_FACTOR = 2;
 
     private static final int STREAMED_IN_FLIGHT = 1_024;
 
@@ -58,14 +52,14 @@ public final class Comparison {
             double lookupCpuMicros) {}
 
     private final PeersOptions options;
-    private final Path workDir;
-    private final ProgressListener progress;
+    private final RoundRunner runner;
+    private final RadiusComparison radius;
 
     /** @param workDir the directory for logs and data; a system's files are removed unless it fails */
     public Comparison(PeersOptions options, Path workDir, ProgressListener progress) {
         this.options = options;
-        this.workDir = workDir;
-        this.progress = progress;
+        this.runner = new RoundRunner(workDir, progress);
+        this.radius = new RadiusComparison(options, runner);
     }
 
     private interface RivalFactory {
@@ -74,7 +68,7 @@ public final class Comparison {
 
     /**
      * Measures a system and returns one row for each of its durability settings. Selected systems that share a cluster
-     * are all measured with the first of them, and the others return no rows.
+     * are all measured with one of them, and the others return no rows.
      */
     public List<Row> run(ComparedSystem system) throws InterruptedException {
         return switch (system) {
@@ -87,17 +81,20 @@ public final class Comparison {
                         : List.of();
             case nexus_streamed -> List.of(nexus("nexus streamed", CallMode.streamed, streamedInFlight()));
             case etcd -> {
-                Path program = requireProgram("etcd", "etcd-server", List.of());
+                Path program = ServerProcess.require("etcd", "etcd-server", List.of());
                 yield List.of(
                         measureNative("etcd", dir -> new Etcd(program, dir, options.basePort(), options.addresses())));
             }
-            case redis -> redis(requireProgram("redis-server", "redis-server", List.of()));
+            case redis -> redis(ServerProcess.require("redis-server", "redis-server", List.of()));
             case postgresql -> {
-                Path initdb = requireProgram("initdb", "postgresql", Postgres.debianBinDirs());
+                Path initdb = PostgresServer.requireInstalled();
                 yield List.of(measureNative(
                         "postgresql",
                         dir -> new Postgres(initdb, dir, options.basePort(), options.addresses(), options.inFlight())));
             }
+            case radius_http -> radius.httpRoutes();
+            case login_nexus -> radius.nexusLogins();
+            case login_sqlippool -> radius.sqlIpPoolLogins(warmup(NATIVE_WARMUP));
         };
     }
 
@@ -128,13 +125,13 @@ public final class Comparison {
         int warmupAddresses = WARMUP_ADDRESS_FACTOR * options.addresses();
         Map<String, String> environment = NodeEnvironment.withDefaultCompiler(options, System.getenv());
         Duration coldStart = warmup(COLD_START);
-        progress.step("nexus: start");
-        Path dir = directory("nexus");
+        Path dir = runner.prepare("nexus");
         List<Row> rows = new ArrayList<>();
         try (Rival nexus =
                 new NexusSystem(options, dir, warmupAddresses + options.addresses(), CallMode.unary, environment)) {
             LoadModel loadModel = new LoadModel.Closed(options.inFlight());
-            Round cold = round("nexus: cold start", nexus, nexus.allocate(), loadModel, coldStart, warmupAddresses);
+            Round cold = runner.round(
+                    "nexus: cold start", nexus::cpuSeconds, nexus.allocate(), loadModel, coldStart, warmupAddresses);
             String version =
                     nexus.version() + ", first " + Math.round(cold.result().seconds()) + " s";
             rows.add(new Row("nexus cold", version, nexus.durability(), cold.result(), cold.cpuMicros(), null, 0));
@@ -175,14 +172,6 @@ public final class Comparison {
         return rows;
     }
 
-    private static Path requireProgram(String name, String debianPackage, List<Path> extraDirs) {
-        return ServerProcess.find(name, extraDirs)
-                .orElseThrow(() -> new CommandException(
-                        ExitCode.REFUSED,
-                        name + " is not installed. Run `scripts/bench-peers --install` to install Debian's "
-                                + debianPackage + " package."));
-    }
-
     /** Returns the calls in flight for streamed runs, because batching only pays off with many of them. */
     private int streamedInFlight() {
         return Math.max(STREAMED_IN_FLIGHT, options.inFlight());
@@ -193,8 +182,7 @@ public final class Comparison {
      */
     private Row measure(String name, RivalFactory factory, int inFlight, Duration warmup, long warmupCallsMax)
             throws InterruptedException {
-        progress.step(name + ": start");
-        Path dir = directory(name);
+        Path dir = runner.prepare(name);
         Row row;
         try (Rival rival = factory.start(dir)) {
             row = measure(name, rival, inFlight, warmup, warmup.dividedBy(3), warmupCallsMax);
@@ -208,11 +196,11 @@ public final class Comparison {
             throws InterruptedException {
         LoadModel loadModel = new LoadModel.Closed(inFlight);
         Job allocate = rival.allocate();
-        run(name + ": warm up", allocate, loadModel, warmup, warmupCallsMax);
+        runner.run(name + ": warm up", allocate, loadModel, warmup, warmupCallsMax);
         Round allocated = median(
                 name + ": allocate", rival, allocate, loadModel, options.addresses() * 2L / 3 / options.rounds());
         Job lookup = rival.lookup();
-        run(name + ": warm up", lookup, loadModel, lookupWarmup, Long.MAX_VALUE);
+        runner.run(name + ": warm up", lookup, loadModel, lookupWarmup, Long.MAX_VALUE);
         Round found = median(name + ": look up", rival, lookup, loadModel, Long.MAX_VALUE);
         return new Row(
                 name,
@@ -224,47 +212,12 @@ public final class Comparison {
                 found.cpuMicros());
     }
 
-    /** The result of one round, and the CPU time of the system's own processes per call. */
-    private record Round(LoadResult result, double cpuMicros) {}
-
-    /**
-     * Runs all rounds and returns the one with the median throughput, which discards rounds that other load disturbed.
-     */
     private Round median(String phase, Rival rival, Job job, LoadModel loadModel, long countEach)
             throws InterruptedException {
         List<Round> rounds = new ArrayList<>();
         for (int i = 0; i < options.rounds(); i++) {
-            rounds.add(round(phase, rival, job, loadModel, options.duration(), countEach));
+            rounds.add(runner.round(phase, rival::cpuSeconds, job, loadModel, options.duration(), countEach));
         }
-        rounds.sort(Comparator.comparingDouble(round -> round.result().perSecond()));
-        return rounds.get((rounds.size() - 1) / 2);
-    }
-
-    private Round round(String phase, Rival rival, Job job, LoadModel loadModel, Duration time, long count)
-            throws InterruptedException {
-        double before = rival.cpuSeconds();
-        LoadResult result = run(phase, job, loadModel, time, count);
-        double used = rival.cpuSeconds() - before;
-        return new Round(result, used * 1e6 / Math.max(1, result.succeeded()));
-    }
-
-    private LoadResult run(String phase, Job job, LoadModel loadModel, Duration time, long count)
-            throws InterruptedException {
-        progress.step(phase);
-        Duration atLeast = time.compareTo(Duration.ofMillis(100)) < 0 ? Duration.ofMillis(100) : time;
-        return new LoadRun(
-                        job,
-                        loadModel,
-                        new RunLimits(atLeast, count, DRAIN),
-                        (tick, done, failed) -> progress.tick(phase, tick, done, failed))
-                .run();
-    }
-
-    private Path directory(String name) {
-        try {
-            return Files.createDirectories(workDir.resolve(name.replace(' ', '-')));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Round.median(rounds);
     }
 }

@@ -22,8 +22,18 @@ public final class ComparisonReport {
     private static final String SCHEMA = "nexus-bench-peers/1";
 
     private static final int COLD_INTERVAL_SECONDS = 10;
-    private static final List<NamedRatio> RATIOS =
-            List.of(new NamedRatio("cold_of_etcd", "Cold Nexus / warm etcd", "nexus cold", "etcd"));
+    private static final List<NamedRatio> RATIOS = List.of(
+            new NamedRatio("cold_of_etcd", "Cold Nexus / warm etcd", "nexus cold", "etcd"),
+            new NamedRatio(
+                    "radius_access_of_http_allocate",
+                    "RADIUS access / HTTP allocate",
+                    RadiusComparison.HTTP_ACCESS,
+                    RadiusComparison.HTTP_ALLOCATE),
+            new NamedRatio(
+                    "login_nexus_of_sqlippool",
+                    "Logins with Nexus / with rlm_sqlippool",
+                    RadiusComparison.LOGIN_NEXUS,
+                    RadiusComparison.LOGIN_SQLIPPOOL));
 
     /** The quotient of two systems' allocation rates. */
     private record NamedRatio(String key, String label, String numerator, String denominator) {}

@@ -9,6 +9,7 @@ import io.nexus.cli.bench.fleet.Fleet;
 import io.nexus.cli.bench.fleet.StreamedCalls;
 import io.nexus.cli.bench.fleet.UnaryCalls;
 import io.nexus.cli.bench.load.Job;
+import io.nexus.cli.bench.rivals.process.ServerProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -15,6 +15,7 @@ import io.nexus.cli.bench.fleet.FailureReason;
 import io.nexus.cli.bench.fleet.Fleet;
 import io.nexus.cli.bench.fleet.UnaryCalls;
 import io.nexus.cli.bench.load.Job;
+import io.nexus.cli.bench.rivals.process.ServerProcess;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import java.nio.file.Path;

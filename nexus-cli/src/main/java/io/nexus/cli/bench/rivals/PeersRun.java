@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements {@code nexus bench peers}. A rival that cannot run is reported in a note; a failure of Nexus ends the run. */
 public final class PeersRun {
-    private static final Set<ComparedSystem> REQUIRED =
-            Set.of(ComparedSystem.nexus, ComparedSystem.nexus_streamed, ComparedSystem.nexus_cold);
+    private static final Set<ComparedSystem> REQUIRED = Set.of(
+            ComparedSystem.nexus, ComparedSystem.nexus_streamed, ComparedSystem.nexus_cold, ComparedSystem.radius_http);
 
     private PeersRun() {}
 
@@ -43,7 +43,9 @@ public final class PeersRun {
             try {
                 rows.addAll(comparison.run(system));
             } catch (CommandException e) {
-                if (REQUIRED.contains(system)) {
+                // login_nexus is skipped only if it cannot start, such as without FreeRADIUS.
+                if (REQUIRED.contains(system)
+                        || (system == ComparedSystem.login_nexus && e.code() != ExitCode.REFUSED)) {
                     throw e;
                 }
                 notes.add(system + " was skipped: " + e.getMessage());

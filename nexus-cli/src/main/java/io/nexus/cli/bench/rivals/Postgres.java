@@ -2,23 +2,19 @@ package io.nexus.cli.bench.rivals;
 
 import io.nexus.api.common.concurrent.Threads;
 import io.nexus.cli.bench.load.Job;
+import io.nexus.cli.bench.rivals.process.PostgresServer;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /**
@@ -27,20 +23,16 @@ import org.postgresql.ds.PGSimpleDataSource;
  * thread.
  */
 final class Postgres implements Rival {
-    private static final String USER = "postgres";
-    private static final long START_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final String ALLOCATE =
             "UPDATE pool SET subscriber = ? WHERE address = (SELECT address FROM pool WHERE subscriber IS NULL"
                     + " LIMIT 1 FOR UPDATE SKIP LOCKED) RETURNING address";
     private static final String LOOKUP = "SELECT address FROM pool WHERE subscriber = ?";
 
-    private final ServerProcess server;
+    private final PostgresServer server;
     private final List<Connection> connections = new ArrayList<>();
     private final List<PreparedStatement> allocateBySlot = new ArrayList<>();
     private final List<PreparedStatement> lookupBySlot = new ArrayList<>();
     private final ThreadPoolExecutor threads;
-    private final String version;
     private final SubscriberJobs jobs;
 
     /**
@@ -48,64 +40,21 @@ final class Postgres implements Rival {
      */
     Postgres(Path initdb, Path dir, int port, int addresses, int inFlight) {
         this.jobs = new SubscriberJobs(addresses);
-        this.version = ServerProcess.run(
-                        dir, List.of(initdb.resolveSibling("postgres").toString(), "--version"))
-                .replaceAll("postgres \\(PostgreSQL\\) ([0-9.]+).*", "PostgreSQL $1");
         this.threads = Threads.daemons("postgres-call").fixedPool(inFlight, new LinkedBlockingQueue<>(inFlight));
-        Path data = dir.resolve("data");
-        boolean root = "root".equals(System.getProperty("user.name"));
-        if (root) { // PostgreSQL refuses to run as root.
-            ServerProcess.run(dir, List.of("chown", USER, dir.toString()));
-        }
-        ServerProcess.run(
-                dir, asPostgresUser(root, initdb.toString(), "-A", "trust", "-U", USER, "-D", data.toString()));
-        this.server = ServerProcess.start(
-                "postgres",
-                dir,
-                Map.of("LC_ALL", "C"),
-                asPostgresUser(
-                        root,
-                        initdb.resolveSibling("postgres").toString(),
-                        "-D",
-                        data.toString(),
-                        "-p",
-                        Integer.toString(port),
-                        "-c",
-                        "listen_addresses=127.0.0.1",
-                        "-c",
-                        "unix_socket_directories=",
-                        "-c",
-                        "max_connections=" + (inFlight + 20),
-                        "-c",
-                        "shared_buffers=256MB",
-                        "-c",
-                        "max_wal_size=4GB"));
+        this.server = PostgresServer.startPrimary(initdb, dir, port, inFlight);
         try {
-            server.awaitPort(port, Duration.ofSeconds(30));
-            connect(port, inFlight, addresses);
+            connect(inFlight, addresses);
         } catch (SQLException | RuntimeException e) {
             close();
             throw new CommandException(ExitCode.FAILED, "Cannot set up PostgreSQL: " + e);
         }
     }
 
-    private static List<String> asPostgresUser(boolean root, String... command) {
-        List<String> all = new ArrayList<>();
-        if (root) {
-            all.addAll(List.of("setpriv", "--reuid=" + USER, "--regid=" + USER, "--clear-groups"));
-        }
-        all.addAll(List.of(command));
-        return all;
-    }
-
-    private void connect(int port, int inFlight, int addresses) throws SQLException {
-        PGSimpleDataSource source = new PGSimpleDataSource();
-        source.setUrl("jdbc:postgresql://127.0.0.1:" + port + "/postgres?sslmode=disable&gssEncMode=disable");
-        source.setUser(USER);
+    private void connect(int inFlight, int addresses) throws SQLException {
+        PGSimpleDataSource source = server.dataSource();
         source.setPrepareThreshold(1); // Prepare each statement on the server when it is first used.
         source.setStringType("unspecified"); // The server infers the column's type, so the plan needs no cast.
-        connections.add(connectWhenReady(source));
-        for (int i = 1; i < inFlight; i++) {
+        for (int i = 0; i < inFlight; i++) {
             connections.add(source.getConnection());
         }
         try (Statement setup = connections.get(0).createStatement()) {
@@ -120,24 +69,9 @@ final class Postgres implements Rival {
         }
     }
 
-    /** Retries, because PostgreSQL listens on its port before it accepts sessions. */
-    private static Connection connectWhenReady(PGSimpleDataSource source) throws SQLException {
-        long deadline = System.nanoTime() + START_TIMEOUT_NANOS;
-        while (true) {
-            try {
-                return source.getConnection();
-            } catch (SQLException e) {
-                if (System.nanoTime() > deadline) {
-                    throw e;
-                }
-                LockSupport.parkNanos(POLL_NANOS);
-            }
-        }
-    }
-
     @Override
     public String version() {
-        return version;
+        return server.version();
     }
 
     @Override
@@ -196,18 +130,5 @@ final class Postgres implements Rival {
             }
         }
         server.close();
-    }
-
-    /** Returns the directories in which Debian installs PostgreSQL's programs, newest version first. */
-    static List<Path> debianBinDirs() {
-        List<Path> dirs = new ArrayList<>();
-        Path root = Path.of("/usr/lib/postgresql");
-        for (int version = 30; version >= 12; version--) {
-            Path bin = root.resolve(version + "/bin");
-            if (Files.isDirectory(bin)) {
-                dirs.add(bin);
-            }
-        }
-        return dirs;
     }
 }

@@ -1,6 +1,7 @@
 package io.nexus.cli.bench.rivals;
 
 import io.nexus.cli.bench.load.Job;
+import io.nexus.cli.bench.rivals.process.ServerProcess;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import java.io.IOException;

@@ -31,7 +31,11 @@ import picocli.CommandLine.Spec;
                     + " installed is skipped; `scripts/bench-peers --install` installs them."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  nexus bench peers", "  nexus bench peers --systems nexus,etcd --rounds 3 --json peers.json"})
+        footer = {
+            "  nexus bench peers",
+            "  nexus bench peers --systems nexus,etcd --rounds 3 --json peers.json",
+            "  nexus bench peers --systems login_nexus,login_sqlippool --pools 48"
+        })
 public final class BenchPeersCommand implements Callable<Integer> {
     @Option(
             names = "--systems",
@@ -67,10 +71,7 @@ public final class BenchPeersCommand implements Callable<Integer> {
             description = "Number of measurements after one warm-up. The median is reported. Default: ${DEFAULT-VALUE}")
     int rounds = 1;
 
-    @Option(
-            names = "--pools",
-            paramLabel = "N",
-            description = "Number of Nexus pools, spread over the segments. Default: 1")
+    @Option(names = "--pools", paramLabel = "N", description = "Number of pools in Nexus and rlm_sqlippool. Default: 1")
     int pools = 1;
 
     @Option(names = "--segments", paramLabel = "N", description = "Number of Nexus segments. Default: a node's default")

@@ -1,4 +1,4 @@
-package io.nexus.cli.bench.rivals;
+package io.nexus.cli.bench.rivals.process;
 
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
@@ -17,10 +17,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** A server process of a rival. A shutdown hook kills it if this JVM exits first. Not thread-safe. */
-final class ServerProcess implements AutoCloseable {
+public final class ServerProcess implements AutoCloseable {
     private static final long STOP_TIMEOUT_SECONDS = 20;
     private static final long POLL_NANOS = 50_000_000;
 
@@ -37,9 +38,11 @@ final class ServerProcess implements AutoCloseable {
     }
 
     /**
+     * Starts a server without waiting for it.
+     *
      * @param dir the working directory, which also receives the log
      */
-    static ServerProcess start(String name, Path dir, Map<String, String> environment, List<String> command) {
+    public static ServerProcess start(String name, Path dir, Map<String, String> environment, List<String> command) {
         try {
             Path log = dir.resolve(name + ".log");
             ProcessBuilder builder = new ProcessBuilder(command);
@@ -57,7 +60,7 @@ final class ServerProcess implements AutoCloseable {
     }
 
     /** Runs a program to completion and returns its output. If it fails, the exception carries the output. */
-    static String run(Path dir, List<String> command) {
+    public static String run(Path dir, List<String> command) {
         try {
             Path output = Files.createTempFile("nexus-bench", ".out");
             try {
@@ -87,7 +90,7 @@ final class ServerProcess implements AutoCloseable {
     /**
      * Searches for a program on {@code PATH}, where the user can choose a version, and then in the given directories.
      */
-    static Optional<Path> find(String program, List<Path> extraDirs) {
+    private static Optional<Path> find(String program, List<Path> extraDirs) {
         List<Path> dirs = new ArrayList<>();
         Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
                 .map(Path::of)
@@ -99,10 +102,39 @@ final class ServerProcess implements AutoCloseable {
                 .findFirst();
     }
 
+    /** Finds a program like {@link #find}, and refuses to continue without it. */
+    public static Path require(String program, String debianPackage, List<Path> extraDirs) {
+        return find(program, extraDirs).orElseThrow(() -> notInstalled(program, debianPackage));
+    }
+
+    public static CommandException notInstalled(String what, String debianPackage) {
+        return new CommandException(
+                ExitCode.REFUSED,
+                what + " is not installed. Run `scripts/bench-peers --install` to install Debian's " + debianPackage
+                        + " package.");
+    }
+
     /** Waits until the port accepts connections. */
-    void awaitPort(int port, Duration timeout) {
+    public void awaitPort(int port, Duration timeout) {
+        await(() -> listens(port), timeout);
+    }
+
+    /** Waits until the log contains the text. */
+    public void awaitLog(String text, Duration timeout) {
+        await(() -> readLog().contains(text), timeout);
+    }
+
+    private String readLog() {
+        try {
+            return Files.readString(log, StandardCharsets.ISO_8859_1);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void await(BooleanSupplier ready, Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
-        while (!listens(port)) {
+        while (!ready.getAsBoolean()) {
             if (!process.isAlive() || System.nanoTime() > deadline) {
                 throw new CommandException(ExitCode.FAILED, name + " did not start. See " + log);
             }
@@ -119,7 +151,7 @@ final class ServerProcess implements AutoCloseable {
     }
 
     /** Returns the CPU time of the process and its running descendants. */
-    double cpuSeconds() {
+    public double cpuSeconds() {
         return Stream.concat(Stream.of(process.toHandle()), process.toHandle().descendants())
                 .mapToDouble(handle -> handle.info()
                         .totalCpuDuration()

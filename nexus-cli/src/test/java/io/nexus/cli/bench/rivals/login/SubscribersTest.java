@@ -1,0 +1,28 @@
+package io.nexus.cli.bench.rivals.login;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+
+final class SubscribersTest {
+    private static final long FIRST = 10L << 24;
+
+    private final Subscribers subscribers = new Subscribers(2, 100);
+
+    @Test
+    void addressThatIsAllocatedTwiceFailsTheRun() {
+        subscribers.recordAddress(new Subscriber(0, "pool-0"), FIRST);
+        subscribers.recordAddress(new Subscriber(1, "pool-1"), FIRST + 256);
+        subscribers.requireNoViolations();
+        subscribers.recordAddress(new Subscriber(2, "pool-0"), FIRST);
+        assertThatThrownBy(subscribers::requireNoViolations).hasMessageContaining("10.0.0.0 was allocated to both");
+    }
+
+    @Test
+    void addressOutsideThePoolFailsTheRun() {
+        assertThat(subscribers.cidr(1)).isEqualTo("10.0.1.0/24");
+        subscribers.recordAddress(new Subscriber(1, "pool-1"), FIRST);
+        assertThatThrownBy(subscribers::requireNoViolations).hasMessageContaining("not in pool-1");
+    }
+}
