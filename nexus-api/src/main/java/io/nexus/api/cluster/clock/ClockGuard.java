@@ -2,7 +2,9 @@ package io.nexus.api.cluster.clock;
 
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -10,7 +12,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -163,11 +164,11 @@ public final class ClockGuard {
     }
 
     private long median(long local, long now) {
-        long[] clocks = LongStream.concat(
-                        LongStream.of(local), readings.values().stream().mapToLong(other -> other.at(now)))
-                .sorted()
-                .toArray();
-        return clocks[(clocks.length - 1) / 2];
+        List<Long> clocks = new ArrayList<>();
+        clocks.add(local);
+        readings.values().forEach(other -> clocks.add(other.at(now)));
+        clocks.sort(null);
+        return clocks.get((clocks.size() - 1) / 2);
     }
 
     private State state(long offsetMillis) {

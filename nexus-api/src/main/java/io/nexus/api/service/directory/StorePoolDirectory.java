@@ -45,7 +45,8 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     private final int segments;
     private final Object writeLock = new Object();
     private final Map<Integer, PoolEntry> catalogue = new ConcurrentHashMap<>();
-    private final Map<String, PoolEntry> byId = new ConcurrentSkipListMap<>();
+    private final Map<String, PoolEntry> byId = new ConcurrentHashMap<>();
+    private final Map<String, PoolEntry> sortedById = new ConcurrentSkipListMap<>();
     private final Map<Integer, OpenedPool> opened = new ConcurrentHashMap<>();
     private final Map<Integer, CountersRow> counters = new ConcurrentHashMap<>();
     /** By pool instance, the allocations that a bulk release of a BNG has ended but the counters still include. */
@@ -139,7 +140,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
 
     @Override
     public List<PoolEntry> all() {
-        return List.copyOf(byId.values());
+        return List.copyOf(sortedById.values());
     }
 
     @Override
@@ -268,11 +269,13 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
             PoolEntry before = catalogue.remove(instance);
             if (before != null) {
                 byId.remove(before.spec().id(), before);
+                sortedById.remove(before.spec().id(), before);
             }
         } else {
             PoolEntry pool = PoolEntryCodec.decode(ByteBuffer.wrap(value));
             catalogue.put(instance, pool);
             byId.put(pool.spec().id(), pool);
+            sortedById.put(pool.spec().id(), pool);
         }
         reindex(instance);
     }

@@ -15,11 +15,14 @@ import io.nexus.statemachine.rows.SeatKeys;
 import io.nexus.statemachine.rows.SeatRow;
 import io.nexus.statemachine.rows.SubscriberHash;
 import io.nexus.statemachine.rows.UnitRow;
+import io.nexus.statemachine.storage.NodeRows;
 import io.nexus.statemachine.storage.NodeStore;
+import io.nexus.statemachine.storage.NotCached;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,34 +65,43 @@ public final class PoolGroupReader implements Scoped<PoolGroupReader> {
             @Nullable Allocation bound, List<Allocation> allocations, List<PoolEntry> reclaimablePools) {}
 
     public CompletableFuture<HolderState> holderState(GroupEntry group, Identity holder) {
-        return CompletableFuture.supplyAsync(() -> read(group, holder), executor);
+        return read(rows -> holderState(rows, group, holder));
     }
 
     /** Returns the subscriber's allocations and rights to return in all pools. */
     public CompletableFuture<List<StoredUnit>> unitsOf(String subscriber) {
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    List<StoredUnit> units = new ArrayList<>();
-                    store.holdings(SubscriberHash.of(subscriber), (segment, key, value) -> {
-                        UnitRow row = UnitRow.decode(value);
-                        PoolEntry pool = directory.byInstance(RowKeys.instance(key));
-                        if (pool != null && row.owner().subscriber().equals(subscriber)) {
-                            units.add(new StoredUnit(pool, RowKeys.unit(key), row));
-                        }
-                    });
-                    return units;
-                },
-                executor);
+        return read(rows -> {
+            List<StoredUnit> units = new ArrayList<>();
+            rows.holdings(SubscriberHash.of(subscriber), (segment, key, value) -> {
+                UnitRow row = UnitRow.decode(value);
+                PoolEntry pool = directory.byInstance(RowKeys.instance(key));
+                if (pool != null && row.owner().subscriber().equals(subscriber)) {
+                    units.add(new StoredUnit(pool, RowKeys.unit(key), row));
+                }
+            });
+            return units;
+        });
+    }
+
+    /** Reads on the calling thread if the rows are in memory, and otherwise on the executor. */
+    private <T> CompletableFuture<T> read(Function<NodeRows, T> reader) {
+        try {
+            return CompletableFuture.completedFuture(reader.apply(store.cached()));
+        } catch (NotCached e) {
+            return CompletableFuture.supplyAsync(() -> reader.apply(store), executor);
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     public PoolDirectory directory() {
         return directory;
     }
 
-    private HolderState read(GroupEntry group, Identity holder) {
+    private HolderState holderState(NodeRows rows, GroupEntry group, Identity holder) {
         List<Allocation> allocations = new ArrayList<>();
         List<PoolEntry> reclaimablePools = new ArrayList<>();
-        store.holdings(SubscriberHash.of(holder.subscriber()), (segment, key, value) -> {
+        rows.holdings(SubscriberHash.of(holder.subscriber()), (segment, key, value) -> {
             UnitRow row = UnitRow.decode(value);
             PoolEntry pool = directory.byInstance(RowKeys.instance(key));
             if (pool == null
@@ -105,7 +117,7 @@ public final class PoolGroupReader implements Scoped<PoolGroupReader> {
         });
         reclaimablePools.removeIf(
                 pool -> allocations.stream().anyMatch(allocation -> allocation.instance() == pool.instance()));
-        byte[] binding = store.segment(group.home()).get(SeatKeys.seat(group.instance(), holder));
+        byte[] binding = rows.segment(group.home()).get(SeatKeys.seat(group.instance(), holder));
         Allocation bound = binding == null ? null : SeatRow.decode(binding).claimed();
         return new HolderState(
                 bound != null && bound.owner().equals(holder) ? bound : null, allocations, reclaimablePools);

@@ -5,8 +5,8 @@ import io.nexus.api.error.Problems;
 import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.PoolService;
-import io.nexus.api.service.pool.PoolService.PoolView;
 import io.nexus.api.transport.radius.packet.RadiusPacket;
+import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.RadiusAttribute;
 import io.nexus.statemachine.model.Reason;
@@ -15,7 +15,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 
 /**
  * Chooses the source of each address attribute of a login. A static address in the reply goes first, then a pool that the
@@ -40,11 +39,12 @@ final class LeaseSourceSelector {
     /** @param poolIds empty for a user whom Nexus does not serve: only static addresses in its pools are registered then */
     CompletableFuture<List<LeaseSource>> select(
             RadiusPacket packet, List<String> poolIds, String space, long deadlineNanos) {
-        List<RadiusAttribute> named = poolIds.isEmpty()
-                ? List.of()
-                : Stream.of(RadiusAttribute.values())
-                        .filter(attribute -> !namedPool(packet, attribute).isEmpty())
-                        .toList();
+        List<RadiusAttribute> named = new ArrayList<>();
+        for (RadiusAttribute attribute : RadiusAttribute.values()) {
+            if (!poolIds.isEmpty() && !namedPool(packet, attribute).isEmpty()) {
+                named.add(attribute);
+            }
+        }
         List<CompletableFuture<LeaseSource>> candidates = new ArrayList<>();
         for (RadiusAttribute attribute : named) {
             String id = namedPool(packet, attribute);
@@ -73,9 +73,8 @@ final class LeaseSourceSelector {
             RadiusPacket packet, Map<RadiusAttribute, LeaseSource> dynamic, String space) {
         List<LeaseSource> selected = new ArrayList<>();
         for (RadiusAttribute attribute : RadiusAttribute.values()) {
-            List<String> staticValues = packet.values("reply:" + attribute.text()).stream()
-                    .filter(text -> !text.equals(ANY_ADDRESS))
-                    .toList();
+            List<String> staticValues = new ArrayList<>(packet.values("reply:" + attribute.text()));
+            staticValues.removeIf(ANY_ADDRESS::equals);
             LeaseSource source = dynamic.get(attribute);
             if (staticValues.isEmpty() && source != null) {
                 selected.add(source);
@@ -97,8 +96,8 @@ final class LeaseSourceSelector {
     }
 
     private CompletableFuture<LeaseSource> source(String id, long deadlineNanos) {
-        List<PoolView> local = pools.localPools(List.of(id));
-        return local.isEmpty()
+        PoolEntry local = leases.directory().byId(id);
+        return local == null
                 ? catalogue
                         .groups()
                         .get(id, deadlineNanos)
@@ -106,19 +105,20 @@ final class LeaseSourceSelector {
                         .exceptionallyCompose(thrown -> Problems.of(thrown).reason() == Reason.NO_SUCH_POOL
                                 ? source(id, List.of(id), deadlineNanos)
                                 : CompletableFuture.failedFuture(thrown))
-                : CompletableFuture.completedFuture(source(id, List.of(id), local.get(0)));
+                : CompletableFuture.completedFuture(source(id, List.of(id), local));
     }
 
     private CompletableFuture<LeaseSource> source(String id, List<String> poolIds, long deadlineNanos) {
-        return pools.get(poolIds.get(0), deadlineNanos).thenApply(first -> source(id, poolIds, first));
+        return pools.get(poolIds.get(0), deadlineNanos).thenApply(first -> source(id, poolIds, first.entry()));
     }
 
-    private LeaseSource source(String id, List<String> poolIds, PoolView first) {
-        PoolSpec spec = first.entry().spec();
+    private LeaseSource source(String id, List<String> poolIds, PoolEntry first) {
+        PoolSpec spec = first.spec();
         long seconds = RadiusLease.seconds(spec);
-        if (poolIds.size() > 1) {
-            for (PoolView pool : pools.localPools(poolIds)) {
-                seconds = Math.min(seconds, RadiusLease.seconds(pool.entry().spec()));
+        for (String poolId : poolIds.subList(1, poolIds.size())) {
+            PoolEntry pool = leases.directory().byId(poolId);
+            if (pool != null) {
+                seconds = Math.min(seconds, RadiusLease.seconds(pool.spec()));
             }
         }
         return new LeaseSource(id, poolIds, spec.space(), RadiusAttribute.of(spec), seconds, null);

@@ -6,6 +6,7 @@ import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.PoolRules;
 import io.nexus.statemachine.model.PoolSpec;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,8 @@ final class RadiusLease {
 
     private static final long MILLIS_PER_SECOND = 1_000;
 
+    private static final Pattern SECONDS = Pattern.compile("[0-9]{1,10}");
+
     private RadiusLease() {}
 
     /** The pool's lease time, but at least three of the shortest report intervals. */
@@ -29,7 +32,7 @@ final class RadiusLease {
     /** The shortest lease that outlasts the report interval which the ISP sets itself; 0 if it sets none. */
     static long secondsMin(@Nullable IspSpec isp) {
         String interval = isp == null ? "" : isp.attributes().getOrDefault(RadiusReply.INTERIM_INTERVAL, "");
-        return interval.matches("[0-9]{1,10}")
+        return SECONDS.matcher(interval).matches()
                 ? Math.min(RadiusReply.REPORTS_PER_LEASE * Long.parseLong(interval), PoolRules.TTL_SECONDS_MAX)
                 : 0;
     }

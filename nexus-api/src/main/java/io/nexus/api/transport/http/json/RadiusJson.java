@@ -7,13 +7,17 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** Reads and writes RADIUS attributes in the JSON format of the FreeRADIUS module rlm_rest. */
 public final class RadiusJson {
+    private static final Pattern HEX_OCTETS = Pattern.compile("(?:\\p{XDigit}{2})++");
+    private static final Pattern PREFIXED_HEX_OCTETS = Pattern.compile("0x(?:\\p{XDigit}{2})*+");
+
     private RadiusJson() {}
 
     /**
@@ -25,10 +29,12 @@ public final class RadiusJson {
      * <p>Each octet becomes one character, whether it was escaped or not: FreeRADIUS leaves octets above 127 unescaped
      * where C's char is unsigned, as on ARM, even if they are not UTF-8. Duplicate names are accepted, because
      * FreeRADIUS repeats an attribute that is not in its dictionary as often as the BNG sent it.
+     *
+     * @return a new map, which the caller may change
      */
     public static Map<String, List<String>> parseAttributes(byte[] body) {
         byte[] utf8 = new String(body, StandardCharsets.ISO_8859_1).getBytes(StandardCharsets.UTF_8);
-        Map<String, List<String>> attributes = new TreeMap<>();
+        Map<String, List<String>> attributes = new HashMap<>();
         for (Map.Entry<String, JsonNode> field :
                 JsonFields.parseAllowingDuplicates(utf8).properties()) {
             attributes.put(field.getKey(), values(field.getKey(), field.getValue()));
@@ -37,9 +43,12 @@ public final class RadiusJson {
     }
 
     private static List<String> values(String name, JsonNode attribute) {
+        if (attribute.isTextual()) {
+            return List.of(attribute.textValue());
+        }
         JsonNode node = attribute.isObject() ? attribute.path("value") : attribute;
         String hex = attribute.path("hex").asText();
-        if (hex.matches("(?:\\p{XDigit}{2})++")) {
+        if (!hex.isEmpty() && HEX_OCTETS.matcher(hex).matches()) {
             node = TextNode.valueOf(new String(HexFormat.of().parseHex(hex), StandardCharsets.ISO_8859_1));
         }
         boolean isOctets = attribute.path("type").asText().equals("octets");
@@ -53,7 +62,7 @@ public final class RadiusJson {
     }
 
     private static String inHex(String octets) {
-        return octets.isEmpty() || octets.matches("0x(?:\\p{XDigit}{2})*+")
+        return octets.isEmpty() || PREFIXED_HEX_OCTETS.matcher(octets).matches()
                 ? octets
                 : "0x" + HexFormat.of().formatHex(octets.getBytes(StandardCharsets.ISO_8859_1));
     }

@@ -32,6 +32,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +58,8 @@ public final class Exchange {
     /** A client that sends a body is assumed to read the body of an error too. */
     private static final Set<HandlerType> METHODS_WITH_BODY =
             Set.of(HandlerType.POST, HandlerType.PUT, HandlerType.PATCH);
+
+    private static final Pattern INTEGER = Pattern.compile("-?[0-9]{1,18}");
 
     private final Context context;
     private final Admission admission;
@@ -182,7 +185,7 @@ public final class Exchange {
     /** Returns an integer parameter, or 0 if it is missing. */
     long integer(String name) {
         String value = query(name);
-        if (value != null && !value.matches("-?[0-9]{1,18}")) {
+        if (value != null && !INTEGER.matcher(value).matches()) {
             throw Problem.field(name, "must be a whole number").exception();
         }
         return value == null ? 0 : Long.parseLong(value);

@@ -7,7 +7,6 @@ import io.nexus.api.transport.radius.LoginOptions;
 import io.nexus.api.transport.radius.RadiusAccess;
 import io.nexus.api.transport.radius.RadiusAccounting;
 import io.nexus.api.transport.radius.packet.RadiusPacket;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -90,7 +89,7 @@ public final class RadiusRoutes {
     }
 
     private static RadiusPacket packet(Exchange exchange, long receivedSeconds) {
-        Map<String, List<String>> attributes = new HashMap<>(RadiusJson.parseAttributes(exchange.bodyBytes()));
+        Map<String, List<String>> attributes = RadiusJson.parseAttributes(exchange.bodyBytes());
         String source = exchange.queryOrEmpty("source");
         if (!source.isEmpty()) {
             attributes.put("Packet-Src-IP-Address", List.of(source));

@@ -30,7 +30,7 @@ public final class AttributeText {
             end--;
         }
         String text = value.substring(0, end);
-        if (text.chars().allMatch(c -> c < 0x80) || text.chars().anyMatch(c -> c > 0xff)) {
+        if (isAscii(text) || text.chars().anyMatch(c -> c > 0xff)) {
             return text;
         }
         byte[] octets = text.getBytes(StandardCharsets.ISO_8859_1);
@@ -46,7 +46,7 @@ public final class AttributeText {
      * {@code 0x} and lower-case hex digits.
      */
     public static String identifier(String value) {
-        if (HEX.matcher(value).matches()) {
+        if (isHex(value)) {
             byte[] octets = HexFormat.of().parseHex(value, 2, value.length());
             int end = octets.length;
             while (end > 0 && octets[end - 1] == 0) {
@@ -79,11 +79,25 @@ public final class AttributeText {
 
     /** Whether {@link #identifier} or {@link #decode} had to write the value in hex. */
     static boolean isHex(String text) {
-        return HEX.matcher(text).matches();
+        return text.startsWith("0x") && HEX.matcher(text).matches();
     }
 
     private static boolean hasControl(String text) {
-        return text.chars().anyMatch(Character::isISOControl);
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isISOControl(text.charAt(i))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isAscii(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) >= 0x80) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static String hex(byte[] octets) {

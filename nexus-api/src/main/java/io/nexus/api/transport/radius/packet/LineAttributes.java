@@ -10,7 +10,6 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Reads the device and the access line from a packet, in the forms of docs/reference/radius-attributes.md. An empty string
@@ -19,14 +18,15 @@ import java.util.stream.Stream;
 final class LineAttributes {
     private static final String CALLING_STATION = "Calling-Station-Id";
     private static final String PORT = "NAS-Port-Id";
-    private static final List<String> MACS =
-            List.of("ERX-Dhcp-Mac-Addr", "Alc-Client-Hardware-Addr", "Huawei-User-Mac", "Mac-Addr");
+    private static final List<String> MACS = List.of(
+            "ERX-Pppoe-Description", "ERX-Dhcp-Mac-Addr", "Alc-Client-Hardware-Addr", "Huawei-User-Mac", "Mac-Addr");
     private static final List<String> CIRCUIT_IDS = List.of("ADSL-Agent-Circuit-Id", "Agent-Circuit-Id");
     private static final List<String> REMOTE_IDS =
             List.of("ADSL-Agent-Remote-Id", "Agent-Remote-Id", "ERX-Acc-Loop-Remote-Id");
 
     private static final Set<String> NO_DEVICE = Set.of("00:00:00:00:00:00", "ff:ff:ff:ff:ff:ff");
     private static final Set<String> PLACEHOLDERS = Set.of("unknown", "anonymous", "none", "null", "n/a", "-", "0");
+    private static final Pattern COLON_MAC = Pattern.compile("(?:\\p{XDigit}{2}:){5}\\p{XDigit}{2}");
     private static final Pattern BARE_MAC = Pattern.compile("\\p{XDigit}{12}");
     /** Twelve decimal digits, unless they begin like a unicast MAC: no country code begins with 0. */
     private static final Pattern PHONE_NUMBER = Pattern.compile("(?!0[02468])[0-9]{12}");
@@ -49,15 +49,19 @@ final class LineAttributes {
 
     static String mac(RadiusPacket packet) {
         String caller = packet.text(CALLING_STATION);
-        return first(Stream.concat(
-                        Stream.of(
-                                PHONE_NUMBER.matcher(caller).matches() || isIpAddress(caller) ? "" : caller,
-                                packet.ciscoPair("client-mac-address"),
-                                packet.text("ERX-Pppoe-Description")),
-                        MACS.stream().map(packet::text))
-                .map(LineAttributes::withoutPrefix)
-                .map(LineAttributes::canonicalMac)
-                .filter(mac -> !NO_DEVICE.contains(mac)));
+        String mac = deviceMac(PHONE_NUMBER.matcher(caller).matches() || isIpAddress(caller) ? "" : caller);
+        if (mac.isEmpty()) {
+            mac = deviceMac(packet.ciscoPair("client-mac-address"));
+        }
+        for (int i = 0; mac.isEmpty() && i < MACS.size(); i++) {
+            mac = deviceMac(packet.text(MACS.get(i)));
+        }
+        return mac;
+    }
+
+    private static String deviceMac(String text) {
+        String mac = text.isEmpty() ? "" : canonicalMac(withoutPrefix(text));
+        return NO_DEVICE.contains(mac) ? "" : mac;
     }
 
     static String callerId(RadiusPacket packet) {
@@ -69,8 +73,9 @@ final class LineAttributes {
     }
 
     static String circuit(RadiusPacket packet) {
-        String circuit = first(Stream.of(agentCircuitId(packet), packet.identifier(PORT)));
-        return AttributeText.abbreviate(circuit, Attachment.CIRCUIT_BYTES_MAX);
+        String circuit = agentCircuitId(packet);
+        return AttributeText.abbreviate(
+                circuit.isEmpty() ? packet.identifier(PORT) : circuit, Attachment.CIRCUIT_BYTES_MAX);
     }
 
     static String agentCircuitId(RadiusPacket packet) {
@@ -87,7 +92,13 @@ final class LineAttributes {
     }
 
     private static String agentOption(RadiusPacket packet, List<String> names, String ciscoKey) {
-        return first(Stream.concat(names.stream().map(packet::identifier), Stream.of(packet.ciscoPair(ciscoKey))));
+        for (String name : names) {
+            String option = packet.identifier(name);
+            if (!option.isEmpty()) {
+                return option;
+            }
+        }
+        return packet.ciscoPair(ciscoKey);
     }
 
     private static String withoutPrefix(String text) {
@@ -104,12 +115,11 @@ final class LineAttributes {
     }
 
     private static boolean isIpAddress(String text) {
+        if (COLON_MAC.matcher(text).matches()) {
+            return false; // the usual Calling-Station-Id, which the IPv6 parser is slow to reject
+        }
         Matcher socket = SOCKET_ADDRESS.matcher(text);
         String host = socket.matches() ? socket.group(socket.group(1) == null ? 2 : 1) : text;
         return AddressText.parseAddress(host).isOk();
-    }
-
-    private static String first(Stream<String> candidates) {
-        return candidates.filter(text -> !text.isEmpty()).findFirst().orElse("");
     }
 }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * An Access-Request or Accounting-Request from a BNG, as the RADIUS server forwards it.
@@ -24,6 +25,7 @@ public record RadiusPacket(
         Map<String, List<String>> attributes, String subscriber, String bngId, long receivedSeconds) {
     private static final List<String> BNG_ID_ATTRIBUTES =
             List.of("NAS-Identifier", "NAS-IP-Address", "NAS-IPv6-Address");
+    private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
     private static final long GIGAWORD = 1L << 32;
     /** A RADIUS server abandons a request sooner, so a packet that seems older indicates a wrong clock. */
     private static final long IN_FLIGHT_SECONDS_MAX = 120;
@@ -58,10 +60,14 @@ public record RadiusPacket(
 
     /** The non-empty values of an attribute. Text is decoded; octet attributes stay in {@code 0x} hex. */
     public List<String> values(String name) {
-        return attributes.getOrDefault(name, List.of()).stream()
-                .map(AttributeText::decode)
-                .filter(value -> !value.isEmpty())
-                .toList();
+        List<String> values = new ArrayList<>();
+        for (String undecoded : attributes.getOrDefault(name, List.of())) {
+            String value = AttributeText.decode(undecoded);
+            if (!value.isEmpty()) {
+                values.add(value);
+            }
+        }
+        return values;
     }
 
     /** An opaque identifier: text if it is printable, otherwise {@code 0x} hex; empty if it is absent. */
@@ -71,18 +77,18 @@ public record RadiusPacket(
 
     /** The value of the Cisco-AVPair {@code key=value}, read like an {@link #identifier}. */
     String ciscoPair(String key) {
-        String prefix = key + "=";
-        return attributes.getOrDefault("Cisco-AVPair", List.of()).stream()
-                .filter(pair -> pair.startsWith(prefix))
-                .map(pair -> AttributeText.identifier(pair.substring(prefix.length())))
-                .findFirst()
-                .orElse("");
+        for (String pair : attributes.getOrDefault("Cisco-AVPair", List.of())) {
+            if (pair.startsWith(key) && pair.startsWith("=", key.length())) {
+                return AttributeText.identifier(pair.substring(key.length() + 1));
+            }
+        }
+        return "";
     }
 
     /** Returns a numeric attribute; 0 if it is absent or not a number. */
     public long integer(String name) {
         String text = text(name);
-        return text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0;
+        return !text.isEmpty() && NUMBER.matcher(text).matches() ? Long.parseLong(text) : 0;
     }
 
     /**
