@@ -8,6 +8,7 @@ import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.TargetPins;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.allocation.PoolGroupAccess.ResolvedGroup;
+import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.statemachine.command.Command;
@@ -19,6 +20,7 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -100,7 +102,33 @@ final class PoolGroupAllocator {
 
     private void choosePools() {
         pools = group.candidates(spec.ip(), spec.prefixLength());
+        if (spec.login() != null) {
+            pools = withFullPoolsLast(pools);
+        }
         firstPool = 0;
+    }
+
+    /** Asking a full pool costs a command and a round trip. The local replica may lag, so such pools are still tried last. */
+    private List<PoolEntry> withFullPoolsLast(List<PoolEntry> candidates) {
+        List<PoolEntry> ordered = new ArrayList<>(candidates.size());
+        List<PoolEntry> full = new ArrayList<>();
+        for (PoolEntry pool : candidates) {
+            (isFull(pool) ? full : ordered).add(pool);
+        }
+        ordered.addAll(full);
+        return ordered;
+    }
+
+    /**
+     * True only if no address is left even for a subscriber with a reservation or a hold. The counters cannot show that for a
+     * pool with exclusions, because they include allocations that were excluded later.
+     */
+    private boolean isFull(PoolEntry pool) {
+        PoolUsage usage = access.reader().directory().usage(pool.instance());
+        return usage != null
+                && usage.allocated() == usage.size()
+                && usage.toVacate() == 0
+                && pool.spec().exclusions().isEmpty();
     }
 
     /* Existing allocations */
