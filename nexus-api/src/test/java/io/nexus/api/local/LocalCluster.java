@@ -116,7 +116,8 @@ public final class LocalCluster implements AutoCloseable {
 
     public final RecordService records;
 
-    private final Records replica;
+    public final Records replica;
+
     private final AuditEndpoint audits = new AuditEndpoint();
     private final ExecutorService threads = Executors.newFixedThreadPool(2, task -> {
         Thread thread = new Thread(task, "local-router");

@@ -23,8 +23,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Records implements AutoCloseable {
     private static final int MAX_WRITES_PER_COMMIT = 256;
+
+    /** The longest time for which a deferred write waits for others to share its commit. */
+    private static final long DEFERRAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final String nodeId;
@@ -53,9 +59,14 @@ public final class Records implements AutoCloseable {
     private final Queue<QueuedWrite> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger queued = new AtomicInteger();
     private final AtomicBoolean scheduled = new AtomicBoolean();
+
+    /** Identifies the timer that will commit the deferred writes; null if there is none. A commit disarms it. */
+    private final AtomicReference<@Nullable Object> deferralTimer = new AtomicReference<>();
+
     private final List<RecordListener> listeners = new CopyOnWriteArrayList<>();
     private final List<Runnable> wakeCallbacks = new CopyOnWriteArrayList<>();
     private volatile OwnTail tail;
+    private volatile boolean closing;
 
     /**
      * The dependencies of the replica.
@@ -182,6 +193,28 @@ public final class Records implements AutoCloseable {
     /* --------------- writing --------------- */
 
     public CompletableFuture<Written> write(RecordWrite write) {
+        return enqueue(write, this::schedule);
+    }
+
+    /**
+     * Like {@link #write}, but waits up to 10 ms for other writes, so that they share one fsync and one message to each peer.
+     * Writes of both kinds are applied in the order of the calls.
+     */
+    public CompletableFuture<Written> writeDeferred(RecordWrite write) {
+        return enqueue(write, this::scheduleDeferred);
+    }
+
+    /** Starts the commit of the deferred writes now. */
+    public void flush() {
+        schedule();
+    }
+
+    /** Returns the number of writes that wait for the writer thread. */
+    public int queueLength() {
+        return queued.get();
+    }
+
+    private CompletableFuture<Written> enqueue(RecordWrite write, Runnable scheduleCommit) {
         if (queued.incrementAndGet() > RecordSettings.MAX_QUEUED_WRITES) {
             queued.decrementAndGet();
             metrics.overloaded();
@@ -193,8 +226,21 @@ public final class Records implements AutoCloseable {
         }
         QueuedWrite pending = new QueuedWrite(write, System.nanoTime(), new CompletableFuture<>());
         queue.add(pending);
-        schedule();
+        scheduleCommit.run();
         return pending.result();
+    }
+
+    private void scheduleDeferred() {
+        Object timer = new Object();
+        if (queued.get() >= MAX_WRITES_PER_COMMIT || closing) {
+            schedule();
+        } else if (deferralTimer.compareAndSet(null, timer)) {
+            thread.after(DEFERRAL_NANOS, () -> {
+                if (deferralTimer.compareAndSet(timer, null)) {
+                    drain();
+                }
+            });
+        }
     }
 
     private void schedule() {
@@ -211,6 +257,14 @@ public final class Records implements AutoCloseable {
 
     private void drain() {
         scheduled.set(false);
+        deferralTimer.set(null);
+        if (commitNextBatch() == MAX_WRITES_PER_COMMIT) {
+            schedule(); // otherwise, each write that is still queued has scheduled a commit itself
+        }
+    }
+
+    /** Returns the number of writes that it took from the queue. */
+    private int commitNextBatch() {
         Queue<QueuedWrite> batch = new ArrayDeque<>();
         while (batch.size() < MAX_WRITES_PER_COMMIT) {
             QueuedWrite next = queue.poll();
@@ -223,9 +277,7 @@ public final class Records implements AutoCloseable {
         if (!batch.isEmpty()) {
             apply(batch);
         }
-        if (!queue.isEmpty()) {
-            schedule();
-        }
+        return batch.size();
     }
 
     private void apply(Queue<QueuedWrite> batch) {
@@ -333,13 +385,21 @@ public final class Records implements AutoCloseable {
         wakeSenders();
     }
 
-    /** Finishes the tasks queued on the writer thread and records a clean shutdown on disk. Blocks. Idempotent. */
+    /** Finishes the queued tasks and writes, and records a clean shutdown on disk. Blocks. Idempotent. */
     @Override
     public void close() {
-        if (thread.shutDown(() -> incarnation.recordCleanShutdown(replica))) {
+        closing = true;
+        if (thread.shutDown(this::finishWriting)) {
             rejectQueuedWrites();
             store.close();
         }
+    }
+
+    private void finishWriting() {
+        for (int left = queued.get(); left > 0; left -= MAX_WRITES_PER_COMMIT) {
+            commitNextBatch();
+        }
+        incarnation.recordCleanShutdown(replica);
     }
 
     private void rejectQueuedWrites() {

@@ -15,10 +15,11 @@ import io.nexus.crdt.records.Revision;
 import io.nexus.statemachine.model.Reason;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -42,13 +43,18 @@ public final class RecordService {
     /** The {@code ifMatch} value that matches only if the record does not exist. */
     public static final String NONE = "none";
 
+    /** The length of the write queue from which {@link #putBehind} waits for the disk. */
+    private static final int WRITE_BEHIND_MAX = 1_024;
+
     private static final long WRITE_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final Pattern VERSION =
             Pattern.compile("([0-7][0-9a-f]{15})-([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})");
 
     private final Records records;
     private final ScopedRecords scoped;
+    private final boolean isUnlimited;
     private final AwaitedWrites awaited;
+    private final DeferredPuts deferred;
     private final Executor readers;
     private final BooleanSupplier isClusterMember;
 
@@ -61,7 +67,9 @@ public final class RecordService {
     public RecordService(Records records, Executor readers, BooleanSupplier isClusterMember) {
         this.records = records;
         this.scoped = new ScopedRecords(records, Scope.ALL);
+        this.isUnlimited = true;
         this.awaited = new AwaitedWrites(records);
+        this.deferred = new DeferredPuts(records);
         this.readers = readers;
         this.isClusterMember = isClusterMember;
     }
@@ -69,7 +77,9 @@ public final class RecordService {
     private RecordService(RecordService all, Scope scope) {
         this.records = all.records;
         this.scoped = new ScopedRecords(records, scope);
+        this.isUnlimited = false;
         this.awaited = all.awaited;
+        this.deferred = all.deferred;
         this.readers = all.readers;
         this.isClusterMember = all.isClusterMember;
     }
@@ -94,7 +104,7 @@ public final class RecordService {
 
         static Version of(long hlc, Dot dot) {
             String node = dot.origin().node().toString();
-            return new Version(String.format(Locale.ROOT, "%016x-%s", hlc, node), node, Hlc.millis(hlc));
+            return new Version(HexFormat.of().toHexDigits(hlc) + "-" + node, node, Hlc.millis(hlc));
         }
     }
 
@@ -173,6 +183,59 @@ public final class RecordService {
         });
     }
 
+    /**
+     * Writes a whole record in a commit that it shares with the other writes of the next few milliseconds. The future
+     * completes when the write is durable. Only for an unlimited scope.
+     */
+    public CompletableFuture<Version> putDeferred(
+            RecordKind kind, String id, Map<String, Object> rawFields, long deadlineNanos) {
+        return guarded(() -> withDeadline(deadlineNanos, defer(kind, id, rawFields))
+                .thenApply(written -> Version.of(written.revision())));
+    }
+
+    /**
+     * Like {@link #putDeferred}, but completes before the write is durable, unless the disk has fallen behind. A crash may
+     * lose the write. Reads through this service include it at once.
+     */
+    public CompletableFuture<?> putBehind(
+            RecordKind kind, String id, Map<String, Object> rawFields, long deadlineNanos) {
+        return guarded(() -> {
+            CompletableFuture<Records.Written> committed = defer(kind, id, rawFields);
+            return committed.isDone() || records.queueLength() >= WRITE_BEHIND_MAX
+                    ? withDeadline(deadlineNanos, committed)
+                    : CompletableFuture.completedFuture(null);
+        });
+    }
+
+    private CompletableFuture<Records.Written> defer(RecordKind kind, String id, Map<String, Object> rawFields) {
+        requireUnlimited();
+        String key = kind.key(RecordValidator.id(id));
+        requireCluster();
+        return deferred.put(key, RecordValidator.fields(kind, rawFields));
+    }
+
+    /**
+     * Returns a record's fields, or nothing if this node does not have the record. Unlike {@link #get}, it does not commit
+     * a deferred write. Only for an unlimited scope.
+     */
+    public CompletableFuture<Optional<Map<String, Object>>> fields(RecordKind kind, String id) {
+        return guarded(() -> {
+            requireUnlimited();
+            Map<String, Object> uncommitted = deferred.fields(kind.key(RecordValidator.id(id)));
+            return uncommitted != null
+                    ? CompletableFuture.completedFuture(Optional.of(uncommitted))
+                    : readAsync(() -> Optional.ofNullable(scoped.get(kind, id))
+                            .map(Revision::value)
+                            .map(RecordValues::decode));
+        });
+    }
+
+    private void requireUnlimited() {
+        if (!isUnlimited) {
+            throw new IllegalStateException("Deferred writes do not check a caller's scope.");
+        }
+    }
+
     /** Deletes a record. Fails with NO_SUCH_RECORD if the local replica does not have it. */
     public CompletableFuture<Version> delete(RecordKind kind, String id, String ifMatch, long deadlineNanos) {
         return guarded(() -> {
@@ -198,7 +261,7 @@ public final class RecordService {
 
     /** Reads a record. Fails with NODE_STARTING if it is missing and the local replica is still incomplete. */
     public CompletableFuture<Read> read(RecordKind kind, String id) {
-        return readAsync(() -> {
+        return readAfter(deferred.commit(kind.key(id)), () -> {
             ReadPosition asOf = ReadPosition.of(records);
             Revision found = scoped.get(kind, RecordValidator.id(id));
             if (found == null) {
@@ -253,7 +316,7 @@ public final class RecordService {
      * @param limit 0 for the default
      */
     public CompletableFuture<Page> list(RecordKind kind, String prefix, String after, long limit) {
-        return readAsync(() -> {
+        return readAfter(deferred.commitAll(kind.key("")), () -> {
             int max = RecordValidator.limit(limit);
             requireCompleteReplica();
             ReadPosition asOf = ReadPosition.of(records);
@@ -277,10 +340,14 @@ public final class RecordService {
                 .toList());
     }
 
-    /** A write that times out may still reach the disk, so its outcome is unknown. */
     private CompletableFuture<Records.Written> write(long deadlineNanos, RecordWrite write) {
-        return records.write(write)
-                .orTimeout(Math.max(1, deadlineNanos - System.nanoTime()), TimeUnit.NANOSECONDS)
+        return withDeadline(deadlineNanos, records.write(write));
+    }
+
+    /** A write that times out may still reach the disk, so its outcome is unknown. */
+    private static CompletableFuture<Records.Written> withDeadline(
+            long deadlineNanos, CompletableFuture<Records.Written> write) {
+        return write.orTimeout(Math.max(1, deadlineNanos - System.nanoTime()), TimeUnit.NANOSECONDS)
                 .exceptionallyCompose(thrown -> CompletableFuture.failedFuture(
                         thrown instanceof TimeoutException
                                 ? Problem.of(
@@ -366,6 +433,10 @@ public final class RecordService {
                 id,
                 staleness < 0 ? "of unknown age" : "at most " + staleness + " ms old",
                 asOf.position());
+    }
+
+    private <T> CompletableFuture<T> readAfter(CompletableFuture<?> commit, Supplier<T> read) {
+        return commit.thenCompose(done -> readAsync(read));
     }
 
     private <T> CompletableFuture<T> readAsync(Supplier<T> read) {

@@ -61,8 +61,10 @@ final class RecordValidator {
         if (text.length() > max) {
             throw invalid(field, "The text has %d characters, but the limit is %d.", text.length(), max);
         }
-        if (text.chars().anyMatch(Character::isISOControl)) {
-            throw invalid(field, "The text must not contain control characters.");
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isISOControl(text.charAt(i))) {
+                throw invalid(field, "The text must not contain control characters.");
+            }
         }
         return text.isEmpty() ? null : text;
     }

@@ -199,7 +199,7 @@ final class LineLogin implements LoginTransaction {
     public CompletableFuture<String> commit(List<GrantedLease> granted, long deadlineNanos) {
         List<Allocation> allocations =
                 granted.stream().map(lease -> lease.view().allocation()).toList();
-        return sessions.loggedIn(packet, granted, deadlineNanos)
+        return sessions.loggedIn(packet, identity, granted, deadlineNanos)
                 .thenApply(recorded -> granted.isEmpty()
                         ? ""
                         : ClassAttribute.of(login, allocations).value());

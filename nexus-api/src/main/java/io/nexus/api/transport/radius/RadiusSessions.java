@@ -5,9 +5,9 @@ import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.record.RecordKind;
 import io.nexus.api.service.record.RecordService;
-import io.nexus.api.service.record.RecordService.View;
 import io.nexus.api.transport.radius.RadiusReply.GrantedLease;
 import io.nexus.api.transport.radius.StoppedSessions.Stopped;
+import io.nexus.api.transport.radius.packet.PacketIdentity;
 import io.nexus.api.transport.radius.packet.RadiusPacket;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Parsed;
@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the session record of each user name, which shows who is online. At feature level 0 the record also tells a late
  * Stop or report from a current one. From level 1 on the Raft log decides that, and the record can only make Nexus keep a
- * lease longer. A record that cannot be written is skipped. Thread-safe, never blocks.
+ * lease longer. Logins and reports therefore do not wait for the disk at that level; only a Stop does, because no later packet
+ * would correct its record. A record that cannot be written is skipped. Thread-safe, never blocks.
  */
 public final class RadiusSessions implements Scoped<RadiusSessions> {
     private static final Logger LOG = LoggerFactory.getLogger(RadiusSessions.class);
@@ -130,17 +131,28 @@ public final class RadiusSessions implements Scoped<RadiusSessions> {
     }
 
     /** Records a login whose leases the Raft log tracks. */
-    CompletableFuture<Void> loggedIn(RadiusPacket packet, List<GrantedLease> granted, long deadlineNanos) {
+    CompletableFuture<Void> loggedIn(
+            RadiusPacket packet, PacketIdentity identity, List<GrantedLease> granted, long deadlineNanos) {
         String ip = granted.isEmpty()
                 ? ""
                 : granted.get(0).view().allocation().prefix().address();
-        return put(packet, "accepted", ip, nowSeconds(), "", deadlineNanos).thenAccept(version -> {});
+        return putBehind(packet, fields(packet, identity, "accepted", ip, nowSeconds()), deadlineNanos);
     }
 
-    /** Records the end of a line's last session. */
-    CompletableFuture<Void> loggedOut(RadiusPacket stop, long deadlineNanos) {
+    /** Records the end of a line's last session. The write is deferred too, or it could overtake an earlier one on another node. */
+    CompletableFuture<Void> loggedOut(RadiusPacket stop, PacketIdentity identity, long deadlineNanos) {
+        if (!usesRecords) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Map<String, Object> fields = fields(stop, identity, STOPPED, ip(stop), startSeconds(stop));
+        return ignoreFailure(records.putDeferred(RecordKind.SESSION, stop.subscriber(), fields, deadlineNanos)
+                .thenAccept(version -> deleteExpiredRecords(
+                        new Stopped(stop.subscriber(), version.text(), clock.millis()), deadlineNanos)));
+    }
+
+    private CompletableFuture<Void> putBehind(RadiusPacket packet, Map<String, Object> fields, long deadlineNanos) {
         return usesRecords
-                ? ignoreFailure(writeStopped(stop, "", 1, deadlineNanos))
+                ? ignoreFailure(records.putBehind(RecordKind.SESSION, packet.subscriber(), fields, deadlineNanos))
                 : CompletableFuture.completedFuture(null);
     }
 
@@ -150,36 +162,38 @@ public final class RadiusSessions implements Scoped<RadiusSessions> {
             return CompletableFuture.completedFuture(true);
         }
         return readRecord(report)
-                .thenApply(found -> found.filter(view -> !isStopped(view))
-                        .filter(view -> bothHaveSessionIds(view, report)
-                                ? !report.text("Acct-Session-Id")
-                                        .equals(view.fields().get("session_id"))
-                                : startedBeforeRecord(view, report))
+                .thenApply(found -> found.filter(stored -> !isStopped(stored))
+                        .filter(stored -> bothHaveSessionIds(stored, report)
+                                ? !report.text("Acct-Session-Id").equals(stored.get("session_id"))
+                                : startedBeforeRecord(stored, report))
                         .isPresent());
     }
 
-    /** Like {@link #reported}, but a record that shows the session's live parent stays as it is. */
-    CompletableFuture<Void> reportedUnlessParentIsShown(RadiusPacket packet, long deadlineNanos) {
+    /** Records an active session whose leases the Raft log tracks. A record that shows the session's live parent stays as it is. */
+    CompletableFuture<Void> reportedUnlessParentIsShown(
+            RadiusPacket packet, PacketIdentity identity, long deadlineNanos) {
+        Map<String, Object> fields = fields(packet, identity, "active", ip(packet), startSeconds(packet));
         String parent = packet.parentSessionId();
         if (parent.isEmpty()) {
-            return reported(packet, deadlineNanos);
+            return putBehind(packet, fields, deadlineNanos);
         }
         return readRecord(packet)
-                .thenCompose(found -> found.filter(view -> !isStopped(view)
-                                        && parent.equals(view.fields().get("session_id")))
-                                .isPresent()
-                        ? CompletableFuture.completedFuture(null)
-                        : reported(packet, deadlineNanos));
+                .thenCompose(found ->
+                        found.filter(stored -> !isStopped(stored) && parent.equals(stored.get("session_id")))
+                                        .isPresent()
+                                ? CompletableFuture.completedFuture(null)
+                                : putBehind(packet, fields, deadlineNanos));
     }
 
-    /** Records that the BNG has reported the session as active. */
+    /** Records that the BNG has reported the session as active, at feature level 0. */
     CompletableFuture<Void> reported(RadiusPacket packet, long deadlineNanos) {
         return put(packet, "active", ip(packet), startSeconds(packet), "", deadlineNanos)
                 .thenAccept(version -> {});
     }
 
     private static String ip(RadiusPacket packet) {
-        return packet.addresses().isEmpty() ? "" : packet.addresses().get(0).address();
+        List<Prefix> addresses = packet.addresses();
+        return addresses.isEmpty() ? "" : addresses.get(0).address();
     }
 
     /** Returns the subscriber's addresses from the packet or, if it has none, from the session record. */
@@ -194,18 +208,16 @@ public final class RadiusSessions implements Scoped<RadiusSessions> {
                 : CompletableFuture.completedFuture(reported);
     }
 
-    private static Parsed<Prefix> address(View stored) {
-        return AddressText.parseAddressOrPrefix(
-                stored.fields().getOrDefault("ip", "").toString());
+    private static Parsed<Prefix> address(Map<String, Object> stored) {
+        return AddressText.parseAddressOrPrefix(stored.getOrDefault("ip", "").toString());
     }
 
     /** Returns the session record, or nothing if it is missing or cannot be read. */
-    private CompletableFuture<Optional<View>> readRecord(RadiusPacket packet) {
+    private CompletableFuture<Optional<Map<String, Object>>> readRecord(RadiusPacket packet) {
         if (!usesRecords) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return records.get(RecordKind.SESSION, packet.subscriber())
-                .handle((found, thrown) -> Optional.ofNullable(found));
+        return records.fields(RecordKind.SESSION, packet.subscriber()).exceptionally(thrown -> Optional.empty());
     }
 
     /** Like {@link #write}, but returns an empty version instead of failing. */
@@ -223,20 +235,31 @@ public final class RadiusSessions implements Scoped<RadiusSessions> {
     /** Writes the session record and returns its new version. */
     private CompletableFuture<String> write(
             RadiusPacket packet, String state, String ip, long startedSeconds, String ifMatch, long deadlineNanos) {
-        Map<String, Object> fields = new HashMap<>(Map.of(
-                "session_id", packet.text("Acct-Session-Id"),
-                "bng_id", packet.bngId(),
-                "nas_port", packet.text("NAS-Port"),
-                "circuit_id", packet.circuit(),
-                "mac", packet.mac(),
-                "ip", ip,
-                "state", state,
-                "started_at", startedSeconds,
-                "last_seen_at", nowSeconds()));
-        fields.put("input_octets", packet.octets("Input"));
-        fields.put("output_octets", packet.octets("Output"));
+        Map<String, Object> fields = fields(packet, packet.circuit(), packet.mac(), state, ip, startedSeconds);
         return records.put(RecordKind.SESSION, packet.subscriber(), fields, ifMatch, deadlineNanos)
                 .thenApply(written -> written.view().version().text());
+    }
+
+    private Map<String, Object> fields(
+            RadiusPacket packet, PacketIdentity identity, String state, String ip, long startedSeconds) {
+        return fields(packet, identity.attachment().circuit(), identity.mac(), state, ip, startedSeconds);
+    }
+
+    private Map<String, Object> fields(
+            RadiusPacket packet, String circuit, String mac, String state, String ip, long startedSeconds) {
+        Map<String, Object> fields = new HashMap<>();
+        fields.put("session_id", packet.text("Acct-Session-Id"));
+        fields.put("bng_id", packet.bngId());
+        fields.put("nas_port", packet.text("NAS-Port"));
+        fields.put("circuit_id", circuit);
+        fields.put("mac", mac);
+        fields.put("ip", ip);
+        fields.put("state", state);
+        fields.put("started_at", startedSeconds);
+        fields.put("last_seen_at", nowSeconds());
+        fields.put("input_octets", packet.octets("Input"));
+        fields.put("output_octets", packet.octets("Output"));
+        return fields;
     }
 
     /**
@@ -253,7 +276,7 @@ public final class RadiusSessions implements Scoped<RadiusSessions> {
         return records.get(RecordKind.SESSION, stop.subscriber())
                 .handle((found, thrown) -> {
                     if (found != null) {
-                        return isSuperseded(found, stop)
+                        return isSuperseded(found.fields(), stop)
                                 ? CompletableFuture.completedFuture(false)
                                 : writeStopped(stop, found.version().text(), attempts, deadlineNanos);
                     }
@@ -296,7 +319,7 @@ public final class RadiusSessions implements Scoped<RadiusSessions> {
         }
     }
 
-    private boolean isSuperseded(View stored, RadiusPacket stop) {
+    private boolean isSuperseded(Map<String, Object> stored, RadiusPacket stop) {
         return !isStopped(stored)
                 && (bothHaveSessionIds(stored, stop)
                         ? !isSameSession(stored, stop)
@@ -309,10 +332,10 @@ public final class RadiusSessions implements Scoped<RadiusSessions> {
      */
     CompletableFuture<SessionStatus> status(RadiusPacket report) {
         return readRecord(report)
-                .thenApply(found -> found.map(view -> status(view, report)).orElse(SessionStatus.LATEST));
+                .thenApply(found -> found.map(stored -> status(stored, report)).orElse(SessionStatus.LATEST));
     }
 
-    private SessionStatus status(View stored, RadiusPacket report) {
+    private SessionStatus status(Map<String, Object> stored, RadiusPacket report) {
         if (isStopped(stored)) {
             return isSameSession(stored, report) ? SessionStatus.STOPPED : SessionStatus.LATEST;
         }
@@ -321,24 +344,24 @@ public final class RadiusSessions implements Scoped<RadiusSessions> {
                 : SessionStatus.LATEST;
     }
 
-    private static boolean isStopped(View stored) {
-        return STOPPED.equals(stored.fields().get("state"));
+    private static boolean isStopped(Map<String, Object> stored) {
+        return STOPPED.equals(stored.get("state"));
     }
 
-    private static boolean bothHaveSessionIds(View stored, RadiusPacket packet) {
+    private static boolean bothHaveSessionIds(Map<String, Object> stored, RadiusPacket packet) {
         return !packet.text("Acct-Session-Id").isEmpty()
-                && !stored.fields().getOrDefault("session_id", "").equals("");
+                && !stored.getOrDefault("session_id", "").equals("");
     }
 
     /** A session id is unique only within its BNG. */
-    private static boolean isSameSession(View stored, RadiusPacket packet) {
+    private static boolean isSameSession(Map<String, Object> stored, RadiusPacket packet) {
         return bothHaveSessionIds(stored, packet)
-                && packet.text("Acct-Session-Id").equals(stored.fields().get("session_id"))
-                && packet.bngId().equals(stored.fields().getOrDefault("bng_id", ""));
+                && packet.text("Acct-Session-Id").equals(stored.get("session_id"))
+                && packet.bngId().equals(stored.getOrDefault("bng_id", ""));
     }
 
-    private boolean startedBeforeRecord(View stored, RadiusPacket packet) {
-        long started = (Long) stored.fields().getOrDefault("started_at", 0L);
+    private boolean startedBeforeRecord(Map<String, Object> stored, RadiusPacket packet) {
+        long started = (Long) stored.getOrDefault("started_at", 0L);
         return startSeconds(packet) + SLACK_SECONDS < started;
     }
 

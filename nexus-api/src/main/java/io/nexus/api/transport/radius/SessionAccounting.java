@@ -70,7 +70,8 @@ final class SessionAccounting {
                     seconds(packet, "Acct-Session-Time"));
             return new ReportDelivery(leases, lookups, pools, delivered, deadlineNanos)
                     .deliver(subscriber, space)
-                    .thenCompose(outcomes -> finish(packet, report, outcomes, showsOtherSession, deadlineNanos));
+                    .thenCompose(
+                            outcomes -> finish(packet, identity, report, outcomes, showsOtherSession, deadlineNanos));
         }));
     }
 
@@ -123,6 +124,7 @@ final class SessionAccounting {
     /** Updates the session record, and fails with the first refusal. */
     private CompletableFuture<Void> finish(
             RadiusPacket packet,
+            PacketIdentity identity,
             SessionReport report,
             List<Outcome.Reported> outcomes,
             boolean showsOtherSession,
@@ -145,12 +147,14 @@ final class SessionAccounting {
         if (!report.is(Flag.STOP)) {
             return report.is(Flag.SERVICE)
                     ? CompletableFuture.completedFuture(null)
-                    : records.reportedUnlessParentIsShown(recorded, deadlineNanos);
+                    : records.reportedUnlessParentIsShown(recorded, identity, deadlineNanos);
         }
         boolean isOffline = matches.isEmpty()
                 ? !showsOtherSession && !report.is(Flag.SERVICE)
                 : matches.stream().noneMatch(LeaseMatch::isInUse);
-        return isOffline ? records.loggedOut(recorded, deadlineNanos) : CompletableFuture.completedFuture(null);
+        return isOffline
+                ? records.loggedOut(recorded, identity, deadlineNanos)
+                : CompletableFuture.completedFuture(null);
     }
 
     private static long seconds(RadiusPacket packet, String attribute) {

@@ -59,6 +59,7 @@ final class LockstepRecords implements AutoCloseable {
     void flush() {
         while (written) {
             written = false;
+            records.flush();
             CompletableFuture<Object> done = records.betweenWrites(() -> null);
             gate.complete(null);
             done.join();

@@ -1,0 +1,73 @@
+package io.nexus.api.service.record;
+
+import io.nexus.api.replication.records.RecordWrite;
+import io.nexus.api.replication.records.Records;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Tracks the deferred writes that are not committed yet, so that reads on this node include them. Thread-safe; never blocks. */
+final class DeferredPuts {
+    /** A read does not wait longer than this for a stalled disk. */
+    private static final long COMMIT_WAIT_SECONDS = 2;
+
+    private final Records records;
+
+    /** The latest uncommitted write of each key. The write queue of {@link Records} limits their number. */
+    private final Map<String, Pending> pending = new ConcurrentHashMap<>();
+
+    private record Pending(Map<String, Object> fields, CompletableFuture<Records.Written> committed) {}
+
+    DeferredPuts(Records records) {
+        this.records = records;
+    }
+
+    /** Queues a write of validated fields. The future completes when the write is durable. */
+    CompletableFuture<Records.Written> put(String key, Map<String, Object> fields) {
+        byte[] value = RecordValidator.encoded(fields);
+        Pending put = new Pending(fields, new CompletableFuture<>());
+        pending.put(key, put);
+        var unused = records.writeDeferred(new RecordWrite(key, before -> value))
+                .whenComplete((written, thrown) -> {
+                    pending.remove(key, put);
+                    if (thrown == null) {
+                        put.committed.complete(written);
+                    } else {
+                        put.committed.completeExceptionally(thrown);
+                    }
+                });
+        return put.committed;
+    }
+
+    /** Returns the fields of the key's uncommitted write, or null if there is none. */
+    @Nullable
+    Map<String, Object> fields(String key) {
+        Pending put = pending.get(key);
+        return put == null ? null : put.fields;
+    }
+
+    /** Commits the key's write, if there is one. Never fails. */
+    CompletableFuture<?> commit(String key) {
+        Pending put = pending.get(key);
+        return put == null ? CompletableFuture.completedFuture(null) : flushAndAwait(put.committed);
+    }
+
+    /** Commits the writes of all keys with the prefix. Never fails. */
+    CompletableFuture<?> commitAll(String prefix) {
+        CompletableFuture<?>[] writes = pending.entrySet().stream()
+                .filter(entry -> entry.getKey().startsWith(prefix))
+                .map(entry -> entry.getValue().committed)
+                .toArray(CompletableFuture[]::new);
+        return writes.length == 0
+                ? CompletableFuture.completedFuture(null)
+                : flushAndAwait(CompletableFuture.allOf(writes));
+    }
+
+    private CompletableFuture<?> flushAndAwait(CompletableFuture<?> writes) {
+        records.flush();
+        return writes.handle((done, thrown) -> thrown == null)
+                .completeOnTimeout(false, COMMIT_WAIT_SECONDS, TimeUnit.SECONDS);
+    }
+}
