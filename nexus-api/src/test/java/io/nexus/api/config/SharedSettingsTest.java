@@ -26,6 +26,12 @@ final class SharedSettingsTest {
         assertThat(both.toString()).doesNotContain("a1a1", "b2b2");
     }
 
+    @Test
+    void of_omitsANumberOfSegmentsThatIsLeftToTheCluster() {
+        assertThat(settings(Map.of())).doesNotContainKey("cluster.segments");
+        assertThat(settings(Map.of("NEXUS_SEGMENTS", "12"))).containsEntry("cluster.segments", "12");
+    }
+
     private static Map<String, String> settings(Map<String, String> environment) {
         return SharedSettings.of(
                 ConfigLoader.load(null, environment, "127.0.0.1").config());
