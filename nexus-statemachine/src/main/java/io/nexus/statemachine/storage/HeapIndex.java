@@ -29,6 +29,9 @@ final class HeapIndex {
     /** 2^64 divided by the golden ratio (D. E. Knuth, "The Art of Computer Programming" 3, 6.4). */
     private static final long HASH_MULTIPLIER = 0x9e3779b97f4a7c15L;
 
+    /** The heap that a node needs under load whatever it stores, including the young generation. */
+    private static final long WORKING_HEAP_BYTES = 256L << 20;
+
     private final HeapIndexPart[] parts = new HeapIndexPart[PARTS];
     private final RowIds rowIds = new RowIds();
 
@@ -38,6 +41,14 @@ final class HeapIndex {
     HeapIndex(long bytes) {
         AtomicLong left = new AtomicLong(bytes);
         Arrays.setAll(parts, part -> new HeapIndexPart(left));
+    }
+
+    /**
+     * Returns the index's share of a heap: a third of what exceeds the working heap, but at least an eighth. A heap of
+     * 1 GiB indexes ten million allocations.
+     */
+    static long limitFor(long heapBytes) {
+        return Math.max(heapBytes / 8, (heapBytes - WORKING_HEAP_BYTES) / 3);
     }
 
     /**

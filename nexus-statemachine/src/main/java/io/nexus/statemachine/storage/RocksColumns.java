@@ -53,9 +53,6 @@ final class RocksColumns {
     /** Allows ten minutes of flushes under load, which is how long a full compaction may take. */
     private static final int WRITE_SLOWDOWN_FILES = 64;
 
-    /** The subscriber index may use this fraction of the heap: four million entries with a 512 MiB heap. */
-    private static final int INDEX_HEAP_DIVISOR = 8;
-
     private final NativeResources natives = new NativeResources("the store");
 
     private final NativeHandleGuard guard = new NativeHandleGuard("the store", natives::close);
@@ -78,7 +75,7 @@ final class RocksColumns {
     private RocksColumns(Path directory, StoreOptions options, Consumer<StorageFailure> onSyncFailure)
             throws RocksDBException {
         boolean opened = false;
-        heapIndex = new HeapIndex(Runtime.getRuntime().maxMemory() / INDEX_HEAP_DIVISOR);
+        heapIndex = new HeapIndex(HeapIndex.limitFor(Runtime.getRuntime().maxMemory()));
         try {
             writeOptions = register(new WriteOptions().setDisableWAL(!options.flushOnClose()));
             flushOptions = register(new FlushOptions().setWaitForFlush(true));

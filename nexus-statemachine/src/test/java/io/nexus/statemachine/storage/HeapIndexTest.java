@@ -99,6 +99,13 @@ final class HeapIndexTest {
     }
 
     @Test
+    void limitFor_heapOfAFourGigabyteMachine_holdsTenMillionEntries() {
+        long bytesPerEntryAfterGrowth = 21;
+        assertThat(HeapIndex.limitFor(930L << 20)).isGreaterThan(10_000_000 * bytesPerEntryAfterGrowth);
+        assertThat(HeapIndex.limitFor(160L << 20)).isEqualTo(20L << 20);
+    }
+
+    @Test
     void beyondItsLimit_keepsSomeRangesWhole() {
         index = new HeapIndex(100_000);
         for (int part = 0; part < HeapIndex.PARTS; part++) {
