@@ -120,6 +120,19 @@ class BenchRunTest {
     }
 
     @Test
+    void scale_measuresBothSizes() throws InterruptedException {
+        BenchReport report = run(Workloads.SCALE, plan(new LoadModel.Closed(8), 60, 2));
+        assertThat(report.phases())
+                .hasSize(6)
+                .allSatisfy(phase -> assertThat(phase.result().succeeded()).isEqualTo(60));
+        assertThat(report.figures())
+                .extracting(BenchReport.Figure::name)
+                .contains("resident memory, all", "store on disk, a tenth", "allocation rate kept");
+        assertThat(report.verification().firstViolations()).isEmpty();
+        assertThat(pools()).isEmpty();
+    }
+
+    @Test
     void sync_seesEveryFollowedWrite() throws InterruptedException {
         BenchReport report = run(Workloads.SYNC, plan(new LoadModel.Open(50, 64), 50, 1));
         assertThat(report.visibility()).singleElement().satisfies(row -> {

@@ -12,10 +12,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Stops a node, writes in its absence, and measures how long the restarted node takes to respond, to become ready and
@@ -23,9 +19,7 @@ import org.jspecify.annotations.Nullable;
  * so.
  */
 final class CatchUpWorkload implements Workload {
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
-    private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(10);
 
     @Override
     public void run(WorkloadContext context) throws InterruptedException {
@@ -72,7 +66,7 @@ final class CatchUpWorkload implements Workload {
             return;
         }
         context.progress().step("waiting: stop " + node.name() + " now");
-        await(() -> status(nodeClient) == null, node.name() + " was not stopped");
+        NodePolling.await(() -> NodePolling.status(nodeClient).isEmpty(), node.name() + " was not stopped");
     }
 
     private static void start(WorkloadContext context, FleetNode node, NexusClient nodeClient) {
@@ -82,7 +76,7 @@ final class CatchUpWorkload implements Workload {
             return;
         }
         context.progress().step("waiting: start " + node.name() + " again now");
-        await(() -> status(nodeClient) != null, node.name() + " was not started again");
+        NodePolling.await(() -> NodePolling.status(nodeClient).isPresent(), node.name() + " was not started again");
         context.report()
                 .note("The times count from the node's first response, because the benchmark did not start it.");
     }
@@ -91,9 +85,9 @@ final class CatchUpWorkload implements Workload {
             WorkloadContext context, NexusClient nodeClient, Map<Integer, Long> targetPositions) {
         long start = System.nanoTime();
         double[] secondsUntil = {-1, -1, -1}; // Seconds until the node responds, is ready and has caught up.
-        await(
+        NodePolling.await(
                 () -> {
-                    StatusResponse status = status(nodeClient);
+                    StatusResponse status = NodePolling.status(nodeClient).orElse(null);
                     double now = (System.nanoTime() - start) / 1e9;
                     if (status != null) {
                         recordOnce(secondsUntil, 0, now);
@@ -116,25 +110,6 @@ final class CatchUpWorkload implements Workload {
     private static void recordOnce(double[] secondsUntil, int milestone, double now) {
         if (secondsUntil[milestone] < 0) {
             secondsUntil[milestone] = now;
-        }
-    }
-
-    private static void await(java.util.function.BooleanSupplier condition, String timeoutMessage) {
-        long deadline = System.nanoTime() + WAIT_TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > deadline) {
-                throw new CommandException(
-                        ExitCode.UNAVAILABLE, timeoutMessage + " within " + WAIT_TIMEOUT.toMinutes() + " minutes.");
-            }
-            LockSupport.parkNanos(POLL_NANOS);
-        }
-    }
-
-    private static @Nullable StatusResponse status(NexusClient client) {
-        try {
-            return client.status().join();
-        } catch (CompletionException e) {
-            return null; // The node is down.
         }
     }
 

@@ -3,6 +3,7 @@ package io.nexus.cli.bench.workload;
 import io.nexus.cli.bench.fleet.BenchPools;
 import io.nexus.cli.bench.fleet.CpuClock;
 import io.nexus.cli.bench.fleet.Fleet;
+import io.nexus.cli.bench.fleet.NodeMetrics;
 import io.nexus.cli.bench.load.FunctionJob;
 import io.nexus.cli.bench.load.Job;
 import io.nexus.cli.bench.load.LoadModel;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +89,12 @@ public final class WorkloadContext {
 
     Optional<NodeControl> nodeControl() {
         return Optional.ofNullable(nodeControl);
+    }
+
+    /** Returns the largest value of a metric without labels among the nodes that respond. */
+    OptionalDouble largestMetric(String name) {
+        return new NodeMetrics(fleet.nodes(), fleet.security())
+                .read(name).values().stream().mapToDouble(Double::doubleValue).max();
     }
 
     /** Creates the plan's pools and returns calls to the plan's target. */

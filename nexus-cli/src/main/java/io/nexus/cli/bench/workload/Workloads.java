@@ -16,7 +16,8 @@ public enum Workloads {
     EXPIRY(ExpiryWorkload::new, 20_000, "allocations while many leases expire within one minute"),
     WHOHAD(WhoHadWorkload::new, 10_000, "history lookups, with ten entries per address"),
     SYNC(SyncWorkload::new, 0, "time until an acknowledged write is visible on every node"),
-    CATCHUP(CatchUpWorkload::new, 20_000, "time until a restarted node has caught up");
+    CATCHUP(CatchUpWorkload::new, 20_000, "time until a restarted node has caught up"),
+    SCALE(ScaleWorkload::new, 100_000, "rates, memory and restart time as the leases grow tenfold");
 
     private final Supplier<Workload> factory;
     private final int subscribers;

@@ -10,8 +10,9 @@ class CpuClockTest {
     void parse_findsTheSampleAmongOthers() {
         String metrics = "# HELP process_cpu_seconds_total CPU time\n# TYPE process_cpu_seconds_total counter\n"
                 + "process_cpu_seconds_total 12.75\nprocess_cpu_seconds_total_other 3\n";
-        assertThat(CpuClock.parse(metrics)).hasValue(12.75);
-        assertThat(CpuClock.parse("# nothing\n")).isEmpty();
+        assertThat(NodeMetrics.parse(metrics, "process_cpu_seconds_total")).hasValue(12.75);
+        assertThat(NodeMetrics.parse("# nothing\n", "process_cpu_seconds_total"))
+                .isEmpty();
     }
 
     @Test
