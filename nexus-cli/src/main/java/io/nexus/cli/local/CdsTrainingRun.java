@@ -41,6 +41,7 @@ public final class CdsTrainingRun {
                     exerciseGrpc(node.grpc());
                     exerciseHttp("http://" + node.http());
                 }
+                ProfileTrainingLoad.run(nodes, ProfileTrainingLoad.usefulDuration());
             } finally {
                 nodes.parallelStream()
                         .forEach(EmbeddedNode::close); // In parallel: each waits for a leadership transfer.
