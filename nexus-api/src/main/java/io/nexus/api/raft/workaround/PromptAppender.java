@@ -8,13 +8,15 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.util.AwaitForSignal;
 
 /**
- * Replicates a Raft log to one follower. It differs from the appender of Ratis 3.3.0 in three ways.
+ * Replicates a Raft log to one follower. It differs from the appender of Ratis 3.3.0 in four ways.
  *
  * <ul>
  *   <li>Its thread is woken only if there is something to send. Ratis wakes it five times for each entry, which is a
  *       large part of an entry's cost with many Raft groups. {@code RaftBench} measures that cost.
+ *   <li>Its thread never misses a wake-up; see {@link LatchedSignal}.
  *   <li>The follower learns promptly that an entry is committed; see {@link CommitIndexNotifier}. A voting replica
  *       would otherwise lag behind the read replicas. {@code CommitNewsIntegrationTest} covers this.
  *   <li>It resends entries that the follower has lost; see {@link LostEntryDetector}.
@@ -24,6 +26,7 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 public final class PromptAppender extends GrpcLogAppender {
     private final CommitIndexNotifier commitNotifier;
     private final LostEntryDetector lostEntries = new LostEntryDetector();
+    private final LatchedSignal wakeUp = new LatchedSignal(getFollower().getName());
     /** The highest commit index that a request to the follower has carried so far. */
     private volatile long sentCommitIndex = RaftLog.INVALID_LOG_INDEX;
 
@@ -31,6 +34,11 @@ public final class PromptAppender extends GrpcLogAppender {
             RaftServer.Division group, LeaderState leader, FollowerInfo follower, CommitIndexNotifier commitNotifier) {
         super(group, leader, follower);
         this.commitNotifier = commitNotifier;
+    }
+
+    @Override
+    public AwaitForSignal getEventAwaitForSignal() {
+        return wakeUp;
     }
 
     @Override
