@@ -20,12 +20,12 @@ import java.util.function.LongSupplier;
  * all of them have completed. Under CPU pressure a round admits only a few segments, the longest waiting first. With
  * the same callers, a batch that waits for the other segments is twice as large as one that runs beside them.
  *
- * <p><b>Lingering.</b> BNGs and forwarding nodes send their next commands right after a response. A round that started
- * immediately would miss these commands and split the callers into ever smaller batches. The scheduler therefore
- * lingers until as many commands are queued as were waiting or completed in the last round, or until a timeout. The
- * timeout is proportional to the average round time and to the CPU pressure, so a node with spare CPU does not linger.
- * A single caller, or the first one after an idle period, is not delayed either. If no segment is waiting,
- * {@link AdaptiveLingerPolicy} decides whether to linger; otherwise {@link #shouldLingerDespiteWaiters} does.
+ * <p><b>Lingering.</b> A round that started immediately would split the callers into ever smaller batches, whose cost
+ * delays them more than waiting does. That holds for clients that wait for a response and for independent subscribers
+ * alike. The scheduler therefore lingers until as many commands are queued as were waiting or completed in the last
+ * round, or until a timeout. The timeout is proportional to the average round time and to the CPU pressure, so a node
+ * with spare CPU does not linger. A single caller, or the first one after an idle period, is not delayed either. If
+ * segments are waiting, {@link #shouldLingerDespiteWaiters} decides whether to linger.
  *
  * <p><b>Slow rounds.</b> If a batch takes much longer than usual, for example because its Raft group has no quorum, the
  * next round starts without it.
@@ -67,17 +67,13 @@ final class BatchScheduler {
     private long round = 1;
     private int batchesInFlight;
     private int completedCommands;
-    private boolean anyBatchCompleted;
     /** The number of queued commands when the round's first response arrived. */
     private int queuedAtFirstResponse;
 
     private long roundStartNanos;
     private long averageRoundNanos;
-    private final AdaptiveLingerPolicy lingerPolicy = new AdaptiveLingerPolicy();
-    /** The arrival count at the start of the current round or linger period. */
-    private long arrivalsAtPhaseStart;
-
-    private long lingerStartNanos;
+    /** The arrival count at the start of the current round. */
+    private long arrivalsAtRoundStart;
 
     /** Runs a task once after a delay, or immediately if the node is shutting down. Never blocks. */
     @FunctionalInterface
@@ -174,10 +170,6 @@ final class BatchScheduler {
             if (completedCommands == 0) {
                 queuedAtFirstResponse = queued.get(); // a later count would include callers that have already returned
             }
-            if (!anyBatchCompleted) {
-                anyBatchCompleted = true;
-                lingerPolicy.recordInFlight(arrivals.get() - arrivalsAtPhaseStart, now - roundStartNanos);
-            }
             completedCommands += commands;
             batchesInFlight--;
             if (batchesInFlight > 0) {
@@ -189,12 +181,8 @@ final class BatchScheduler {
                         (long) (averageRoundNanos * LINGER_ROUND_TIME_FACTOR * cpuPressure.getAsDouble()),
                         maxLingerNanos);
             }
-            boolean callersReturn = lingerNanos > 0 && lingerPolicy.shouldLinger();
-            if (lingerNanos > 0
-                    && (waitingSegments.isEmpty() ? callersReturn : shouldLingerDespiteWaiters(now, lingerNanos))) {
+            if (lingerNanos > 0 && (waitingSegments.isEmpty() || shouldLingerDespiteWaiters(now, lingerNanos))) {
                 lingerTarget = completedCommands + queuedAtFirstResponse;
-                arrivalsAtPhaseStart = arrivals.get();
-                lingerStartNanos = now;
             } else {
                 lingerNanos = 0;
                 toWake = startRound(now);
@@ -236,7 +224,7 @@ final class BatchScheduler {
      */
     private boolean shouldLingerDespiteWaiters(long nowNanos, long lingerNanos) {
         long expectedArrivals =
-                (arrivals.get() - arrivalsAtPhaseStart) * lingerNanos / Math.max(1, nowNanos - roundStartNanos);
+                (arrivals.get() - arrivalsAtRoundStart) * lingerNanos / Math.max(1, nowNanos - roundStartNanos);
         return expectedArrivals >= MIN_EXPECTED_ARRIVALS
                 && nowNanos - waitingSegments.values().iterator().next() < MAX_WAIT_LINGER_FACTOR * maxLingerNanos;
     }
@@ -252,10 +240,7 @@ final class BatchScheduler {
     }
 
     private List<Runnable> startRound(long nowNanos, int maxSegments) {
-        if (lingerTarget > 0) {
-            lingerPolicy.recordLinger(arrivals.get() - arrivalsAtPhaseStart, nowNanos - lingerStartNanos);
-        }
-        arrivalsAtPhaseStart = arrivals.get();
+        arrivalsAtRoundStart = arrivals.get();
         List<Runnable> toWake =
                 waitingSegments.keySet().stream().limit(maxSegments).toList();
         toWake.forEach(waitingSegments::remove);
@@ -266,7 +251,6 @@ final class BatchScheduler {
         roundStartNanos = nowNanos;
         lingerTarget = 0;
         completedCommands = 0;
-        anyBatchCompleted = false;
         queuedAtFirstResponse = 0;
         return toWake;
     }

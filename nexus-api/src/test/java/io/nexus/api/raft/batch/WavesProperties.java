@@ -30,11 +30,13 @@ class WavesProperties {
     private static final long SECOND = 1_000 * MILLI;
 
     private final long seed = Long.getLong("seed", new Random().nextLong());
+    private double cpuPressure = 1;
 
-    /** One wait for the batch that is under way, half as long as it takes, and the own one. */
+    /** One wait for the batch that is under way, half as long as it takes, and the own one. Needs spare CPU. */
     @ParameterizedTest
     @ValueSource(ints = {50, 200, 500, 2_000})
     void subscribersWhoCallWheneverTheyLike_areNotWaitedFor(int perSecond) {
+        cpuPressure = 0;
         Simulation simulation = new Simulation(1);
         simulation.callsWhenever(perSecond);
         simulation.runFor(15 * SECOND);
@@ -43,6 +45,22 @@ class WavesProperties {
         simulation.runFor(20 * SECOND);
 
         assertThat(simulation.meanNanos() / FLIGHT).as("-Dseed=%d", seed).isBetween(1.0, 1.7);
+    }
+
+    /** Without lingering, a batch would hold only the commands that arrive while the previous one is in flight. */
+    @ParameterizedTest
+    @ValueSource(ints = {200, 500, 2_000})
+    void independentArrivals_underCpuPressure_shareFewerEntriesAndWaitABoundedTime(int perSecond) {
+        Simulation simulation = new Simulation(1);
+        simulation.callsWhenever(perSecond);
+        simulation.runFor(15 * SECOND);
+        simulation.forget();
+
+        simulation.runFor(20 * SECOND);
+
+        double arrivalsPerFlight = (double) perSecond * FLIGHT / SECOND;
+        assertThat(simulation.commandsPerBatch()).as("-Dseed=%d", seed).isGreaterThan(2 * arrivalsPerFlight);
+        assertThat(simulation.meanNanos() / FLIGHT).as("-Dseed=%d", seed).isLessThan(3.0);
     }
 
     @Test
@@ -104,8 +122,8 @@ class WavesProperties {
 
         Simulation(int segments) {
             SegmentBatcher.Limits limits = SegmentBatcher.Limits.DEFAULT;
-            BatchScheduler waves =
-                    new BatchScheduler((task, nanos) -> after(nanos, task), () -> now, limits.maxLinger(), () -> 1, 1);
+            BatchScheduler waves = new BatchScheduler(
+                    (task, nanos) -> after(nanos, task), () -> now, limits.maxLinger(), () -> cpuPressure, 1);
             for (int segment = 1; segment <= segments; segment++) {
                 this.segments.add(new Segment(segment, waves));
             }
