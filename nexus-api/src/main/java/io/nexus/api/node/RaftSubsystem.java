@@ -152,7 +152,8 @@ public final class RaftSubsystem implements AutoCloseable {
                 dependencies.peers,
                 this::onGroupOpened,
                 this::onGroupClosed,
-                this::onConnectionClosed);
+                this::onConnectionClosed,
+                batchers::cpuPressure);
         failover = new FastFailover(
                 groups,
                 dependencies.peers,

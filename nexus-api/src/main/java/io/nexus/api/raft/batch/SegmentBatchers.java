@@ -87,7 +87,7 @@ public final class SegmentBatchers implements AutoCloseable {
     }
 
     /** Returns the CPU pressure, from 0 to 1; see {@link CpuPressureMonitor}. */
-    double cpuPressure() {
+    public double cpuPressure() {
         return cpuMonitor.pressure();
     }
 

@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
@@ -82,6 +83,7 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
      * @param onOpened receives each replica that starts on this node
      * @param onClosed receives each replica that was removed or has stopped
      * @param onConnectionClosed receives the node id of a peer whose inbound connection has closed; must not block
+     * @param cpuPressure returns the CPU pressure, from 0 to 1
      */
     public RatisGroups(
             RaftSetup setup,
@@ -91,10 +93,11 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
             Peers peers,
             Consumer<HostedGroup> onOpened,
             Consumer<HostedGroup> onClosed,
-            Consumer<String> onConnectionClosed) {
+            Consumer<String> onConnectionClosed,
+            DoubleSupplier cpuPressure) {
         this.setup = setup;
         PeerTls tls = setup.tls();
-        this.transport = new RaftTransport(setup.nodeId(), this::lastSyncedIndex, onConnectionClosed, tls);
+        this.transport = new RaftTransport(setup.nodeId(), this::lastSyncedIndex, onConnectionClosed, cpuPressure, tls);
         this.tlsDialer = tls != null && tls.dialsTls() ? new RaftTlsDialer(tls) : null;
         this.addresses = new RaftAddressResolver(peers, tlsDialer);
         this.directory = new RaftGroupDirectory(setup.directory(), setup.clusterId());

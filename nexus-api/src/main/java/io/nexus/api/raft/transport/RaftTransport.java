@@ -9,6 +9,7 @@ import io.nexus.api.raft.workaround.RecipientCheck;
 import java.util.EnumSet;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
 import java.util.function.ToLongFunction;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -35,7 +36,7 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
     private final RecipientCheck recipientCheck;
     private final DurableReplies replies;
     private final @Nullable PeerTls tls;
-    private final CommitIndexNotifier commitNotifier = new CommitIndexNotifier();
+    private final CommitIndexNotifier commitNotifier;
     private final RaftConnectionMonitor connections;
     private final ExecutorService executor = Threads.daemons("raft-grpc").fixedPool(THREADS);
 
@@ -46,14 +47,17 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
      * @param lastSyncedIndex returns the index of a Raft group's last log entry on disk, or -1 if the group is not
      *     running
      * @param onConnectionClosed receives the node id of a peer whose connection has closed; must not block
+     * @param cpuPressure returns the CPU pressure, from 0 to 1
      * @param tls null if this node has no certificate
      */
     public RaftTransport(
             String nodeId,
             ToLongFunction<RaftGroupId> lastSyncedIndex,
             Consumer<String> onConnectionClosed,
+            DoubleSupplier cpuPressure,
             @Nullable PeerTls tls) {
         this.tls = tls;
+        this.commitNotifier = new CommitIndexNotifier(cpuPressure);
         this.recipientCheck = new RecipientCheck(nodeId);
         this.replies = new DurableReplies(lastSyncedIndex);
         this.connections = new RaftConnectionMonitor(onConnectionClosed);

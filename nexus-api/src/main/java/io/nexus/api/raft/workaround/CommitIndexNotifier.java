@@ -7,6 +7,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.DoubleSupplier;
 import org.apache.ratis.conf.Parameters;
 
 /**
@@ -18,14 +19,20 @@ import org.apache.ratis.conf.Parameters;
  */
 public final class CommitIndexNotifier implements AutoCloseable {
     /** Long enough for a back-to-back entry to carry the commit index, which saves the extra heartbeat. */
-    private static final long NOTIFY_DELAY_MILLIS = 5;
+    private static final long MIN_DELAY_MILLIS = 5;
 
+    /** The delay at full CPU pressure, where entries are further apart and a heartbeat takes time from commands. */
+    private static final long MAX_DELAY_MILLIS = 25;
+
+    private final DoubleSupplier cpuPressure;
     private final Set<PromptAppender> waiting = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final ScheduledThreadPoolExecutor timer =
             Threads.daemons("raft-commit-notifier").scheduler();
 
-    public CommitIndexNotifier() {
+    /** @param cpuPressure returns the CPU pressure, from 0 to 1 */
+    public CommitIndexNotifier(DoubleSupplier cpuPressure) {
+        this.cpuPressure = cpuPressure;
         timer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
@@ -40,7 +47,9 @@ public final class CommitIndexNotifier implements AutoCloseable {
 
     void scheduleNotification(PromptAppender appender) {
         if (waiting.add(appender) && scheduled.compareAndSet(false, true)) {
-            var unused = timer.schedule(this::notifyFollowers, NOTIFY_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+            long delay =
+                    MIN_DELAY_MILLIS + Math.round((MAX_DELAY_MILLIS - MIN_DELAY_MILLIS) * cpuPressure.getAsDouble());
+            var unused = timer.schedule(this::notifyFollowers, delay, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -169,8 +169,8 @@ class DurableRepliesTest {
             int port = freePort();
             RaftPeer self = peer("follower", port);
             AtomicReference<RaftServer> started = new AtomicReference<>();
-            transport =
-                    new RaftTransport("follower", group -> synced.applyAsLong(started.get(), group), ended -> {}, null);
+            transport = new RaftTransport(
+                    "follower", group -> synced.applyAsLong(started.get(), group), ended -> {}, () -> 0, null);
             Parameters parameters = new Parameters();
             transport.customize(parameters);
             server = RaftServer.newBuilder()

@@ -114,7 +114,7 @@ public class RaftBench {
         String address = peer.getAddress();
         int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
         RaftTransport transport =
-                new RaftTransport(peer.getId().toString(), group -> Long.MAX_VALUE, member -> {}, null);
+                new RaftTransport(peer.getId().toString(), group -> Long.MAX_VALUE, member -> {}, () -> 0, null);
         Parameters parameters = new Parameters();
         transport.customize(parameters);
         transports.add(transport);
