@@ -23,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -41,10 +40,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Records implements AutoCloseable {
     private static final int MAX_WRITES_PER_COMMIT = 256;
-
-    /** The longest time for which a deferred write waits for others to share its commit. */
-    private static final long DEFERRAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final String nodeId;
@@ -60,13 +55,19 @@ public final class Records implements AutoCloseable {
     private final AtomicInteger queued = new AtomicInteger();
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
-    /** Identifies the timer that will commit the deferred writes; null if there is none. A commit disarms it. */
-    private final AtomicReference<@Nullable Object> deferralTimer = new AtomicReference<>();
+    /** The timer that will commit the deferred writes; null if there is none. A commit disarms it. */
+    private final AtomicReference<@Nullable DeferralTimer> deferralTimer = new AtomicReference<>();
 
     private final List<RecordListener> listeners = new CopyOnWriteArrayList<>();
     private final List<Runnable> wakeCallbacks = new CopyOnWriteArrayList<>();
     private volatile OwnTail tail;
     private volatile boolean closing;
+
+    private record DeferralTimer(long dueNanos) {
+        boolean isBefore(@Nullable DeferralTimer other) {
+            return other == null || dueNanos - other.dueNanos < 0;
+        }
+    }
 
     /**
      * The dependencies of the replica.
@@ -197,11 +198,11 @@ public final class Records implements AutoCloseable {
     }
 
     /**
-     * Like {@link #write}, but waits up to 10 ms for other writes, so that they share one fsync and one message to each peer.
+     * Like {@link #write}, but waits for other writes, so that they share one fsync and one message to each peer.
      * Writes of both kinds are applied in the order of the calls.
      */
-    public CompletableFuture<Written> writeDeferred(RecordWrite write) {
-        return enqueue(write, this::scheduleDeferred);
+    public CompletableFuture<Written> writeDeferred(RecordWrite write, Duration maxDelay) {
+        return enqueue(write, () -> scheduleDeferred(maxDelay.toNanos()));
     }
 
     /** Starts the commit of the deferred writes now. */
@@ -230,12 +231,15 @@ public final class Records implements AutoCloseable {
         return pending.result();
     }
 
-    private void scheduleDeferred() {
-        Object timer = new Object();
+    private void scheduleDeferred(long delayNanos) {
         if (queued.get() >= MAX_WRITES_PER_COMMIT || closing) {
             schedule();
-        } else if (deferralTimer.compareAndSet(null, timer)) {
-            thread.after(DEFERRAL_NANOS, () -> {
+            return;
+        }
+        DeferralTimer timer = new DeferralTimer(System.nanoTime() + delayNanos);
+        DeferralTimer replaced = deferralTimer.getAndUpdate(armed -> timer.isBefore(armed) ? timer : armed);
+        if (timer.isBefore(replaced)) {
+            thread.after(delayNanos, () -> {
                 if (deferralTimer.compareAndSet(timer, null)) {
                     drain();
                 }
@@ -334,7 +338,8 @@ public final class Records implements AutoCloseable {
         return redundancy;
     }
 
-    long now() {
+    /** Returns the time that new writes get, in epoch milliseconds. Any thread. */
+    public long now() {
         return time.millis();
     }
 

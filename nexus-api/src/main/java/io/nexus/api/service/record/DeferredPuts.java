@@ -1,11 +1,16 @@
 package io.nexus.api.service.record;
 
+import io.nexus.api.error.Problem;
 import io.nexus.api.replication.records.RecordWrite;
 import io.nexus.api.replication.records.Records;
+import io.nexus.crdt.records.Hlc;
+import io.nexus.statemachine.model.Reason;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks the deferred writes that are not committed yet, so that reads on this node include them. Thread-safe; never blocks. */
@@ -24,20 +29,33 @@ final class DeferredPuts {
         this.records = records;
     }
 
-    /** Queues a write of validated fields. The future completes when the write is durable. */
-    CompletableFuture<Records.Written> put(String key, Map<String, Object> fields) {
+    /**
+     * Queues a write of validated fields. The future completes when the write is durable.
+     *
+     * @param yieldsTo tests the fields of a write that has overtaken this one; if true, this one fails with VERSION_MISMATCH
+     */
+    CompletableFuture<Records.Written> put(
+            String key, Map<String, Object> fields, Duration maxDelay, Predicate<Map<String, Object>> yieldsTo) {
+        long queuedMillis = records.now();
         byte[] value = RecordValidator.encoded(fields);
         Pending put = new Pending(fields, new CompletableFuture<>());
         pending.put(key, put);
-        var unused = records.writeDeferred(new RecordWrite(key, before -> value))
-                .whenComplete((written, thrown) -> {
-                    pending.remove(key, put);
-                    if (thrown == null) {
-                        put.committed.complete(written);
-                    } else {
-                        put.committed.completeExceptionally(thrown);
-                    }
-                });
+        RecordWrite write = new RecordWrite(key, before -> {
+            byte[] newer = before != null && Hlc.millis(before.hlc()) > queuedMillis ? before.value() : null;
+            if (newer != null && yieldsTo.test(RecordValues.decode(newer))) {
+                throw Problem.of(Reason.VERSION_MISMATCH, "A newer write of %s exists.", key)
+                        .exception();
+            }
+            return value;
+        });
+        var unused = records.writeDeferred(write, maxDelay).whenComplete((written, thrown) -> {
+            pending.remove(key, put);
+            if (thrown == null) {
+                put.committed.complete(written);
+            } else {
+                put.committed.completeExceptionally(thrown);
+            }
+        });
         return put.committed;
     }
 

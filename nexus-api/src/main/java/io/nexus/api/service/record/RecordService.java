@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -45,6 +46,12 @@ public final class RecordService {
 
     /** The length of the write queue from which {@link #putBehind} waits for the disk. */
     private static final int WRITE_BEHIND_MAX = 1_024;
+
+    /** The time for which {@link #putDeferred} waits for other writes. Its caller waits too. */
+    private static final Duration DEFERRAL = Duration.ofMillis(10);
+
+    /** The time for which {@link #putBehind} waits for other writes. A commit costs an fsync, and a write on every peer. */
+    private static final Duration WRITE_BEHIND_DELAY = Duration.ofMillis(100);
 
     private static final long WRITE_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final Pattern VERSION =
@@ -189,29 +196,40 @@ public final class RecordService {
      */
     public CompletableFuture<Version> putDeferred(
             RecordKind kind, String id, Map<String, Object> rawFields, long deadlineNanos) {
-        return guarded(() -> withDeadline(deadlineNanos, defer(kind, id, rawFields))
+        return guarded(() -> withDeadline(deadlineNanos, defer(kind, id, rawFields, DEFERRAL, newer -> false))
                 .thenApply(written -> Version.of(written.revision())));
     }
 
     /**
      * Like {@link #putDeferred}, but completes before the write is durable, unless the disk has fallen behind. A crash may
      * lose the write. Reads through this service include it at once.
+     *
+     * @param yieldsTo tests the fields of a write that has overtaken this one; if true, this one is dropped
      */
     public CompletableFuture<?> putBehind(
-            RecordKind kind, String id, Map<String, Object> rawFields, long deadlineNanos) {
+            RecordKind kind,
+            String id,
+            Map<String, Object> rawFields,
+            Predicate<Map<String, Object>> yieldsTo,
+            long deadlineNanos) {
         return guarded(() -> {
-            CompletableFuture<Records.Written> committed = defer(kind, id, rawFields);
+            CompletableFuture<Records.Written> committed = defer(kind, id, rawFields, WRITE_BEHIND_DELAY, yieldsTo);
             return committed.isDone() || records.queueLength() >= WRITE_BEHIND_MAX
                     ? withDeadline(deadlineNanos, committed)
                     : CompletableFuture.completedFuture(null);
         });
     }
 
-    private CompletableFuture<Records.Written> defer(RecordKind kind, String id, Map<String, Object> rawFields) {
+    private CompletableFuture<Records.Written> defer(
+            RecordKind kind,
+            String id,
+            Map<String, Object> rawFields,
+            Duration maxDelay,
+            Predicate<Map<String, Object>> yieldsTo) {
         requireUnlimited();
         String key = kind.key(RecordValidator.id(id));
         requireCluster();
-        return deferred.put(key, RecordValidator.fields(kind, rawFields));
+        return deferred.put(key, RecordValidator.fields(kind, rawFields), maxDelay, yieldsTo);
     }
 
     /**

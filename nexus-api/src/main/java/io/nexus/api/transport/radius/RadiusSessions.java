@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +38,7 @@ public final class RadiusSessions implements Scoped<RadiusSessions> {
 
     private static final long MILLIS_PER_SECOND = 1_000;
     private static final String STOPPED = "stopped";
+    private static final List<Object> STAGES = List.of("accepted", "active", STOPPED);
     private static final int STOP_ATTEMPTS = 3;
 
     private final RecordService records;
@@ -139,7 +141,7 @@ public final class RadiusSessions implements Scoped<RadiusSessions> {
         return putBehind(packet, fields(packet, identity, "accepted", ip, nowSeconds()), deadlineNanos);
     }
 
-    /** Records the end of a line's last session. The write is deferred too, or it could overtake an earlier one on another node. */
+    /** Records the end of a line's last session. */
     CompletableFuture<Void> loggedOut(RadiusPacket stop, PacketIdentity identity, long deadlineNanos) {
         if (!usesRecords) {
             return CompletableFuture.completedFuture(null);
@@ -152,7 +154,12 @@ public final class RadiusSessions implements Scoped<RadiusSessions> {
 
     private CompletableFuture<Void> putBehind(RadiusPacket packet, Map<String, Object> fields, long deadlineNanos) {
         return usesRecords
-                ? ignoreFailure(records.putBehind(RecordKind.SESSION, packet.subscriber(), fields, deadlineNanos))
+                ? ignoreFailure(records.putBehind(
+                        RecordKind.SESSION,
+                        packet.subscriber(),
+                        fields,
+                        newer -> isLaterStage(newer, fields),
+                        deadlineNanos))
                 : CompletableFuture.completedFuture(null);
     }
 
@@ -189,6 +196,13 @@ public final class RadiusSessions implements Scoped<RadiusSessions> {
     CompletableFuture<Void> reported(RadiusPacket packet, long deadlineNanos) {
         return put(packet, "active", ip(packet), startSeconds(packet), "", deadlineNanos)
                 .thenAccept(version -> {});
+    }
+
+    /** Returns whether the stored record shows the same session as the written one, but started or stopped since. */
+    private static boolean isLaterStage(Map<String, Object> stored, Map<String, Object> written) {
+        return Stream.of("session_id", "bng_id")
+                        .allMatch(field -> stored.getOrDefault(field, "").equals(written.getOrDefault(field, "")))
+                && STAGES.indexOf(stored.getOrDefault("state", "")) > STAGES.indexOf(written.getOrDefault("state", ""));
     }
 
     private static String ip(RadiusPacket packet) {

@@ -86,6 +86,29 @@ class RadiusCostTest {
     }
 
     @Test
+    void deferredLoginYieldsOnlyToALaterStageOfItsOwnSession() {
+        node.createPool("v4", "10.0.0.0/24", 0);
+        stallDisk();
+        // These writes get their timestamps after the logins, like writes of another node that overtake them.
+        putStopped("jane", sessionId("jane"));
+        putStopped("john", "an earlier session");
+        login("jane", "v4");
+        login("john", "v4");
+        cluster.clockMillis.addAndGet(50);
+        diskResumes.complete(null);
+
+        assertThat(cluster.records.get(RecordKind.SESSION, "jane").join().fields())
+                .containsEntry("state", "stopped");
+        assertThat(cluster.records.get(RecordKind.SESSION, "john").join().fields())
+                .containsEntry("state", "accepted");
+    }
+
+    private void putStopped(String user, String sessionId) {
+        Map<String, Object> fields = Map.of("state", "stopped", "session_id", sessionId, "bng_id", "bng");
+        var unused = cluster.records.put(RecordKind.SESSION, user, fields, "", LocalCluster.deadline());
+    }
+
+    @Test
     void writesWaitForADiskThatHasFallenBehind() {
         stallDisk();
         List<CompletableFuture<?>> writes = IntStream.range(0, 1_024)
@@ -108,7 +131,8 @@ class RadiusCostTest {
     }
 
     private CompletableFuture<?> putBehind(String user) {
-        return cluster.records.putBehind(RecordKind.SESSION, user, Map.of("state", "active"), LocalCluster.deadline());
+        return cluster.records.putBehind(
+                RecordKind.SESSION, user, Map.of("state", "active"), newer -> false, LocalCluster.deadline());
     }
 
     private void stallDisk() {
