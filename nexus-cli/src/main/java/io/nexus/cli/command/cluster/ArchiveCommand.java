@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
         description = {
             "Build a class data archive for faster startup.",
             "Run it once after each installation, as a user who can write to the directory of the jars."
-                    + " It takes about half a minute.",
+                    + " It takes about half a minute, and a minute more on Java 25.",
             "A missing archive, or one from another version of Java or Nexus, only makes startup slower."
         },
         footerHeading = "%nExamples:%n",
@@ -28,6 +28,7 @@ public final class ArchiveCommand implements Callable<Integer> {
             throw new CommandException(
                     ExitCode.USAGE, "Run this command through scripts/nexus, which sets the archive's location.");
         }
+        ServeCommand.routeGrpcLog();
         try {
             CdsTrainingRun.run();
         } catch (IOException e) {

@@ -88,11 +88,15 @@ public final class ServeCommand implements Callable<Integer> {
         }
     }
 
-    /** Runs a node until the JVM shuts down. */
-    static int serve(NodeConfig config) throws InterruptedException {
-        // gRPC logs through java.util.logging. Route it to SLF4J, so that one format and level apply.
+    /** gRPC logs through java.util.logging. Routes it to SLF4J, so that one format and level apply. */
+    static void routeGrpcLog() {
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
+    }
+
+    /** Runs a node until the JVM shuts down. */
+    static int serve(NodeConfig config) throws InterruptedException {
+        routeGrpcLog();
         NexusNode node = new NexusNode(config, Version.number(), hostName(), ServeCommand::fatal);
         Optional<ServiceNotifier> notifier = ServiceNotifier.start(node, System.getenv());
         CountDownLatch stopped = new CountDownLatch(1);
