@@ -63,6 +63,8 @@ final class Authenticator {
         if (config.authentication() == SecurityConfig.Authentication.OFF) {
             return Result.ANONYMOUS;
         }
+        // In the other order, credentials that arrive between the two reads would make a valid key look unknown.
+        boolean isLoaded = source.isLoaded();
         CredentialIndex credentials = index();
         String failure = "The request has no credentials. Send an API key or a client certificate.";
 
@@ -78,7 +80,7 @@ final class Authenticator {
                     ? "The Authorization header must be `Bearer KEY`, or Basic with the API key as the password."
                     : "The API key is not known to this cluster.";
             if (key != null && ApiKeys.hasKeyPrefix(key)) {
-                return unknown(failure);
+                return unknown(failure, isLoaded);
             }
         }
 
@@ -115,7 +117,9 @@ final class Authenticator {
         if (network != null) {
             return new Result(network, null, null);
         }
-        return config.authentication() == SecurityConfig.Authentication.OPTIONAL ? Result.ANONYMOUS : unknown(failure);
+        return config.authentication() == SecurityConfig.Authentication.OPTIONAL
+                ? Result.ANONYMOUS
+                : unknown(failure, isLoaded);
     }
 
     /** Returns the reason why an earlier, successful authentication no longer holds, or null if it still does. */
@@ -146,11 +150,11 @@ final class Authenticator {
     }
 
     /** A node without the meta group's rows cannot know that a credential is wrong, so the client should try another. */
-    private Result unknown(String message) {
+    private static Result unknown(String message, boolean isLoaded) {
         return new Result(
                 null,
                 null,
-                source.isLoaded()
+                isLoaded
                         ? unauthenticated(message)
                         : Problem.retry(
                                 Reason.NODE_STARTING,

@@ -248,6 +248,21 @@ class AccessControlTest {
     }
 
     @Test
+    void credentialsThatArriveDuringARequest_doNotMakeAValidKeyUnknown() throws IOException {
+        AccessControl access = required();
+        String key = ApiKeys.generate();
+        stored.loaded = false;
+        stored.changeDuringNextRequest(() -> {
+            stored.put(new Credential(
+                    "bng", Kind.API_KEY, List.of(ApiKeys.hash(key)), Role.ADMIN, Limits.NONE, 0, 1, 0, 0));
+            stored.loaded = true;
+        });
+
+        assertThat(outcome(access.admit(LOOKUP, bearer(key)))).isEqualTo("NODE_STARTING");
+        assertThat(outcome(access.admit(LOOKUP, bearer(key)))).isEqualTo("bng");
+    }
+
+    @Test
     void newNode_judgesUnknownKeysOnlyAfterItHasCaughtUp() {
         assertThat(new NewReplicaCredentials(stored, () -> false).isLoaded())
                 .as("a restarted node")

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  */
 public final class TestAccess implements CredentialSource {
     private volatile List<Credential> credentials = List.of();
-    private final AtomicReference<String> revokedAfterUse = new AtomicReference<>();
+    private final AtomicReference<Runnable> changeAfterUse = new AtomicReference<>();
     volatile boolean loaded = true;
 
     public AccessControl control(StorePoolDirectory pools, Meters meters) {
@@ -58,7 +58,7 @@ public final class TestAccess implements CredentialSource {
 
     /** Revokes the credential as soon as the next request has been authenticated. */
     public void revokeDuringNextRequest(String name) {
-        revokedAfterUse.set(name);
+        changeDuringNextRequest(() -> revoke(name));
     }
 
     /** Adds the credential, or replaces the one with its name. */
@@ -69,12 +69,17 @@ public final class TestAccess implements CredentialSource {
                 .toList();
     }
 
+    /** Runs the change as soon as the next request has read the credentials. */
+    void changeDuringNextRequest(Runnable change) {
+        changeAfterUse.set(change);
+    }
+
     @Override
     public List<Credential> credentials() {
         List<Credential> current = credentials;
-        String name = revokedAfterUse.getAndSet(null);
-        if (name != null) {
-            revoke(name);
+        Runnable change = changeAfterUse.getAndSet(null);
+        if (change != null) {
+            change.run();
         }
         return current;
     }
