@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class InMemoryNodeStore implements NodeStore {
     private final IndexRule rule;
+    private final AtomicInteger cachedReads = new AtomicInteger();
     private final Object lock = new Object();
     private final Map<Integer, Segment> segments = new TreeMap<>();
     private boolean broken;
@@ -94,7 +96,13 @@ public final class InMemoryNodeStore implements NodeStore {
 
     @Override
     public NodeRows cached() {
+        cachedReads.incrementAndGet();
         return this;
+    }
+
+    /** Returns how many reads were restricted to memory. */
+    public int cachedReads() {
+        return cachedReads.get();
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.nexus.api.service.history.UnitView;
 import io.nexus.api.service.read.ConsistencyTokenValidator;
 import io.nexus.api.service.read.LookupQuery;
 import io.nexus.api.service.read.LookupResult;
+import io.nexus.api.service.read.LookupThreads;
 import io.nexus.api.service.read.ReadCoordinator;
 import io.nexus.api.service.read.ReadSources;
 import io.nexus.statemachine.model.PoolEntry;
@@ -53,7 +54,7 @@ public final class LocalLookups implements Lookups {
      *
      * @param executor reads the store and may block; futures complete on it or on gRPC threads
      */
-    public LocalLookups(ReadSources sources, Executor executor) {
+    public LocalLookups(ReadSources sources, LookupThreads executor) {
         this.sources = sources;
         this.scope = Scope.ALL;
         this.executor = executor;

@@ -118,12 +118,16 @@ final class LocalReplicas {
                 : currentState(segment);
     }
 
-    /** Runs a query against the store's in-memory data. Returns null if it finds nothing or a replica is not intact. */
+    /**
+     * Runs a query that has no consistency requirement. Returns null if it finds nothing or a replica is not intact.
+     *
+     * @param mayBlock false to read only the store's in-memory data
+     */
     @Nullable
-    LookupResult readCached(LookupQuery query, Set<Integer> segments) {
+    LookupResult find(LookupQuery query, Set<Integer> segments, boolean mayBlock) {
         if (segments == allSegments()) { // by identity: lookups in all segments share one summary
             Summary summary = summary(segments);
-            Map<Integer, List<Allocation>> rows = summary.allIntact ? reader.readCached(query, segments) : Map.of();
+            Map<Integer, List<Allocation>> rows = summary.allIntact ? readRows(query, segments, mayBlock) : Map.of();
             return rows.isEmpty() ? null : LookupResult.of(rows.values(), summary.positions);
         }
         if (!areIntact(segments)) {
@@ -133,8 +137,12 @@ final class LocalReplicas {
         for (int segment : segments) {
             states.add(recentState(segment));
         }
-        Map<Integer, List<Allocation>> rows = reader.readCached(query, segments);
+        Map<Integer, List<Allocation>> rows = readRows(query, segments, mayBlock);
         return rows.isEmpty() ? null : LookupResult.of(rows.values(), SegmentRead.positions(states, System.nanoTime()));
+    }
+
+    private Map<Integer, List<Allocation>> readRows(LookupQuery query, Set<Integer> segments, boolean mayBlock) {
+        return mayBlock ? reader.read(query, segments) : reader.readCached(query, segments);
     }
 
     private Summary summary(Set<Integer> all) {

@@ -45,9 +45,14 @@ public final class LookupThreads implements Executor, AutoCloseable {
         pool.allowCoreThreadTimeOut(true);
     }
 
+    /** Returns whether the calling thread belongs to this pool, and may therefore block on disk. */
+    boolean ownsCurrentThread() {
+        return isPoolThread.get();
+    }
+
     @Override
     public void execute(Runnable task) {
-        if (isPoolThread.get()) {
+        if (ownsCurrentThread()) {
             task.run();
         } else {
             pool.execute(task);

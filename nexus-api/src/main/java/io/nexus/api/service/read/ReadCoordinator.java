@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * coordinator reads locally and involves the segments' leaders only where the local replicas are not good enough.
  *
  * <ul>
- *   <li>{@link #lookup} finds the allocations of one subscriber or address. It first tries the store's in-memory data on
- *       the calling thread, and otherwise continues in a {@link PendingLookup}, which can fall back to the leaders.
+ *   <li>{@link #lookup} finds the allocations of one subscriber or address. It first reads on the calling thread, and from
+ *       memory only unless that is a lookup thread. Otherwise it continues in a {@link PendingLookup}, which can fall
+ *       back to the leaders.
  *   <li>{@link #awaitConsistency} and {@link #readAfterBarrier} serve reads of many rows, which only the local store can answer.
  *       They wait at a {@link ReadBarrier} until the local replicas have caught up.
  * </ul>
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReadCoordinator implements ConsistencyWaiter {
     private final ClusterView cluster;
-    private final Executor executor;
+    private final LookupThreads executor;
     private final LocalReplicas replicas;
     private final ReadBarrier barrier;
     private final PendingLookup.Context lookupContext;
@@ -46,7 +46,7 @@ public final class ReadCoordinator implements ConsistencyWaiter {
     public record LocalRead<T>(T value, List<ReadPosition> positions, Set<Integer> lagging) {}
 
     /** @param executor reads the store and may block; futures complete on it or on gRPC threads */
-    public ReadCoordinator(ReadSources sources, Executor executor) {
+    public ReadCoordinator(ReadSources sources, LookupThreads executor) {
         this.cluster = sources.cluster();
         this.executor = executor;
         StoreReader reader = new StoreReader(sources.store(), sources.directory());
@@ -79,22 +79,27 @@ public final class ReadCoordinator implements ConsistencyWaiter {
         Set<Integer> segments = pool == null ? all : Set.of(pool.segment());
         return guarded(() -> {
             ConsistencyTokenValidator.requireSegment(consistency.token(), cluster.plan());
-            LookupResult cached = consistency.isStrict() ? null : lookupCached(query, segments);
-            return cached != null
-                    ? CompletableFuture.completedFuture(cached)
+            // A lookup thread reads the disk at once: RocksDB's exception for a cache miss costs more than that read.
+            LookupResult found =
+                    consistency.isStrict() ? null : lookupInline(query, segments, executor.ownsCurrentThread());
+            return found != null
+                    ? CompletableFuture.completedFuture(found)
                     : new PendingLookup(lookupContext, query, segments, all, consistency, deadlineNanos).start();
         });
+    }
+
+    /** Returns null if nothing is found, the read would need the disk, or a replica is not intact. */
+    public @Nullable LookupResult lookupCached(LookupQuery query, Set<Integer> segments) {
+        return lookupInline(query, segments, false);
     }
 
     /**
      * The fast path, which serves most lookups. It runs on the calling thread, because a handoff to another thread and
      * back would cost as much as the lookup itself.
-     *
-     * @return null if nothing is found, the read would need the disk, or a replica is not intact
      */
-    public @Nullable LookupResult lookupCached(LookupQuery query, Set<Integer> segments) {
+    private @Nullable LookupResult lookupInline(LookupQuery query, Set<Integer> segments, boolean mayBlock) {
         try {
-            return replicas.readCached(query, segments);
+            return replicas.find(query, segments, mayBlock);
         } catch (RuntimeException e) {
             // Usually the rows are not in memory. A real failure recurs on the slow path, which reports it.
             return null;

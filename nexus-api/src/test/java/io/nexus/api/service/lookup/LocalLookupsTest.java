@@ -84,6 +84,21 @@ class LocalLookupsTest extends LookupFixture {
     }
 
     @Test
+    void onlyALookupThread_mayReadTheDisk() {
+        c.copy(one.allocate(V4, "alice"));
+
+        LookupResult inBatch = CompletableFuture.supplyAsync(
+                        () -> bySubscriber(c, "alice", null, ReadConsistency.LOCAL), c.lookups::runBatch)
+                .join();
+        assertThat(inBatch.allocations()).hasSize(1);
+        assertThat(c.store.cachedReads()).isZero();
+
+        assertThat(bySubscriber(c, "alice", null, ReadConsistency.LOCAL).allocations())
+                .hasSize(1);
+        assertThat(c.store.cachedReads()).isOne();
+    }
+
+    @Test
     void nodeWithTooMuchToDo_saysSoAtOnce() {
         CountDownLatch release = new CountDownLatch(1);
         try {
