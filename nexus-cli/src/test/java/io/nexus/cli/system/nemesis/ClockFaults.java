@@ -27,9 +27,6 @@ final class ClockFaults {
                 4000,
                 RESUME,
                 (scene, victim) -> victim.jumpClock(offset),
-                (scene, victim) -> {
-                    victim.jumpClock(Duration.ZERO);
-                    scene.awaitSeats(victim);
-                });
+                (scene, victim) -> victim.jumpClock(Duration.ZERO));
     }
 }

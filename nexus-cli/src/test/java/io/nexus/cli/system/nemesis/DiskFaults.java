@@ -29,7 +29,8 @@ final class DiskFaults {
                         Set.of(Ability.DISKS),
                         (scene, victim) -> victim.fillDisk(),
                         DiskFaults::freeDisk),
-                one("write errors", 1000, Set.of(Ability.DISKS), DiskFaults::failWrites, DiskFaults::mountAgain),
+                one("write errors", 1000, Set.of(Ability.DISKS), DiskFaults::failWrites, DiskFaults::mountAgain)
+                        .needingQuorum(),
                 one("power cut", 1000, Set.of(Ability.DISKS), DiskFaults::cutPower, DiskFaults::mountAgain),
                 new Fault(
                         "power cut of all",

@@ -9,12 +9,13 @@ import java.util.Set;
 /**
  * Something that goes wrong, and how it is put right.
  *
- * @param layer faults of different layers can be had together
+ * @param layer faults of different layers can be paired, except PROCESS and DISK
  * @param needs what the machine must be able to do
  * @param nodesMin of fewer nodes it is no fault of its own
  * @param nodesMax its checks do not hold for more nodes
  * @param holdMillis it lasts between so long and twice as long
  * @param resume allocation goes on within this time after the injection; for those that last, while they last
+ * @param needsQuorum its injection needs a victim that can write, so it precedes a network fault
  */
 record Fault(
         String name,
@@ -26,7 +27,8 @@ record Fault(
         int holdMillis,
         Duration resume,
         Act inject,
-        Act heal) {
+        Act heal,
+        boolean needsQuorum) {
     /** A fault for clusters of any size from {@code nodesMin} on. */
     Fault(
             String name,
@@ -38,7 +40,11 @@ record Fault(
             Duration resume,
             Act inject,
             Act heal) {
-        this(name, layer, reach, needs, nodesMin, Integer.MAX_VALUE, holdMillis, resume, inject, heal);
+        this(name, layer, reach, needs, nodesMin, Integer.MAX_VALUE, holdMillis, resume, inject, heal, false);
+    }
+
+    Fault needingQuorum() {
+        return new Fault(name, layer, reach, needs, nodesMin, nodesMax, holdMillis, resume, inject, heal, true);
     }
 
     enum Layer {

@@ -50,6 +50,7 @@ final class MinorityFaults {
                 0,
                 Scene.READY,
                 inject,
-                ProcessFaults::awaitAll);
+                ProcessFaults::awaitAll,
+                false);
     }
 }

@@ -30,7 +30,7 @@ final class NetworkFaults {
         return List.of(
                 fault("partition: one alone", 2, RESUME, (nodes, victim) -> Shape.halves(nodes, Set.of(victim))),
                 fault("partition: half", 4, RESUME, NetworkFaults::half),
-                fault("partition: bridge", 3, RESUME_ONE_WAY, Shape::bridge),
+                fault("partition: bridge", 3, RESUME_ONE_WAY, NetworkFaults::bridge),
                 fault("partition: majority ring", 5, RESUME_ONE_WAY, (nodes, victim) -> Shape.ring(nodes)),
                 fault("one-way: hears nobody", 2, RESUME_ONE_WAY, Shape::deaf),
                 fault("one-way: heard by nobody", 2, RESUME_ONE_WAY, Shape::mute),
@@ -39,6 +39,11 @@ final class NetworkFaults {
 
     static Shape lossy(int nodes) {
         return Shape.all(nodes, new Link(20, 200, 20));
+    }
+
+    /** The victim is beside the bridge, so that a quorum remains if a second fault stops the victim. */
+    private static Shape bridge(int nodes, int victim) {
+        return Shape.bridge(nodes, (victim + 1) % nodes);
     }
 
     private static Shape half(int nodes, int victim) {

@@ -69,11 +69,21 @@ final class Plan {
     }
 
     private static List<Fault> ordered(Fault first, Fault second) {
-        return second.layer() == Fault.Layer.MEMBERSHIP ? List.of(second, first) : List.of(first, second);
+        boolean swaps = second.layer() == Fault.Layer.MEMBERSHIP
+                || (second.needsQuorum() && first.layer() == Fault.Layer.NETWORK);
+        return swaps ? List.of(second, first) : List.of(first, second);
     }
 
     private static boolean together(Fault first, Fault second) {
-        return first.layer() != second.layer() && one(first) && one(second);
+        return first.layer() != second.layer()
+                && one(first)
+                && one(second)
+                && !(controlsProcess(first) && controlsProcess(second));
+    }
+
+    /** A disk fault also stops and starts its victim, and checks the exit code. */
+    private static boolean controlsProcess(Fault fault) {
+        return fault.layer() == Fault.Layer.PROCESS || fault.layer() == Fault.Layer.DISK;
     }
 
     private static boolean one(Fault fault) {

@@ -34,6 +34,21 @@ class PlanTest {
     }
 
     @Test
+    void processFault_isNotPairedWithADiskFault() {
+        Fault full = fault("full", Layer.DISK, Reach.ONE);
+
+        assertThat(new Plan(List.of(full, CUT), KILL, new Random(1)).leftOut()).containsExactly(full);
+    }
+
+    @Test
+    void faultThatNeedsAQuorum_precedesANetworkFault() {
+        Fault pause = PAUSE.needingQuorum();
+
+        assertThat(new Plan(List.of(KILL, pause), CUT, new Random(1)).toCome())
+                .containsExactlyInAnyOrder(List.of(CUT, KILL), List.of(pause, CUT));
+    }
+
+    @Test
     void companionThatNothingCanComeWith_isRefusedByName() {
         assertThatThrownBy(() -> new Plan(List.of(PAUSE, LOSS), KILL, new Random(1)))
                 .isInstanceOf(IllegalArgumentException.class)

@@ -27,7 +27,7 @@ final class ProcessFaults {
         Pause pause = new Pause();
         return List.of(
                 one("kill -9", 1000, (scene, victim) -> victim.process().kill(), Scene::bringBack),
-                one("pause", 6000, pause::inject, pause::heal),
+                one("pause", 6000, pause::inject, pause::heal).needingQuorum(),
                 one("orderly stop", 500, ProcessFaults::stop, Scene::bringBack),
                 new Fault(
                         "kill -9 of all",
