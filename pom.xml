@@ -30,11 +30,11 @@
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <roaringbitmap.version>1.6.14</roaringbitmap.version>
-    <grpc.version>1.83.0</grpc.version>
+    <grpc.version>1.85.1</grpc.version>
     <protobuf.version>4.36.2</protobuf.version>
     <common-protos.version>2.80.0</common-protos.version>
     <javalin.version>7.2.3</javalin.version>
-    <jackson.version>2.20.1</jackson.version>
+    <jackson.version>2.21.9</jackson.version>
     <metrics.version>4.2.39</metrics.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <picocli.version>4.7.7</picocli.version>
