@@ -7,16 +7,20 @@ package io.nexus.statemachine.model;
  *
  * <p>The level is stored as the format version of the {@link ClusterPlan}. The plan is in the meta group's log and in
  * {@code node.json}, and every release refuses a plan whose format version it does not know.
+ * {@code docs/operations/upgrade.md} lists the features of each level.
  */
 public final class FeatureLevel {
     /** The level of the first release. */
     public static final int BASE = 0;
 
-    /** The first level above {@link #BASE}; {@code docs/operations/upgrade.md} lists its features. */
+    /** The level of the second release. It gains no further commands, fields or row formats. */
     public static final int LEVEL_1 = 1;
 
+    /** The level of everything that no release has yet. */
+    public static final int LEVEL_2 = 2;
+
     /** The highest level that this build supports. A new cluster starts at it. */
-    public static final int HIGHEST = LEVEL_1;
+    public static final int HIGHEST = LEVEL_2;
 
     private static final int BASE_FORMAT_VERSION = 2;
 
