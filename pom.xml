@@ -21,11 +21,6 @@
     <!-- Fixed so that two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- The release that the compatibility checks compare against, and where scripts/build-release puts its build. -->
-    <release.commit>526263c2</release.commit>
-    <release.version>0.1.0</release.version>
-    <nexus.release>${maven.multiModuleProjectDirectory}/.nexus/release/${release.commit}</nexus.release>
-
     <!-- runtime -->
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>11.8.1</rocksdb.version>
@@ -289,7 +284,8 @@
         </plugins>
       </build>
     </profile>
-    <!-- Compares the stable Java API in the jars of the last `mvn package` with the release. .ci/compat runs it. -->
+    <!-- Compares the stable Java API in the jars of the last `mvn package` with one release. .ci/compat runs it for each
+         line of .mvn/releases.txt, and sets release.dir and release.version. -->
     <profile>
       <id>compat</id>
       <!-- japicmp needs the supertypes of the compared classes. -->
@@ -309,9 +305,9 @@
             <inherited>false</inherited>
             <configuration>
               <oldVersions>
-                <configurationFile><path>${nexus.release}/lib/nexus-crdt-${release.version}.jar</path></configurationFile>
-                <configurationFile><path>${nexus.release}/lib/nexus-statemachine-${release.version}.jar</path></configurationFile>
-                <configurationFile><path>${nexus.release}/lib/nexus-api-${release.version}.jar</path></configurationFile>
+                <configurationFile><path>${release.dir}/lib/nexus-crdt-${release.version}.jar</path></configurationFile>
+                <configurationFile><path>${release.dir}/lib/nexus-statemachine-${release.version}.jar</path></configurationFile>
+                <configurationFile><path>${release.dir}/lib/nexus-api-${release.version}.jar</path></configurationFile>
               </oldVersions>
               <newVersions>
                 <configurationFile><path>nexus-cli/target/nexus/lib/nexus-crdt-${project.version}.jar</path></configurationFile>
@@ -320,7 +316,7 @@
               </newVersions>
               <!-- Supertypes in the internal packages, which the includes below leave out. -->
               <dependencies>
-                <dependency><systemPath>${nexus.release}/lib/nexus-api-${release.version}.jar</systemPath></dependency>
+                <dependency><systemPath>${release.dir}/lib/nexus-api-${release.version}.jar</systemPath></dependency>
                 <dependency><systemPath>nexus-cli/target/nexus/lib/nexus-api-${project.version}.jar</systemPath></dependency>
               </dependencies>
               <parameter>

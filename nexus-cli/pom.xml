@@ -320,7 +320,6 @@
               <trimStackTrace>false</trimStackTrace>
               <systemPropertyVariables>
                 <nexus.launcher>${project.basedir}/../scripts/nexus</nexus.launcher>
-                <nexus.release>${nexus.release}</nexus.release>
               </systemPropertyVariables>
             </configuration>
             <executions>

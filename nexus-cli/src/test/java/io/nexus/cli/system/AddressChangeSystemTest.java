@@ -32,7 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A single node of the release moves and grows to three nodes, which then change ports and hosts. */
+/** A single node of the first release moves and grows to three nodes, which then change ports and hosts. */
 final class AddressChangeSystemTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -70,7 +70,7 @@ final class AddressChangeSystemTest {
     }
 
     private void moveASingleNodeAcrossTheUpgrade() throws IOException {
-        start(Path.of(System.getProperty("nexus.release"), "bin", "nexus"), "n1", "127.0.0.1", 0, 0);
+        start(Release.first().launcher(), "n1", "127.0.0.1", 0, 0);
         cluster().awaitReady(TIMEOUT, text -> {});
         createPool(PoolSpec.newBuilder().setId("shared").setCidr("10.0.0.0/16"), "");
         allocate("n1", "shared");

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Kills all three nodes and recovers on one. The released build writes the data directories, because it has no WAL: a
+ * Kills all three nodes and recovers on one. The first release writes the data directories, because it has no WAL: a
  * kill leaves everything since its last flush in the Raft log only.
  */
 class LogTailRecoverySystemTest {
@@ -54,8 +54,7 @@ class LogTailRecoverySystemTest {
     @BeforeEach
     void startReleasedBuild() throws IOException {
         int basePort = FreePorts.base();
-        released = new LocalCluster(
-                3, dir, basePort, Path.of(System.getProperty("nexus.release"), "bin", "nexus"), SETTINGS);
+        released = new LocalCluster(3, dir, basePort, Release.first().launcher(), SETTINGS);
         current = new LocalCluster(3, dir, basePort, launcher, SETTINGS);
         survivor = current.node("n1");
         cli = new Operator(List.of(launcher.toString()), Map.of("NEXUS_SERVER", survivor.grpcAddress()));

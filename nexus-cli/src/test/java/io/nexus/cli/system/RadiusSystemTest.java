@@ -38,6 +38,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * What docs/guides/freeradius.md says, with a real FreeRADIUS between the BNGs and three nodes that require TLS and
@@ -175,16 +177,40 @@ class RadiusSystemTest extends RadiusSessionCases {
         }
     }
 
-    /** The released configuration acknowledges every 4xx status, so the nodes must not send it one. */
-    @Test
+    /** The first release's configuration acknowledges every 4xx status, so the nodes must not send it one. */
+    @ParameterizedTest
+    @MethodSource(Release.ALL)
     @Order(0)
-    void releasedConfiguration_acknowledgesNoReportThatWasDenied() throws IOException {
-        Path released = Path.of(System.getProperty("nexus.release"), "conf", "freeradius");
-        assertThat(released).as("the released build: run scripts/build-release").isDirectory();
-        try (RadiusServer server =
-                new RadiusServer(dir.resolve("released"), released, lab.httpAddresses(), "", Map.of())) {
+    void releasedConfiguration_acknowledgesNoReportThatWasDenied(Release release) throws IOException {
+        try (RadiusServer server = releasedServer("plaintext", release, Map.of())) {
             server.assertIgnoresReport(lab.line("plaintext").attributes(), "This port requires TLS.");
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releasesWithTls")
+    @Order(0)
+    void releasedConfiguration_servesASessionOverTls(Release release) throws IOException {
+        Pool pool = lab.pool();
+        try (RadiusServer server = releasedServer("tls", release, RadiusServer.withKey(security.caFile(), key))) {
+            RadiusLine line = pool.line(pool.user("ann")).via(server).up().interim();
+            pool.assertUsedOnlyBy(line);
+            line.stop();
+            pool.assertUsedOnlyBy();
+        }
+    }
+
+    static Stream<Release> releasesWithTls() {
+        return Release.all().stream().filter(Release::hasTls);
+    }
+
+    private RadiusServer releasedServer(String name, Release release, Map<String, String> settings) throws IOException {
+        return new RadiusServer(
+                dir.resolve(name + "-" + release),
+                release.freeRadiusConfiguration(),
+                lab.httpAddresses(),
+                "",
+                settings);
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.system.RadiusLab.Pool;
 import io.nexus.cli.system.lab.Operator;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,19 +21,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Opens sessions on a node of the released build, which {@code scripts/build-release} provides, then upgrades the node and
- * finalizes. FreeRADIUS keeps the released configuration throughout, also for the inherited cases.
+ * Opens sessions on a node of each release, then upgrades the node and finalizes. FreeRADIUS keeps that release's
+ * configuration throughout, also for the inherited cases.
  */
+@ParameterizedClass
+@MethodSource(Release.ALL)
 class RadiusUpgradeSystemTest extends RadiusSessionCases {
     private static final Duration READY = Duration.ofMinutes(2);
     private static final Map<String, String> SETTINGS = Map.of("NEXUS_SEGMENTS", "2");
+
+    @Parameter
+    Release release;
 
     private LocalCluster current;
     private RadiusLab lab;
@@ -41,7 +50,7 @@ class RadiusUpgradeSystemTest extends RadiusSessionCases {
     private OldSession dualStack;
     private OldSession silent;
     private OldSession reporting;
-    private OldSession openedAtLevelZero;
+    private OldSession openedBeforeFinalizing;
     private OldSession garbled;
     private OldSession shared;
     private OldSession redialling;
@@ -50,23 +59,21 @@ class RadiusUpgradeSystemTest extends RadiusSessionCases {
 
     private record OldSession(Pool pool, RadiusLine line) {}
 
-    @BeforeAll
+    @BeforeParameterizedClassInvocation(injectArguments = false)
     void openSessionsAndUpgrade(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path dir) throws IOException {
         RadiusServer.requireInstalled();
-        Path release = Path.of(System.getProperty("nexus.release"));
         Path launcher = Path.of(System.getProperty("nexus.launcher"));
-        assertThat(release).as("the released build: run scripts/build-release").isDirectory();
         int basePort = FreePorts.base();
-        LocalCluster released = new LocalCluster(1, dir, basePort, release.resolve("bin/nexus"), SETTINGS);
+        LocalCluster released = new LocalCluster(1, dir, basePort, release.launcher(), SETTINGS);
         current = new LocalCluster(1, dir, basePort, launcher, SETTINGS);
         released.start();
-        lab = new RadiusLab(current, dir.resolve("radius"), release.resolve("conf/freeradius"), "", Map.of());
+        lab = new RadiusLab(current, dir.resolve("radius"), release.freeRadiusConfiguration(), "", Map.of());
         released.awaitReady(READY, text -> {});
 
         dualStack = open(line -> line.with(POOLS, line.get(POOLS) + "," + lab.prefixPool(48)));
         silent = open(line -> line);
         reporting = open(line -> line);
-        // The release stored this BNG and port garbled, and no MAC.
+        // The first release stored this BNG and port garbled, and no MAC.
         garbled = open(
                 line -> line.with(NAS_NAME, "Zürich-1").with(PORT_ID, "Süd 1/2").with(CALLER, "02ABCDEF0999"));
         shared = open(line -> line);
@@ -78,12 +85,12 @@ class RadiusUpgradeSystemTest extends RadiusSessionCases {
         current.start();
         current.awaitReady(READY, text -> {});
         reporting.line.interim();
-        openedAtLevelZero = open(line -> line);
+        openedBeforeFinalizing = open(line -> line);
 
         Operator operator = new Operator(
                 List.of(launcher.toString()),
                 Map.of("NEXUS_SERVER", current.servers().get(0)));
-        assertThat(operator.succeed("upgrade", "finalize")).contains("now at feature level 1");
+        assertThat(operator.succeed("upgrade", "finalize")).contains("now at feature level " + FeatureLevel.HIGHEST);
     }
 
     private OldSession open(UnaryOperator<RadiusLine> change) {
@@ -91,7 +98,7 @@ class RadiusUpgradeSystemTest extends RadiusSessionCases {
         return new OldSession(pool, change.apply(pool.line(pool.user("old"))).up());
     }
 
-    @AfterAll
+    @AfterParameterizedClassInvocation
     void stop() {
         if (current != null) {
             current.nodes().forEach(NodeProcess::kill);
@@ -110,7 +117,7 @@ class RadiusUpgradeSystemTest extends RadiusSessionCases {
     void oldSessions_keepTheirAddresses_untilTheirStop() {
         Stream.of(dualStack, reporting, garbled).forEach(old -> old.line.interim());
 
-        for (OldSession old : List.of(dualStack, silent, reporting, openedAtLevelZero, garbled)) {
+        for (OldSession old : List.of(dualStack, silent, reporting, openedBeforeFinalizing, garbled)) {
             old.pool.assertUsedOnlyBy(old.line);
             old.line.stop();
             assertThat(lab.leasesOf(old.line.get(USER))).as("%s", old.line).isEmpty();
@@ -153,7 +160,7 @@ class RadiusUpgradeSystemTest extends RadiusSessionCases {
         withService.pool.assertUsedOnlyBy();
     }
 
-    /** The release stored only the BNG's name, which another BNG may have too. A report adds the address. */
+    /** The first release stored only the BNG's name, which another BNG may have too. A report adds the address. */
     @Test
     void restartOfABng_freesOldSessionsThatHaveReported() {
         restartUntilFreed(restarting.line.interim(), NAS_NAME, NAS_ADDRESS);

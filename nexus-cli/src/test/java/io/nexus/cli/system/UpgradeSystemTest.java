@@ -28,7 +28,7 @@ class UpgradeSystemTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path dir;
 
-    private final Path releaseLauncher = Path.of(System.getProperty("nexus.release"), "bin", "nexus");
+    private final Path releaseLauncher = Release.first().launcher();
     private final Path currentLauncher = Path.of(System.getProperty("nexus.launcher"));
     private int basePort;
 
@@ -38,9 +38,6 @@ class UpgradeSystemTest {
 
     @BeforeEach
     void prepare() throws IOException {
-        assertThat(releaseLauncher)
-                .as("the released build: run scripts/build-release")
-                .isExecutable();
         basePort = FreePorts.base();
         released = new LocalCluster(3, dir, basePort, releaseLauncher, SETTINGS);
         current = new LocalCluster(3, dir, basePort, currentLauncher, SETTINGS);
@@ -87,7 +84,7 @@ class UpgradeSystemTest {
 
             upgrade("n2", load);
             assertThat(cli(currentLauncher, "n2").succeed("upgrade", "finalize"))
-                    .contains("now at feature level 1");
+                    .contains("now at feature level 2");
             load.awaitSessions(SESSIONS_PER_STEP);
             changeCatalogueThrough("n3");
 

@@ -1,0 +1,65 @@
+package io.nexus.cli.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * A release in {@code .mvn/releases.txt}, with the files that {@code scripts/build-release} builds for it.
+ *
+ * @param featureLevel the highest feature level that the release supports
+ */
+public record Release(String commit, int featureLevel) {
+    /** The argument of {@code @MethodSource} that runs a test for every release. */
+    public static final String ALL = "io.nexus.cli.system.Release#all";
+
+    private static final Path REPOSITORY = Path.of("..").toAbsolutePath().normalize();
+
+    /** Returns the releases, oldest first. */
+    public static List<Release> all() {
+        try {
+            return Files.readAllLines(REPOSITORY.resolve(".mvn/releases.txt")).stream()
+                    .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                    .map(line -> line.split(" +", -1))
+                    .map(columns -> new Release(columns[0], Integer.parseInt(columns[2])))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the first release, which supports only feature level 0 and has no write-ahead log. */
+    public static Release first() {
+        return all().get(0);
+    }
+
+    /** The first release has neither TLS nor API keys. */
+    public boolean hasTls() {
+        return featureLevel > 0;
+    }
+
+    public Path launcher() {
+        return built("bin/nexus");
+    }
+
+    public Path freeRadiusConfiguration() {
+        return built("conf/freeradius");
+    }
+
+    private Path built(String file) {
+        Path path = REPOSITORY.resolve(".nexus/release").resolve(commit).resolve(file);
+        assertThat(path)
+                .as("the build of %s: run scripts/build-release", commit)
+                .exists();
+        return path;
+    }
+
+    @Override
+    public String toString() {
+        return commit;
+    }
+}
