@@ -4,11 +4,14 @@ import io.nexus.crdt.Position;
 import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.RestoreCommand;
 import io.nexus.statemachine.command.SeatCommand;
+import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.command.ShrinkPool;
+import io.nexus.statemachine.compat.RandomRetries;
 import io.nexus.statemachine.compat.Replica;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
@@ -23,13 +26,15 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 
 /** Applies a seeded sequence of every segment command to a replica, for the command log fixture. */
 public final class SegmentWorkload {
     public static final int SEGMENT = TestSegment.SEGMENT;
 
-    private static final int BATCHES_PER_PHASE = 30;
+    private static final int BATCHES_PER_PHASE = 60;
     private static final int RESTORED_POOL = 5;
+    private static final int RESTORED_RANGE_POOL = 6;
     private static final int REMOTE_POOL = 7;
     private static final long BACKUP = 11;
     private static final SeatCommand.GroupView GROUP = new SeatCommand.GroupView(9, 0, List.of(1, 2));
@@ -37,6 +42,9 @@ public final class SegmentWorkload {
     private final Replica replica;
     private final SplittableRandom random;
     private final RandomCommands commands;
+    private final RandomRangePoolCommands rangePools;
+    private final RandomSessionCommands sessions;
+    private final RandomRetries retries;
     private final List<Envelope> sent = new ArrayList<>();
     private final List<Allocation> answered = new ArrayList<>();
     private long nowMillis = TestSegment.START;
@@ -45,18 +53,25 @@ public final class SegmentWorkload {
         this.replica = replica;
         random = new SplittableRandom(seed);
         commands = new RandomCommands(random.split());
+        rangePools = new RandomRangePoolCommands(random.split());
+        sessions = new RandomSessionCommands(random.split());
+        retries = new RandomRetries(random.split());
     }
 
     /** Runs random traffic, a recovery, a restore and the removal of the pools. */
     public void runMixed() {
         List<Command> opening = commands.opening();
         apply(opening);
+        apply(rangePools.opening());
         traffic();
-        List<RowChange> earlier = rowsOfFirstPool(RowKeys.ALLOCATION, RowKeys.HISTORY, RowKeys.RESERVATION);
+        PoolEntry range = rangePools.ipv4Range();
+        List<RowChange> earlier = rowsOf(1);
+        List<RowChange> earlierOfRange = rowsOf(range.instance());
         traffic();
-        recover(earlier);
+        recover(Stream.concat(earlier.stream(), earlierOfRange.stream()).toList());
         traffic();
-        restore(((Command.OpenPool) opening.get(0)).pool(), earlier);
+        restore(((Command.OpenPool) opening.get(0)).pool(), RESTORED_POOL, earlier);
+        restore(range, RESTORED_RANGE_POOL, earlierOfRange);
         traffic();
         apply(List.of(new Command.EndPool(1), new Command.EndPool(2), new Command.SealPool(RESTORED_POOL)));
         nowMillis += 3_600_000;
@@ -66,16 +81,28 @@ public final class SegmentWorkload {
     /** Releases more sessions of one gateway than one entry changes, so that FinishRelease has work to do. */
     public void runLargeGatewayRelease() {
         apply(List.of(new Command.OpenPool(TestSegment.entry(TestSegment.spec("10.8.0.0/19", 32, 600), 1))));
-        List<Command> sessions = new ArrayList<>();
+        List<Command> logins = new ArrayList<>();
         for (int i = 0; i < BngReleaseHandler.ROWS_PER_BATCH + 20; i++) {
-            sessions.add(new Command.Allocate(
+            logins.add(new Command.Allocate(
                     1, Identity.of("s" + i), TestSegment.NO_MAC, null, null, 0, new Attachment("g0", "")));
         }
-        apply(sessions);
+        apply(logins);
         nowMillis += 1_000;
         apply(List.of(new Command.ReleaseGateway(1, "g0")));
-        apply(List.of(sessions.get(sessions.size() - 1)));
+        apply(List.of(logins.get(logins.size() - 1)));
         applyDue();
+    }
+
+    /** Reports more RADIUS sessions for one lease than its row can list. */
+    public void runCrowdedLease() {
+        apply(List.of(new Command.OpenPool(TestSegment.entry(TestSegment.spec("10.8.0.0/24", 32, 600), 1))));
+        while (answered.isEmpty()) {
+            apply(List.of(sessions.next(1, nowMillis)));
+        }
+        for (int i = 0; i < 200; i++) {
+            nowMillis += 1_000;
+            apply(List.of(sessions.crowdingReport(nowMillis)));
+        }
     }
 
     private void traffic() {
@@ -84,7 +111,7 @@ public final class SegmentWorkload {
             List<Envelope> batch = new ArrayList<>();
             for (int left = random.nextInt(4); left >= 0; left--) {
                 boolean isRetry = random.nextInt(10) == 0;
-                batch.add(isRetry ? recent(sent) : envelope(next()));
+                batch.add(isRetry ? retries.laterAttempt(recent(sent)) : envelope(wrapped(next())));
             }
             applyEnvelopes(batch);
             if (random.nextInt(5) == 0) {
@@ -93,7 +120,30 @@ public final class SegmentWorkload {
         }
     }
 
+    /** Wraps only the commands that nodes wrap, because the fixture freezes the text of every stored rejection. */
+    private Command wrapped(Command command) {
+        boolean hasReceipt = command instanceof Command.Renew
+                || command instanceof Command.Confirm
+                || command instanceof Command.Reserve
+                || command instanceof Command.Unreserve
+                || command instanceof SeatCommand.TakeSeat
+                || command instanceof SeatCommand.ClaimSeat
+                || command instanceof SeatCommand.KeepSeat
+                || command instanceof DedupCommand.Pin;
+        return hasReceipt ? retries.firstAttempt(command) : command;
+    }
+
     private Command next() {
+        return switch (random.nextInt(20)) {
+            case 0 -> retries.pin();
+            case 1 -> sessions.next(1, nowMillis);
+            case 2, 3, 4, 5, 6, 7 -> sessions.next(recent(RandomRangePoolCommands.INSTANCES), nowMillis);
+            case 8, 9, 10 -> rangePools.next();
+            default -> allocationCommand();
+        };
+    }
+
+    private Command allocationCommand() {
         if (answered.isEmpty() || random.nextInt(4) > 0) {
             return commands.next();
         }
@@ -153,14 +203,14 @@ public final class SegmentWorkload {
         apply(List.of(next(), next(), next()));
         List<Orphan> orphans = earlier.stream()
                 .filter(row -> RowKeys.isAllocation(row.key()))
-                .map(row -> new Orphan(1, RowKeys.unit(row.key()), row.value()))
+                .map(row -> new Orphan(RowKeys.instance(row.key()), RowKeys.unit(row.key()), row.value()))
                 .toList();
         apply(List.of(new Command.AdoptOrphans(2, orphans, false), new Command.AdoptOrphans(2, List.of(), true)));
     }
 
     /** Restores the earlier rows twice: into the pool that has changed since, and into a new pool. */
-    private void restore(PoolEntry pool, List<RowChange> earlier) {
-        for (int instance : List.of(pool.instance(), RESTORED_POOL)) {
+    private void restore(PoolEntry pool, int newInstance, List<RowChange> earlier) {
+        for (int instance : List.of(pool.instance(), newInstance)) {
             PoolEntry target = new PoolEntry(pool.spec(), instance, SEGMENT, 0, true);
             List<RowChange> rows = earlier.stream()
                     .map(row -> new RowChange(
@@ -175,11 +225,11 @@ public final class SegmentWorkload {
         }
     }
 
-    private List<RowChange> rowsOfFirstPool(byte... kinds) {
+    private List<RowChange> rowsOf(int instance) {
         List<RowChange> rows = new ArrayList<>();
-        for (byte kind : kinds) {
+        for (byte kind : new byte[] {RowKeys.ALLOCATION, RowKeys.HISTORY, RowKeys.RESERVATION}) {
             replica.rows().scan(RowKeys.allOf(kind), (key, value) -> {
-                if (RowKeys.instance(key) == 1) {
+                if (RowKeys.instance(key) == instance) {
                     rows.add(new RowChange(key.clone(), value.clone()));
                 }
             });
@@ -205,8 +255,15 @@ public final class SegmentWorkload {
                 accepted.allocations().stream()
                         .filter(allocation -> allocation.instance() != REMOTE_POOL)
                         .forEach(answered::add);
-                if (batch.get(i).command() instanceof ShrinkPool shrink) {
-                    commands.shrunk(shrink);
+                Command command = DedupCommand.unwrap(batch.get(i).command());
+                if (command instanceof SessionCommand.Login login) {
+                    sessions.accepted(login, accepted.allocations().get(0));
+                } else if (command instanceof ShrinkPool shrink) {
+                    if (shrink.instance() == rangePools.ipv4Range().instance()) {
+                        rangePools.shrunk(shrink);
+                    } else {
+                        commands.shrunk(shrink);
+                    }
                 }
             }
         }

@@ -2,14 +2,20 @@ package io.nexus.statemachine.compat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nexus.statemachine.codec.BatchCodec;
+import io.nexus.statemachine.codec.OutcomeCodec;
+import io.nexus.statemachine.command.Batch;
+import io.nexus.statemachine.command.Outcome;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -27,7 +33,19 @@ record CommandLog(String name, int segment, List<Entry> entries) {
      * @param digest of all rows after the entry
      * @param outcomes the encoded outcome of each command, in hex
      */
-    record Entry(String batch, long clockMillis, String digest, List<String> outcomes) {}
+    record Entry(String batch, long clockMillis, String digest, List<String> outcomes) {
+        Batch decodedBatch() {
+            return BatchCodec.decode(bytes(batch));
+        }
+
+        List<Outcome> decodedOutcomes() {
+            return outcomes.stream().map(hex -> OutcomeCodec.decode(bytes(hex))).toList();
+        }
+
+        private static ByteBuffer bytes(String hex) {
+            return ByteBuffer.wrap(HexFormat.of().parseHex(hex));
+        }
+    }
 
     static List<CommandLog> read(Path file) throws IOException {
         List<CommandLog> logs = new ArrayList<>();

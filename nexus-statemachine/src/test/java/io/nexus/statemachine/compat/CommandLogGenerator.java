@@ -1,10 +1,15 @@
 package io.nexus.statemachine.compat;
 
+import static io.nexus.statemachine.allocator.SegmentWorkload.SEGMENT;
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.statemachine.allocator.SegmentWorkload;
+import io.nexus.statemachine.command.Command;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Writes the command log fixture. {@code scripts/pin-release} runs it with the release's jars on the class path. */
 public final class CommandLogGenerator {
@@ -18,19 +23,47 @@ public final class CommandLogGenerator {
     /** Takes one argument: the fixture directory. */
     public static void main(String[] args) throws IOException {
         List<CommandLog> logs = new ArrayList<>();
-        for (int seed = 1; seed <= SEGMENT_LOGS; seed++) {
-            Replica replica = new Replica(SegmentWorkload.SEGMENT);
-            new SegmentWorkload(replica, seed).runMixed();
-            logs.add(replica.log("segment-" + seed));
+        for (int i = 1; i <= SEGMENT_LOGS; i++) {
+            long seed = i;
+            logs.add(log("segment-" + seed, SEGMENT, replica -> new SegmentWorkload(replica, seed).runMixed()));
         }
-        Replica large = new Replica(SegmentWorkload.SEGMENT);
-        new SegmentWorkload(large, 0).runLargeGatewayRelease();
-        logs.add(large.log("gateway-release"));
-        for (int seed = 1; seed <= CATALOGUE_LOGS; seed++) {
-            Replica replica = new Replica(0);
-            new CatalogueWorkload(replica, seed).run();
-            logs.add(replica.log("catalogue-" + seed));
+        logs.add(log("gateway-release", SEGMENT, replica -> new SegmentWorkload(replica, 0).runLargeGatewayRelease()));
+        logs.add(log("crowded-lease", SEGMENT, replica -> new SegmentWorkload(replica, 0).runCrowdedLease()));
+        for (int i = 1; i <= CATALOGUE_LOGS; i++) {
+            long seed = i;
+            logs.add(log("catalogue-" + seed, META_SEGMENT, replica -> new CatalogueWorkload(replica, seed).run()));
         }
+        logs.addAll(rejectionLogs());
         CommandLog.write(Path.of(args[0], FILE), logs);
+    }
+
+    /** Returns logs that store every rejection text that a replica can store. */
+    static List<CommandLog> rejectionLogs() {
+        return List.of(
+                segmentScript("segment-rejections", script -> new SegmentRejections(script).run()),
+                segmentScript("reservation-limit", script -> new SegmentRejections(script).runReservationLimit()),
+                metaScript("membership-rejections", script -> new MembershipRejections(script).run()),
+                metaScript("catalogue-rejections", script -> new CatalogueRejections(script).run()),
+                metaScript("catalogue-limits", script -> new CatalogueRejections(script).runLimits()),
+                metaScript("credential-rejections", script -> new CredentialRejections(script).run()),
+                metaScript("credential-limits", script -> new CredentialRejections(script).runLimits()));
+    }
+
+    private static CommandLog segmentScript(String name, Consumer<CommandScript> steps) {
+        return log(name, SEGMENT, replica -> steps.accept(new CommandScript(replica)));
+    }
+
+    private static CommandLog metaScript(String name, Consumer<CommandScript> steps) {
+        return log(name, META_SEGMENT, replica -> {
+            CommandScript script = new CommandScript(replica);
+            script.accept(new Command.FoundCluster(CatalogueWorkload.FIRST_PLAN));
+            steps.accept(script);
+        });
+    }
+
+    private static CommandLog log(String name, int segment, Consumer<Replica> workload) {
+        Replica replica = new Replica(segment);
+        workload.accept(replica);
+        return replica.log(name);
     }
 }

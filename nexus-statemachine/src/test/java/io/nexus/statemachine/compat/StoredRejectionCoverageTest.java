@@ -1,0 +1,120 @@
+package io.nexus.statemachine.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.statemachine.command.Outcome;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Checks that the generator of the command logs stores every rejection text of this tree, so that the fixture of the
+ * next release holds them all. The test looks for each string literal of the classes that write such texts.
+ */
+class StoredRejectionCoverageTest {
+    private static final Path SOURCES = Path.of("src/main/java/io/nexus/statemachine");
+    private static final Pattern CLASSES = Pattern.compile("(catalogue/\\w+"
+            + "|allocator/(Rejections|RenewHandler|ReserveHandler|RequestedLease|PoolGroupBindingHandler)"
+            + "|model/(IspRules|CredentialRules|Ids|Quoted|Claimant|AddressChangeValidator|AddressPlan|AddressText"
+            + "|Ipv4Text|Ipv6Text))\\.java");
+
+    private static final String LITERAL = "\"(?:\\\\.|[^\"\\\\\\n])*+\"";
+    private static final Pattern TOKEN =
+            Pattern.compile(LITERAL + "|'(?:\\\\.|[^'\\\\])'|/\\*(?s:.*?)\\*/|//.*|;|[\\w.]+");
+    private static final Pattern FORMAT_SPECIFIER = Pattern.compile("%\\d*[sdX]");
+
+    /** The literals from one of these tokens to the end of its statement are no rejection texts. */
+    private static final Set<String> OTHER_USES =
+            Set.of("Invariant.check", "Invariant.present", "Pattern.compile", "IllegalStateException", "text.split");
+
+    /** The beginnings of the literals that no replica stores. Their wording may change. */
+    private static final List<String> NEVER_STORED = List.of(
+            // A receipt never holds these reasons: see Receipt.isFinal and SegmentDeduplicator.
+            "The pool group changed while",
+            "Pool instance %d does not exist in this segment",
+            "Pool %s is being deleted",
+            "request_id",
+            "The request id was already used",
+            ". Use a new request id",
+            "the allocation",
+            "the offer",
+            "an allocation or a release",
+            "A BNG release is still ending",
+            "The cluster has not finished bootstrapping",
+            "Another recovery is now reporting",
+            "The catalogue was rebuilt and",
+            "' is being deleted",
+            "Pool %s was changed by another request",
+            // Only commands that leave no receipt are rejected with these texts.
+            "Subscriber %s has no allocation in the pool group's",
+            "The allocation that this request referred to",
+            "Pool %s is draining",
+            "must be 1 to ",
+            "duid",
+            "Pool %s is exhausted",
+            " The next address is available",
+            " s.",
+            "Subscriber %s already holds",
+            "%s is reserved for another",
+            "%s is on hold",
+            "%s was released recently",
+            "%s is quarantined",
+            "Subscriber %s has no such allocation",
+            "The segment count is",
+            // No command is rejected with these texts.
+            "The key does not belong",
+            "Unit ",
+            " is outside ",
+            "%s has a prefix length",
+            "%s is not a netmask",
+            "netmask %s is not",
+            "-_.:@/");
+
+    @Test
+    void everyRejectionText_isStoredByTheGenerator_orListedAsNeverStored() throws IOException {
+        String stored = CommandLogGenerator.rejectionLogs().stream()
+                .flatMap(log -> log.entries().stream())
+                .flatMap(entry -> entry.decodedOutcomes().stream())
+                .filter(Outcome.Replayed.class::isInstance)
+                .map(outcome -> (Outcome.Rejected) Outcome.Replayed.unwrap(outcome))
+                .map(rejected -> rejected.field() + " " + rejected.detail())
+                .collect(Collectors.joining("\n"));
+
+        List<String> missing = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(SOURCES)) {
+            for (Path file : files.sorted().toList()) {
+                if (CLASSES.matcher(SOURCES.relativize(file).toString()).matches()) {
+                    literals(Files.readString(file)).stream()
+                            .filter(literal -> NEVER_STORED.stream().noneMatch(literal::startsWith))
+                            .filter(literal ->
+                                    !FORMAT_SPECIFIER.splitAsStream(literal).allMatch(stored::contains))
+                            .forEach(literal -> missing.add(file.getFileName() + ": " + literal));
+                }
+            }
+        }
+        assertThat(missing)
+                .as("texts that need a step in one of the *Rejections classes, or an entry in NEVER_STORED")
+                .isEmpty();
+    }
+
+    private static List<String> literals(String source) {
+        List<String> literals = new ArrayList<>();
+        boolean isOtherUse = false;
+        for (String token :
+                TOKEN.matcher(source).results().map(MatchResult::group).toList()) {
+            if (token.startsWith("\"") && !isOtherUse) {
+                literals.add(token.substring(1, token.length() - 1).translateEscapes());
+            }
+            isOtherUse = OTHER_USES.contains(token) || (isOtherUse && !token.equals(";"));
+        }
+        return literals;
+    }
+}
