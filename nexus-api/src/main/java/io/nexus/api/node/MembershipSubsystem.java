@@ -76,7 +76,7 @@ public final class MembershipSubsystem implements AutoCloseable {
     private final BootstrapService bootstrap;
     private final ClusterPeerEndpoint.Handlers handlers;
     private volatile boolean closed;
-    /** Whether the last write of a disk mark failed. Used only on the disk thread. */
+    /** Whether the last write of a disk mark failed. Used only on the mark thread. */
     private boolean markFailed;
 
     /**
@@ -191,7 +191,7 @@ public final class MembershipSubsystem implements AutoCloseable {
      * and tries again at its next start.
      */
     public CompletableFuture<Void> start() {
-        threads.disk().every(DISK_MARK_INTERVAL_MILLIS, this::writeDiskMark);
+        threads.marks().every(DISK_MARK_INTERVAL_MILLIS, this::writeDiskMark);
         heartbeats.start();
         return reconciler.createInitialGroups(threads.diskExecutor()).thenRun(() -> {
             if (!closed) {

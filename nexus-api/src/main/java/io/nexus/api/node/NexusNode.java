@@ -114,7 +114,7 @@ public final class NexusNode implements AutoCloseable {
     public NexusNode(NodeConfig config, String version, String machineName, FatalHandler fatal) {
         this.setup = new NodeSetup(config, machineName);
         this.version = version;
-        this.fatal = (message, cause) -> handleFatal(fatal, message, cause);
+        this.fatal = fatal;
         this.meters = new Meters(MetricNames.base()
                 .with(ConsensusMetrics.HELP)
                 .with(FeedMetrics.HELP)
@@ -281,15 +281,6 @@ public final class NexusNode implements AutoCloseable {
                 new RecordMetrics(meters),
                 time,
                 failure -> fatal.fatal("The record store failed.", failure)));
-    }
-
-    /** Calls the fatal handler. Any failure may be due to a full disk, so lost votes are restored first. */
-    private void handleFatal(FatalHandler handler, String message, Throwable cause) {
-        RunningNode node = running;
-        if (node != null) {
-            node.restoreVotes();
-        }
-        handler.fatal(message, cause);
     }
 
     /** Returns whether this node is ready to serve all requests, as {@code /ready} reports it. */

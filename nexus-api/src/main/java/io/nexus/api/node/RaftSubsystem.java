@@ -24,14 +24,12 @@ import io.nexus.api.raft.group.GroupSupervisor;
 import io.nexus.api.raft.group.RatisGroupLog;
 import io.nexus.api.raft.group.RatisGroups;
 import io.nexus.api.raft.group.SnapshotScheduler;
-import io.nexus.api.raft.log.RaftGroupDirectory;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
 import io.nexus.api.raft.metrics.RatisSamples;
 import io.nexus.api.raft.routing.ForwardEndpoint;
 import io.nexus.api.raft.routing.ForwardLinks;
 import io.nexus.api.raft.routing.LeaderCommandRouter;
 import io.nexus.api.raft.routing.RoutingProblems;
-import io.nexus.api.raft.workaround.VoteGuard;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.NodeEntry;
@@ -65,7 +63,6 @@ public final class RaftSubsystem implements AutoCloseable {
     private static final Duration MAINTENANCE_INTERVAL = Duration.ofSeconds(1);
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
-    private static final Duration VOTE_RESTORE_TIMEOUT = Duration.ofSeconds(2);
 
     private final RaftTuning tuning;
     private final Supplier<@Nullable ClusterPlan> topologySource;
@@ -81,8 +78,6 @@ public final class RaftSubsystem implements AutoCloseable {
     private final SnapshotScheduler snapshots;
     private final GroupSupervisor supervisor;
     private final RatisSamples samples;
-    private final VoteGuard voteGuard;
-    private final FatalHandler fatal;
     private final ExecutorService forwarder = Threads.daemons("forwarder").fixedPool(1);
     /** Handles deadlines and detects process pauses, so its tasks must never block. */
     private final ScheduledExecutorService timeoutTimer =
@@ -105,7 +100,7 @@ public final class RaftSubsystem implements AutoCloseable {
      * @param topology supplies the current topology, or null while it is unknown
      * @param alive returns whether a node responds to this node's heartbeats
      * @param mayLead returns false for a drained node
-     * @param fatal ends the process; must call {@link #restoreVotes} first
+     * @param fatal ends the process
      * @param timestamps supplies the timestamps of the entries that this node proposes
      * @param random generates the ids of internal commands and the retry jitter; must be thread-safe
      */
@@ -141,7 +136,7 @@ public final class RaftSubsystem implements AutoCloseable {
         String clusterId = setup.clusterId().toString();
         LeaderHints hints = new LeaderHints();
         batchers = new SegmentBatchers(dependencies.timestamps, tuning.batching(), metrics);
-        fatal = dependencies.fatal;
+        FatalHandler fatal = dependencies.fatal;
         GroupEventDispatcher events =
                 new GroupEventDispatcher(dependencies.changeListener, batchers::wake, this::onGroupStopped, fatal);
         groups = new RatisGroups(
@@ -160,7 +155,6 @@ public final class RaftSubsystem implements AutoCloseable {
                 segment -> assignedNodes(dependencies.topology, segment),
                 dependencies.mayLead,
                 metrics);
-        voteGuard = new VoteGuard(new RaftGroupDirectory(setup.directory(), setup.clusterId()), groups::hosted);
         links = new ForwardLinks(dependencies.peers, clusterId, forwarder, tuning.forwarding(), metrics);
         pauseGuard = new PauseGuard(PauseGuard.Limits.DEFAULT, metrics);
         LeaderCommandRouter.Routes routes = new LeaderCommandRouter.Routes(
@@ -183,6 +177,7 @@ public final class RaftSubsystem implements AutoCloseable {
                 groups, batchers, dependencies.timestamps, dependencies.random, tuning.expiry(), metrics);
         snapshots = new SnapshotScheduler(groups, tuning.snapshots(), metrics);
         supervisor = new GroupSupervisor(groups, dependencies.topology, fatal, metrics);
+        metrics.gauge(ConsensusMetrics.DISK_STALLED, () -> groups.diskStalled() ? 1 : 0);
         samples = new RatisSamples(setup.nodeId(), dependencies.meters);
     }
 
@@ -198,6 +193,7 @@ public final class RaftSubsystem implements AutoCloseable {
         every(timeoutTimer, TIMEOUT_CHECK_INTERVAL, () -> {
             batchers.tick(System.nanoTime());
             links.check(System.nanoTime());
+            groups.diskStalls().tick(System.nanoTime());
         });
         every(timeoutTimer, MAINTENANCE_INTERVAL, () -> {
             ClusterPlan topology = topologySource.get();
@@ -210,7 +206,6 @@ public final class RaftSubsystem implements AutoCloseable {
         runExpiryRound();
         ElectionWarmup warmup = new ElectionWarmup(groups::hosted);
         every(warmupTimer, MAINTENANCE_INTERVAL, warmup::round);
-        every(fileTimer, MAINTENANCE_INTERVAL, this::checkVotes);
         every(fileTimer, tuning.snapshots().checkInterval(), () -> snapshots.round(System.nanoTime()));
     }
 
@@ -304,7 +299,6 @@ public final class RaftSubsystem implements AutoCloseable {
                 links,
                 failover,
                 groups,
-                this::restoreVotes,
                 samples,
                 batchers,
                 router::close,
@@ -329,22 +323,6 @@ public final class RaftSubsystem implements AutoCloseable {
 
     private static void every(ScheduledExecutorService timer, Duration interval, Runnable task) {
         new EventThread(timer).everyAfterDelay(interval, task);
-    }
-
-    private void checkVotes() {
-        if (voteGuard.checkForLostVotes()) {
-            fatal.fatal(
-                    "The disk is full, so a Raft vote could not be written.",
-                    new IOException("No space left for raft-meta"));
-        }
-    }
-
-    /**
-     * Restores the votes that a full disk has erased. Must be called before the process exits after any failure;
-     * {@link #close} calls it too. Thread-safe. Blocks for at most two seconds.
-     */
-    public void restoreVotes() {
-        voteGuard.restore(VOTE_RESTORE_TIMEOUT);
     }
 
     private void drain(Duration timeout) {

@@ -136,6 +136,7 @@ final class RunningNode implements AutoCloseable {
         feedEndpoint = new FeedEndpoint(hub, () -> clusterId, base.setup().fanOut());
         raft = new RaftSubsystem(
                 raftSetup(self), raftDependencies(), base.setup().raftLimits());
+        raft.groups().diskStalls().watch(base.bootstrap().marks()::syncsInProgress);
         LocalState state = new LocalState(self, raft.groups(), base.store(), repairs, System::nanoTime);
         WriterHandoff writerHandoff =
                 new WriterHandoff(raft.groups(), this::feed, this::incarnationReconciler, repairs);
@@ -325,11 +326,6 @@ final class RunningNode implements AutoCloseable {
                 .toList();
     }
 
-    /** See {@link RaftSubsystem#restoreVotes}. */
-    void restoreVotes() {
-        raft.restoreVotes();
-    }
-
     /** Transfers leadership while the node still serves requests. Blocks for a few seconds at most. */
     void transferLeadership() {
         raft.transferLeadership();
@@ -369,7 +365,7 @@ final class RunningNode implements AutoCloseable {
 
     private RaftSubsystem.Dependencies raftDependencies() {
         return new RaftSubsystem.Dependencies(
-                new EngineFactory(base.store(), clusterId, this::puller)::create,
+                new EngineFactory(base.store(), clusterId, this::puller),
                 listeners,
                 channels,
                 topology::current,

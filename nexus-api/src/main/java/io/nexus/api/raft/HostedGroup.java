@@ -95,16 +95,16 @@ public final class HostedGroup {
     }
 
     /**
-     * Returns the term that is on disk, which is the one reported to other nodes. A replica with a full disk learns of
-     * later terms but does not take part in them. If it reported those, its peers would conclude after a restart that
-     * it had lost them.
+     * Returns the term that is on disk, which is the one reported to other nodes. A replica learns of a later term
+     * before it has synced it. If it reported that term, its peers would conclude after a crash that
+     * it had lost it.
      */
     private long persistedTerm() {
         return GroupIds.term(incarnation(), persistedVote().getTerm());
     }
 
     /** Returns the last term and vote that Ratis persisted. */
-    public RaftStorageMetadata persistedVote() {
+    private RaftStorageMetadata persistedVote() {
         try {
             return division.getRaftStorage().getMetadataFile().getMetadata();
         } catch (IOException e) {
@@ -123,6 +123,14 @@ public final class HostedGroup {
 
     public int incarnation() {
         return GroupIds.incarnation(division.getMemberId().getGroupId());
+    }
+
+    /** Returns the entry that Ratis compares in an election: the last one of the log, or else of the snapshot. */
+    public TermIndex lastEntry() {
+        TermIndex last =
+                division.getRaftLog().isOpened() ? division.getRaftLog().getLastEntryTermIndex() : null;
+        SnapshotInfo snapshot = machine.ratis().getLatestSnapshot();
+        return last != null ? last : snapshot != null ? snapshot.getTermIndex() : TermIndex.INITIAL_VALUE;
     }
 
     /** Returns the index of the last log entry, committed or not; -1 if the log is empty. */

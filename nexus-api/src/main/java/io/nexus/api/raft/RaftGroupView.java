@@ -12,6 +12,11 @@ public interface RaftGroupView {
     @Nullable
     String leader(int segment);
 
+    /** Returns whether a sync on this node's disk is overdue, in which case the node gives up its leaderships. */
+    default boolean diskStalled() {
+        return false;
+    }
+
     /**
      * The state of one Raft group on this node.
      *

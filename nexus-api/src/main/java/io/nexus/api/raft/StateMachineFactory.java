@@ -1,5 +1,6 @@
 package io.nexus.api.raft;
 
+import io.nexus.crdt.Position;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.ratis.EngineTurns;
 import io.nexus.statemachine.ratis.GroupHooks;
@@ -19,6 +20,11 @@ public interface StateMachineFactory {
      * @param hooks receives the events of the state machine
      */
     Machine create(int segment, int incarnation, GroupHooks hooks);
+
+    /** Returns the position of the segment's rows in the store, or null if there are none. Does not block. */
+    default @Nullable Position storedPosition(int segment) {
+        return null;
+    }
 
     /**
      * A Ratis state machine, with the extra operations that the node needs. Thread-safe. Only {@link #flush} and

@@ -72,7 +72,17 @@ public final class TestNode implements Peers, AutoCloseable {
                 segment -> 1,
                 null);
         RaftSubsystem.Dependencies with = new RaftSubsystem.Dependencies(
-                this::machine,
+                new StateMachineFactory() {
+                    @Override
+                    public Machine create(int segment, int incarnation, GroupHooks hooks) {
+                        return machine(segment, incarnation, hooks);
+                    }
+
+                    @Override
+                    public @Nullable Position storedPosition(int segment) {
+                        return rows(segment).position();
+                    }
+                },
                 step -> {},
                 this,
                 cluster::plan,
@@ -172,10 +182,6 @@ public final class TestNode implements Peers, AutoCloseable {
     }
 
     private void fatal(String what, Throwable cause) {
-        RaftSubsystem ending = consensus;
-        if (ending != null) {
-            ending.restoreVotes();
-        }
         fatal.add(what + " " + cause);
     }
 

@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends keep-alive messages to systemd's watchdog while the node is alive: its heartbeat thread runs tasks, and no
- * threads are deadlocked. Peers and disk latency play no part, because a restart would not improve them. Not
- * thread-safe.
+ * threads are deadlocked. Peers and the disk play no part: a node that is cut off, or whose disk is stalled, gives up
+ * its leaderships and still serves lookups, which a restart would end. Not thread-safe.
  */
 final class Watchdog {
     private static final Logger LOG = LoggerFactory.getLogger(Watchdog.class);

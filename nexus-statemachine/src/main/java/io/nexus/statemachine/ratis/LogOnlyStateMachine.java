@@ -47,6 +47,12 @@ public abstract class LogOnlyStateMachine implements StateMachine, StateMachine.
         server = raftServer;
         groupId = id;
         lifeCycle.setName(id.toString());
+        syncedLog.open(storage.getStorageDir().getCurrentDir().toPath());
+        DurableVoteFile.install(storage, cause -> {
+            if (!isClosing()) { // The directory of a removed group may be gone already.
+                hooks.fatal(segment, cause);
+            }
+        });
     }
 
     final LifeCycle lifeCycle() {

@@ -2,7 +2,6 @@ package io.nexus.statemachine.ratis;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -10,7 +9,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Comparator;
 import java.util.List;
@@ -97,11 +95,11 @@ final class MarkerSnapshots implements StateMachineStorage {
         deleteTree(temp);
         Files.createDirectories(temp);
         Files.writeString(temp.resolve(MARKER_FILE), text + "\n", StandardCharsets.UTF_8);
-        sync(temp.resolve(MARKER_FILE));
-        sync(temp);
+        FileSync.sync(temp.resolve(MARKER_FILE));
+        FileSync.sync(temp);
         Path marker = markers.resolve(name);
         Files.move(temp, marker, StandardCopyOption.ATOMIC_MOVE);
-        sync(markers);
+        FileSync.sync(markers);
         latest = new Marker(position, marker).info();
     }
 
@@ -121,13 +119,13 @@ final class MarkerSnapshots implements StateMachineStorage {
     void sync() {
         try {
             for (Marker marker : list(directory())) {
-                sync(marker.path().resolve(MARKER_FILE));
-                sync(marker.path());
+                FileSync.sync(marker.path().resolve(MARKER_FILE));
+                FileSync.sync(marker.path());
             }
-            sync(directory());
+            FileSync.sync(directory());
             Path group = directory().toAbsolutePath().getParent();
             if (group != null) {
-                sync(group);
+                FileSync.sync(group);
             }
         } catch (IOException e) {
             // A concurrent push moved them away, and its markers supersede these.
@@ -236,12 +234,6 @@ final class MarkerSnapshots implements StateMachineStorage {
         }
         for (Path leftover : leftovers) {
             deleteTree(leftover);
-        }
-    }
-
-    private static void sync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
         }
     }
 

@@ -28,6 +28,7 @@ final class SegmentCatchUp implements AutoCloseable {
     private final int incarnation;
     private final SegmentStore store;
     private final SegmentSource source;
+    private final Runnable beforePull;
     private final Runnable flush;
     private final Consumer<Throwable> onFatal;
     private final Object lock = new Object();
@@ -44,6 +45,7 @@ final class SegmentCatchUp implements AutoCloseable {
 
     /**
      * @param incarnation the log's incarnation; a position of an older one covers no index
+     * @param beforePull called before rows from another node may reach the store
      * @param flush makes the store durable
      * @param onFatal called if the store fails
      */
@@ -52,12 +54,14 @@ final class SegmentCatchUp implements AutoCloseable {
             int incarnation,
             SegmentStore store,
             SegmentSource source,
+            Runnable beforePull,
             Runnable flush,
             Consumer<Throwable> onFatal) {
         this.segment = segment;
         this.incarnation = incarnation;
         this.store = store;
         this.source = source;
+        this.beforePull = beforePull;
         this.flush = flush;
         this.onFatal = onFatal;
     }
@@ -233,6 +237,7 @@ final class SegmentCatchUp implements AutoCloseable {
             }
             forceFullTransfer = replacingCorruptRows;
         }
+        beforePull.run();
         try {
             // For corrupt rows only the seq matters, and the install checks it. The log index may have advanced without
             // changing a row.

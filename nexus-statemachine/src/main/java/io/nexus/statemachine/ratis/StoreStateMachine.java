@@ -58,6 +58,7 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
     /** The last entry that Ratis delivered, applied or skipped; behind the store's position after a pull. */
     private volatile TermIndex lastDelivered = TermIndex.INITIAL_VALUE;
 
+    private volatile @Nullable StoreAheadFlag storeAhead;
     private volatile long configurationTerm;
     private volatile boolean paused;
 
@@ -85,7 +86,13 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
         this.decoder = decoder;
         this.applier = new LogApplier(rows, genesis, incarnation, engine, hooks);
         this.catchUp = new SegmentCatchUp(
-                segment, incarnation, rows, source, store::flush, cause -> hooks.fatal(segment, cause));
+                segment,
+                incarnation,
+                rows,
+                source,
+                () -> storeAhead().set(),
+                store::flush,
+                cause -> hooks.fatal(segment, cause));
         this.turns = new EngineTurns(engine, rows, applier, () -> installing() || stopped());
     }
 
@@ -130,8 +137,8 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
     /** Fails only on permanent errors, because Ratis does not start the server if one group fails. */
     @Override
     public void initialize(RaftServer raftServer, RaftGroupId id, RaftStorage storage) throws IOException {
-        super.initialize(raftServer, id, storage);
         try {
+            super.initialize(raftServer, id, storage);
             lifeCycle().startAndTransition(() -> recover(storage));
         } catch (IOException | RuntimeException e) {
             stop();
@@ -149,9 +156,17 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
             throw new IOException("the log of segment " + segment + " starts at " + logStart
                     + ", past the newest marker " + lastDelivered + ": the node's data is damaged, replace the node");
         }
+        storeAhead = new StoreAheadFlag(storage.getStorageDir().getRoot().toPath());
+        if (logStart < 0 && rows.position() != null) {
+            storeAhead().set(); // The rows of a new voting replica come from the feed.
+        }
         if (lastDelivered.getIndex() >= 0) {
             catchUp.require(lastDelivered.getIndex());
         }
+    }
+
+    private StoreAheadFlag storeAhead() {
+        return Objects.requireNonNull(storeAhead, "the state machine is not initialized");
     }
 
     /** Called just before Ratis installs a pushed marker, and again if another arrives before reinitialization. */
@@ -260,6 +275,9 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
                 }
             }
             lastDelivered = TermIndex.valueOf(term, index);
+            if (index >= applier.lastAppliedIndex()) {
+                storeAhead().clear();
+            }
         } catch (Throwable t) {
             failed(t);
         }

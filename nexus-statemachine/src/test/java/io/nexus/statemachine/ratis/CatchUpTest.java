@@ -39,7 +39,7 @@ class CatchUpTest {
             CatchUpTest.this.pull(minIndex, into);
         }
     };
-    private final SegmentCatchUp catchUp = new SegmentCatchUp(1, 1, store, others, node::flush, fatal::add);
+    private final SegmentCatchUp catchUp = new SegmentCatchUp(1, 1, store, others, () -> {}, node::flush, fatal::add);
 
     @AfterEach
     void close() {

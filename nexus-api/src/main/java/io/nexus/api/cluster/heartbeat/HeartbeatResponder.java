@@ -50,14 +50,20 @@ public final class HeartbeatResponder {
         this.clock = clock;
     }
 
-    /** Returns the reason to refuse the heartbeat, or null if the sender is a member of this cluster. */
+    /**
+     * Returns the reason to refuse the heartbeat, or null. A node with a stalled disk refuses its members too, so that
+     * they report it as failed and give it no leadership or replica. It still confirms their terms on request.
+     */
     public @Nullable String refusal(HeartbeatRequest request) {
         ClusterPlan plan = topology.current();
         if (!request.getClusterId().equals(plan.clusterId())) {
             return "this node belongs to cluster " + plan.clusterId() + ", not to " + request.getClusterId();
         }
         boolean known = plan.nodes().stream().anyMatch(entry -> entry.nodeId().equals(request.getFrom()));
-        return known ? null : notAMember(request.getFrom(), plan);
+        if (!known) {
+            return notAMember(request.getFrom(), plan);
+        }
+        return self.groups().diskStalled() && !request.getProofOnly() ? "its disk is stalled" : null;
     }
 
     /** Returns the refusal of a node that the topology does not contain. */

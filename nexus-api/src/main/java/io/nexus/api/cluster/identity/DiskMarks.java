@@ -60,6 +60,7 @@ public final class DiskMarks {
     /** The last mark of each run, as persisted. */
     private volatile List<DiskMark> runs;
 
+    private volatile List<String> syncsInProgress = List.of();
     private long version;
     private boolean runStarted;
 
@@ -112,14 +113,22 @@ public final class DiskMarks {
                 .addAllRuns(kept)
                 .addAllTold(peerMarks.values())
                 .build();
+        syncsInProgress = List.of("disk mark " + content.getVersion());
         try {
             write(content);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + file, e);
+        } finally {
+            syncsInProgress = List.of();
         }
         version++;
         runStarted = true;
         runs = List.copyOf(kept);
+    }
+
+    /** Names the mark that is being written, if any. The marks thereby reveal a stalled disk even on an idle node. */
+    public List<String> syncsInProgress() {
+        return syncsInProgress;
     }
 
     /** Returns the newest persisted mark, which is safe to send to peers. Its run is 0 if there is none yet. */

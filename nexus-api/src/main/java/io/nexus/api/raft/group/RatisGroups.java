@@ -12,10 +12,12 @@ import io.nexus.api.raft.StateMachineFactory.Machine;
 import io.nexus.api.raft.log.RaftGroupDirectory;
 import io.nexus.api.raft.transport.RaftPort;
 import io.nexus.api.raft.transport.RaftTransport;
+import io.nexus.api.raft.workaround.ElectionGuard;
 import io.nexus.api.raft.workaround.RaftAddressResolver;
 import io.nexus.api.raft.workaround.RaftLogRepair;
 import io.nexus.api.raft.workaround.RaftTlsDialer;
 import io.nexus.api.raft.workaround.RatisServerCloser;
+import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.ratis.GroupHooks;
 import io.nexus.statemachine.ratis.GroupIds;
@@ -37,7 +39,7 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.util.LifeCycle;
@@ -65,6 +67,7 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
     private final Map<Integer, CreatedMachine> created = new ConcurrentHashMap<>();
     private final Map<Integer, String> stopReasons = new ConcurrentHashMap<>();
     private final Map<Integer, HostedGroup> hosted = new ConcurrentSkipListMap<>();
+    private final DiskStallDetector diskStalls = new DiskStallDetector();
     private final RaftTransport transport;
     private final RaftAddressResolver addresses;
     private final @Nullable RaftTlsDialer tlsDialer;
@@ -76,6 +79,8 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
     private volatile Set<Integer> missing = Set.of();
 
     private record CreatedMachine(RaftGroupId id, Machine machine) {}
+
+    private record LogSync(int segment, long index) {}
 
     /**
      * Creates the object; {@link #start} starts the server.
@@ -97,7 +102,14 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
             DoubleSupplier cpuPressure) {
         this.setup = setup;
         PeerTls tls = setup.tls();
-        this.transport = new RaftTransport(setup.nodeId(), this::lastSyncedIndex, onConnectionClosed, cpuPressure, tls);
+        this.transport = new RaftTransport(
+                setup.nodeId(),
+                this::lastSyncedIndex,
+                new ElectionGuard(diskStalls::stalled, this::appliedBeyondLog),
+                onConnectionClosed,
+                cpuPressure,
+                tls);
+        diskStalls.watch(this::logSyncsInProgress);
         this.tlsDialer = tls != null && tls.dialsTls() ? new RaftTlsDialer(tls) : null;
         this.addresses = new RaftAddressResolver(peers, tlsDialer);
         this.directory = new RaftGroupDirectory(setup.directory(), setup.clusterId());
@@ -117,8 +129,7 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
         RaftProperties properties =
                 RatisSettings.properties(setup.directory(), setup.host(), setup.port(), setup.overrides());
         directory.prepare(
-                new RaftLogRepair(RaftServerConfigKeys.Log.Appender.bufferByteLimit(properties))::repair,
-                setup.incarnations());
+                (path, id) -> RaftLogRepair.repair(path, lastApplied(id).getIndex()), setup.incarnations());
         RaftPort.requireFree(setup.host(), setup.port());
         Parameters parameters = new Parameters();
         transport.customize(parameters);
@@ -176,8 +187,23 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
         return leader;
     }
 
+    @Override
+    public boolean diskStalled() {
+        return diskStalls.stalled();
+    }
+
+    /** Returns the detector, which watches the Raft logs and may be given further syncs to watch. */
+    public DiskStallDetector diskStalls() {
+        return diskStalls;
+    }
+
     public @Nullable HostedGroup hosted(int segment) {
         return hosted.get(segment);
+    }
+
+    private @Nullable HostedGroup hosted(RaftGroupId id) {
+        HostedGroup group = hosted.get(GroupIds.segment(id));
+        return group == null || group.incarnation() != GroupIds.incarnation(id) ? null : group;
     }
 
     public Collection<HostedGroup> hosted() {
@@ -325,8 +351,31 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
 
     /** Returns the index of the last log entry on disk, or -1 if the Raft group is not running on this node. */
     private long lastSyncedIndex(RaftGroupId id) {
-        HostedGroup group = hosted.get(GroupIds.segment(id));
-        return group == null || group.incarnation() != GroupIds.incarnation(id) ? -1 : SyncedLog.end(group.division());
+        HostedGroup group = hosted(id);
+        return group == null ? -1 : SyncedLog.end(group.division());
+    }
+
+    private List<LogSync> logSyncsInProgress() {
+        return hosted.values().stream()
+                .filter(group -> !group.lifeCycle().isClosingOrClosed())
+                .map(group -> new LogSync(group.segment(), SyncedLog.syncInProgress(group.division())))
+                .filter(sync -> sync.index >= 0)
+                .toList();
+    }
+
+    /** Returns the last entry of the Raft group's log that the store contains; its index is -1 if there is none. */
+    private TermIndex lastApplied(RaftGroupId id) {
+        Position position = machines.storedPosition(GroupIds.segment(id));
+        return position == null || position.incarnation() != GroupIds.incarnation(id)
+                ? TermIndex.INITIAL_VALUE
+                : TermIndex.valueOf(position.term(), position.index());
+    }
+
+    /** Returns the last applied entry, unless the group runs and its log or snapshot is at least as up to date. */
+    private @Nullable TermIndex appliedBeyondLog(RaftGroupId id) {
+        TermIndex applied = lastApplied(id);
+        HostedGroup group = hosted(id);
+        return applied.getIndex() < 0 || (group != null && group.lastEntry().compareTo(applied) >= 0) ? null : applied;
     }
 
     /** Unregisters a replica before a planned close. */

@@ -31,7 +31,7 @@ public record RaftGroupDirectory(Path root, UUID clusterId) {
     /** Repairs the log in a group's directory before Ratis opens it. */
     @FunctionalInterface
     public interface LogRepair {
-        void repair(Path group) throws IOException;
+        void repair(Path directory, RaftGroupId group) throws IOException;
     }
 
     public Path of(RaftGroupId group) {
@@ -40,7 +40,7 @@ public record RaftGroupDirectory(Path root, UUID clusterId) {
 
     /**
      * Validates and repairs the directory before Ratis starts. Ratis would start or silently skip whatever it finds
-     * there, and cannot open a log after a crash during a purge. Raft groups of superseded incarnations are deleted,
+     * there, and cannot open a log after some crashes. Raft groups of superseded incarnations are deleted,
      * because they must not even vote.
      *
      * @param incarnations returns the newest known incarnation of a segment
@@ -62,7 +62,7 @@ public record RaftGroupDirectory(Path root, UUID clusterId) {
                     delete(entry);
                 } else {
                     requireVote(entry);
-                    repair.repair(entry);
+                    repair.repair(entry, group);
                 }
             }
         }

@@ -34,10 +34,4 @@ public record RaftMeta(long term, String votedFor) {
             return null;
         }
     }
-
-    /** Encodes the state in the format of Ratis, padded with newlines to the given length. */
-    public byte[] toBytes(int length) {
-        String text = TERM + '=' + term + '\n' + VOTED_FOR + '=' + votedFor + '\n';
-        return (text + "\n".repeat(length - text.length())).getBytes(StandardCharsets.US_ASCII);
-    }
 }

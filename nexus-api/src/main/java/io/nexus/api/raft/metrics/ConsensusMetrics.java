@@ -30,6 +30,7 @@ public final class ConsensusMetrics {
     public static final String PAUSES = "nexus_consensus_pauses_total";
     public static final String GROUPS_STOPPED = "nexus_consensus_groups_stopped";
     public static final String GROUPS_MISSING = "nexus_consensus_groups_missing";
+    public static final String DISK_STALLED = "nexus_disk_stalled";
     static final String TRANSFERS = "nexus_consensus_transfers_total";
     public static final String FAILOVERS = "nexus_consensus_successions_total";
     static final String SNAPSHOTS = "nexus_consensus_snapshots_total";
@@ -195,6 +196,7 @@ public final class ConsensusMetrics {
         help.put(PAUSES, "Process pauses of several seconds, after which writes were rejected");
         help.put(GROUPS_STOPPED, "Local Raft groups stopped after a failure");
         help.put(GROUPS_MISSING, "Assigned Raft groups not running on this node");
+        help.put(DISK_STALLED, "1 while a sync has been in progress for 5 s, and for 3 s afterwards");
         help.put(TRANSFERS, "Leadership transfers, by result");
         help.put(FAILOVERS, "Lost leader connections, by outcome: election started, election refused or leader alive");
         help.put(SNAPSHOTS, "Scheduled snapshots, by result");

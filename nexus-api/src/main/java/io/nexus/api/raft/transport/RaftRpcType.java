@@ -33,13 +33,13 @@ public final class RaftRpcType implements RpcType {
 
     private static final class Factory extends GrpcFactory {
         private final CommitIndexNotifier commitNotifier;
-        private final GrpcServices.Customizer customizer;
+        private final RaftTransport customizer;
         private final @Nullable RaftTlsDialer tlsDialer;
 
         Factory(Parameters parameters) {
             super(parameters);
             this.commitNotifier = CommitIndexNotifier.of(parameters);
-            this.customizer = GrpcConfigKeys.Server.servicesCustomizer(parameters);
+            this.customizer = (RaftTransport) GrpcConfigKeys.Server.servicesCustomizer(parameters);
             this.tlsDialer = RaftTlsDialer.of(parameters);
         }
 
@@ -52,12 +52,12 @@ public final class RaftRpcType implements RpcType {
                             .setServer(server)
                             .setCustomizer(customizer)
                             .build();
-            return ForcedElectionLimiter.wrap(transport, server.getProperties());
+            return ForcedElectionLimiter.wrap(transport, server.getProperties(), customizer.electionGuard());
         }
 
         @Override
         public LogAppender newLogAppender(RaftServer.Division group, LeaderState leader, FollowerInfo follower) {
-            return new PromptAppender(group, leader, follower, commitNotifier);
+            return new PromptAppender(group, leader, follower, commitNotifier, customizer.electionGuard());
         }
     }
 }

@@ -4,6 +4,7 @@ import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.peer.tls.PeerTls;
 import io.nexus.api.raft.workaround.CommitIndexNotifier;
 import io.nexus.api.raft.workaround.DurableReplies;
+import io.nexus.api.raft.workaround.ElectionGuard;
 import io.nexus.api.raft.workaround.RaftSocketOptions;
 import io.nexus.api.raft.workaround.RecipientCheck;
 import java.util.EnumSet;
@@ -35,6 +36,7 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
 
     private final RecipientCheck recipientCheck;
     private final DurableReplies replies;
+    private final ElectionGuard electionGuard;
     private final @Nullable PeerTls tls;
     private final CommitIndexNotifier commitNotifier;
     private final RaftConnectionMonitor connections;
@@ -53,14 +55,20 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
     public RaftTransport(
             String nodeId,
             ToLongFunction<RaftGroupId> lastSyncedIndex,
+            ElectionGuard electionGuard,
             Consumer<String> onConnectionClosed,
             DoubleSupplier cpuPressure,
             @Nullable PeerTls tls) {
         this.tls = tls;
         this.commitNotifier = new CommitIndexNotifier(cpuPressure);
-        this.recipientCheck = new RecipientCheck(nodeId);
+        this.recipientCheck = new RecipientCheck(nodeId, electionGuard);
+        this.electionGuard = electionGuard;
         this.replies = new DurableReplies(lastSyncedIndex);
         this.connections = new RaftConnectionMonitor(onConnectionClosed);
+    }
+
+    ElectionGuard electionGuard() {
+        return electionGuard;
     }
 
     public void customize(Parameters parameters) {

@@ -1,6 +1,7 @@
 package io.nexus.api.raft.workaround;
 
 import io.nexus.api.common.concurrent.Threads;
+import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * and its next election starts with a pre-vote.
  *
  * <p>The class is a proxy between Ratis and its gRPC transport, and is thread-safe. It is also the hook for
- * {@link ConnectBackoff} and {@link RatisTransportCloser}. The limit can be removed when
+ * {@link ElectionGuard}, {@link ConnectBackoff} and {@link RatisTransportCloser}. The limit can be removed when
  * {@code SuccessionIntegrationTest.heirWhomNobodyAnswers_standsOnce} passes without it.
  */
 public final class ForcedElectionLimiter implements InvocationHandler {
@@ -43,6 +44,7 @@ public final class ForcedElectionLimiter implements InvocationHandler {
     private static final double DEADLINE_FRACTION = 0.9;
 
     private final GrpcServices transport;
+    private final ElectionGuard guard;
     private final long voteTimeoutNanos;
     private final long maxRoundNanos;
     /** The last pre-vote that this node sent, by Raft group id. */
@@ -58,20 +60,22 @@ public final class ForcedElectionLimiter implements InvocationHandler {
      *
      * @param maxRoundNanos the longest time that Ratis waits for votes
      */
-    private ForcedElectionLimiter(GrpcServices transport, long voteTimeoutNanos, long maxRoundNanos) {
+    private ForcedElectionLimiter(
+            GrpcServices transport, ElectionGuard guard, long voteTimeoutNanos, long maxRoundNanos) {
+        this.guard = guard;
         this.transport = transport;
         this.voteTimeoutNanos = voteTimeoutNanos;
         this.maxRoundNanos = maxRoundNanos;
         deadlineTimer.setRemoveOnCancelPolicy(true);
     }
 
-    public static GrpcServices wrap(GrpcServices transport, RaftProperties properties) {
+    public static GrpcServices wrap(GrpcServices transport, RaftProperties properties, ElectionGuard guard) {
         long timeoutMin = RaftServerConfigKeys.Rpc.timeoutMin(properties).toLong(TimeUnit.NANOSECONDS);
         long timeoutMax = RaftServerConfigKeys.Rpc.timeoutMax(properties).toLong(TimeUnit.NANOSECONDS);
         return (GrpcServices) Proxy.newProxyInstance(
                 ForcedElectionLimiter.class.getClassLoader(),
                 new Class<?>[] {GrpcServices.class},
-                new ForcedElectionLimiter(transport, (long) (timeoutMin * DEADLINE_FRACTION), timeoutMax));
+                new ForcedElectionLimiter(transport, guard, (long) (timeoutMin * DEADLINE_FRACTION), timeoutMax));
     }
 
     /** Returns the Ratis transport behind the proxy, for code that needs its concrete class. */
@@ -82,6 +86,10 @@ public final class ForcedElectionLimiter implements InvocationHandler {
     @Override
     public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
         if (arguments != null && arguments[0] instanceof RequestVoteRequestProto request) {
+            String objection = guard.mustNotLead() ? "The disk is stalled" : guard.objection(request);
+            if (objection != null) {
+                throw new IOException(objection);
+            }
             return voteOrReconnect(request);
         }
         if (method.getName().equals("close")) {

@@ -9,9 +9,10 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.AwaitForSignal;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Replicates a Raft log to one follower. It differs from the appender of Ratis 3.3.0 in four ways.
+ * Replicates a Raft log to one follower. It differs from the appender of Ratis 3.3.0 in five ways.
  *
  * <ul>
  *   <li>Its thread is woken only if there is something to send. Ratis wakes it five times for each entry, which is a
@@ -21,19 +22,33 @@ import org.apache.ratis.util.AwaitForSignal;
  *       would otherwise lag behind the read replicas. {@code CommitNewsIntegrationTest} covers this.
  *   <li>It resends entries that the follower has lost; see {@link LostEntryDetector}.
  *       {@code TruncatedFollowerLogIntegrationTest} covers this.
+ *   <li>It sends nothing while the disk is stalled; see {@link ElectionGuard}.
  * </ul>
  */
 public final class PromptAppender extends GrpcLogAppender {
+    private static final long STALL_POLL_MILLIS = 100;
+
     private final CommitIndexNotifier commitNotifier;
+    private final ElectionGuard guard;
     private final LostEntryDetector lostEntries = new LostEntryDetector();
     private final LatchedSignal wakeUp = new LatchedSignal(getFollower().getName());
     /** The highest commit index that a request to the follower has carried so far. */
     private volatile long sentCommitIndex = RaftLog.INVALID_LOG_INDEX;
 
     public PromptAppender(
-            RaftServer.Division group, LeaderState leader, FollowerInfo follower, CommitIndexNotifier commitNotifier) {
+            RaftServer.Division group,
+            LeaderState leader,
+            FollowerInfo follower,
+            CommitIndexNotifier commitNotifier,
+            ElectionGuard guard) {
         super(group, leader, follower);
         this.commitNotifier = commitNotifier;
+        this.guard = guard;
+    }
+
+    @Override
+    public long getWaitTimeMs() {
+        return guard.mustNotLead() ? STALL_POLL_MILLIS : super.getWaitTimeMs();
     }
 
     @Override
@@ -90,8 +105,10 @@ public final class PromptAppender extends GrpcLogAppender {
     }
 
     @Override
-    public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat) throws RaftLogIOException {
-        AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
+    public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
+            throws RaftLogIOException {
+        AppendEntriesRequestProto request =
+                guard.mustNotLead() ? null : super.newAppendEntriesRequest(callId, heartbeat);
         if (request != null) {
             // A follower advances its commit index only up to the last entry that the request matches.
             long lastMatchedIndex = request.getPreviousLog().getIndex() + request.getEntriesCount();

@@ -1,36 +1,45 @@
 package io.nexus.api.raft.workaround;
 
+import io.nexus.api.raft.log.LogFileScan;
+import io.nexus.api.raft.log.LogFileScan.Tail;
+import io.nexus.statemachine.ratis.StoreAheadFlag;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
-import org.apache.ratis.server.raftlog.segmented.LogSegment;
-import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
-import org.apache.ratis.util.SizeInBytes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repairs a Raft log after two kinds of crash that Ratis 3.3.0 does not recover from. It runs before Ratis opens the
- * log.
+ * Checks a Raft log before Ratis opens it, and repairs what a crash leaves and Ratis 3.3.0 does not recover from.
  *
- * <ul>
- *   <li>A crash between the arrival of a snapshot marker and the purge leaves an open log file that ends before the
- *       marker. Ratis then refuses every append.
- *   <li>A crash during a purge leaves a gap, because Ratis deletes the newest file first. The whole server then fails
- *       to start.
- * </ul>
+ * <table>
+ *   <caption>The states of a log, in the order in which they are handled</caption>
+ *   <tr><th>State<th>Ratis alone<th>Here
+ *   <tr><td>A power failure tore the last append<td>Never starts again<td>The open file is cut before the torn entry
+ *   <tr><td>Any other damage, or a torn entry that the store has applied<td>Stops, or silently drops entries
+ *       <td>The node refuses to start and says what to do
+ *   <tr><td>The process ended before its last append was synced<td>Acknowledges the entries from the page cache
+ *       <td>The open file is written and synced again
+ *   <tr><td>The open file ends before a snapshot marker that has just arrived<td>Refuses every append
+ *       <td>The file is deleted
+ *   <tr><td>A purge, which deletes the newest file first, left a gap<td>Never starts again
+ *       <td>The files before the gap are deleted
+ * </table>
  *
- * <p>The repair deletes only files that the newest snapshot marker covers, which Ratis was about to delete as well.
- * {@code PullCrashTest} in the {@code ratislab} tests reproduces both crashes. This class can be removed when that test
- * passes without its own copy of the repair, {@code ToyLogRepair}.
+ * <p>A replica acknowledges an entry only after its sync, so a torn append was never acknowledged. A disk that later
+ * zeroes a synced sector leaves the same pattern. The store tells the two apart, because a replica applies only synced
+ * entries. If the end of a log is missing without a trace, {@link ElectionGuard} protects the applied entries until the
+ * leader has sent them again.
+ *
+ * <p>This class can be removed when Ratis passes {@code TornLogProperties} without it, and {@code PullCrashTest} in the
+ * {@code ratislab} tests without its own copy of the repair, {@code ToyLogRepair}.
  */
 public final class RaftLogRepair {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLogRepair.class);
@@ -38,29 +47,94 @@ public final class RaftLogRepair {
     private static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d{1,18})");
     private static final Pattern MARKER = Pattern.compile("\\d{1,18}_(\\d{1,18})");
 
-    private final SizeInBytes maxEntrySize;
+    private RaftLogRepair() {}
 
-    /**
-     * Creates the repair.
-     *
-     * @param maxEntrySize the maximum entry size that Ratis is configured with
-     */
-    public RaftLogRepair(SizeInBytes maxEntrySize) {
-        this.maxEntrySize = maxEntrySize;
-    }
-
-    /** One log file; {@code end} is -1 if it has no entry. */
+    /** One log file. {@code end} is below {@code start} if an open file has no entry. */
     private record LogFile(Path path, long start, long end, boolean open) {}
 
-    /** Repairs the log in a Raft group's directory, which contains {@code current} and {@code sm}. */
-    public void repair(Path group) throws IOException {
-        long marker = newestMarker(group.resolve("sm"));
-        if (marker < 0) {
-            return;
+    /**
+     * Repairs the log in a Raft group's directory, which contains {@code current} and {@code sm}. Blocks on disk.
+     *
+     * @param appliedIndex the index of the last entry of this log that the store contains; -1 if there is none
+     * @throws IOException if an entry that this replica may have acknowledged is damaged; nothing is cut then
+     */
+    public static void repair(Path group, long appliedIndex) throws IOException {
+        long syncedIndex = StoreAheadFlag.isSet(group) ? -1 : appliedIndex;
+        List<LogFile> files = new ArrayList<>();
+        for (Path path : children(group.resolve("current"))) {
+            Matcher closed = CLOSED.matcher(path.getFileName().toString());
+            Matcher open = OPEN.matcher(path.getFileName().toString());
+            if (closed.matches()) {
+                files.add(checkClosed(path, Long.parseLong(closed.group(1)), Long.parseLong(closed.group(2))));
+            } else if (open.matches() && Files.size(path) > 0) { // a full disk leaves an empty file; Ratis deletes it
+                files.add(repairOpen(path, Long.parseLong(open.group(1)), syncedIndex));
+            }
         }
+        files.sort(Comparator.comparingLong(LogFile::start).reversed());
+        long marker = newestMarker(group.resolve("sm"));
+        deletePurgeLeftovers(files, marker);
+        long lastIndex = Math.max(marker, files.isEmpty() ? -1 : files.get(0).end);
+        if (lastIndex < syncedIndex) {
+            LOG.atWarn()
+                    .addKeyValue("group", group)
+                    .addKeyValue("lastIndex", lastIndex)
+                    .addKeyValue("appliedIndex", syncedIndex)
+                    .log("The Raft log lacks entries that the store has applied, so the disk may have lost synced data."
+                            + " The leader sends them again");
+        }
+    }
+
+    /** Ratis syncs a file before it closes it, so a closed file cannot be torn. */
+    private static LogFile checkClosed(Path file, long start, long end) throws IOException {
+        LogFileScan scan = LogFileScan.of(Files.readAllBytes(file), end - start + 1);
+        if (scan.tail() != Tail.CLEAN) {
+            throw damaged(file, start, scan, "the file was complete when Ratis closed it", "");
+        }
+        return new LogFile(file, start, end, false);
+    }
+
+    private static LogFile repairOpen(Path file, long start, long syncedIndex) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        LogFileScan scan = LogFileScan.of(bytes, Long.MAX_VALUE);
+        long next = start + scan.entries();
+        boolean applied = next <= syncedIndex;
+        if (scan.tail() == Tail.CORRUPT || (scan.tail() == Tail.TORN && applied)) {
+            throw damaged(
+                    file,
+                    start,
+                    scan,
+                    applied ? "the store has applied it" : "no interrupted write explains the damage",
+                    " If no other replica exists, keep a copy of the data directory and run 'truncate -s "
+                            + scan.length() + " " + file + "', which loses only what the store has not applied.");
+        }
+        try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
+            // After a failed sync, Linux keeps the pages in its cache and marks them clean. Only a write renews them.
+            out.write(bytes, 0, scan.length());
+            out.setLength(scan.length());
+            out.getFD().sync();
+        }
+        if (scan.tail() == Tail.TORN) {
+            LOG.atWarn()
+                    .addKeyValue("file", file)
+                    .addKeyValue("index", next)
+                    .addKeyValue("offset", scan.length())
+                    .log("Removed a torn append, which was never acknowledged, from the end of a Raft log");
+        }
+        return new LogFile(file, start, next - 1, true);
+    }
+
+    private static IOException damaged(Path file, long start, LogFileScan scan, String why, String lastResort) {
+        return new IOException("Raft log entry " + (start + scan.entries()) + " is damaged, at byte " + scan.length()
+                + " of " + file + ". This node may have acknowledged it, because " + why + ". Check the disk. If the"
+                + " other replicas are intact, empty this node's data directory and start it, and it will join the"
+                + " cluster as a new node." + lastResort + " See docs/operations/troubleshooting.md.");
+    }
+
+    /** Deletes only files that the newest snapshot marker covers, which Ratis was about to delete as well. */
+    private static void deletePurgeLeftovers(List<LogFile> newestFirst, long marker) throws IOException {
         boolean gap = false;
         long next = -1;
-        for (LogFile file : newestFirst(group.resolve("current"))) {
+        for (LogFile file : newestFirst) {
             gap |= !file.open && next >= 0 && file.end != next - 1;
             if ((gap || file.open) && file.start <= marker && file.end < marker) {
                 Files.delete(file.path);
@@ -72,41 +146,6 @@ public final class RaftLogRepair {
                 next = file.start;
             }
         }
-    }
-
-    private List<LogFile> newestFirst(Path directory) throws IOException {
-        List<LogFile> files = new ArrayList<>();
-        for (Path path : children(directory)) {
-            String name = path.getFileName().toString();
-            Matcher closed = CLOSED.matcher(name);
-            Matcher open = OPEN.matcher(name);
-            if (closed.matches()) {
-                files.add(new LogFile(path, Long.parseLong(closed.group(1)), Long.parseLong(closed.group(2)), false));
-            } else if (open.matches() && Files.size(path) > 0) { // a full disk leaves an empty file; Ratis deletes it
-                files.add(new LogFile(path, Long.parseLong(open.group(1)), lastIndex(path), true));
-            }
-        }
-        files.sort(Comparator.comparingLong(LogFile::start).reversed());
-        return files;
-    }
-
-    private long lastIndex(Path file) throws IOException {
-        AtomicLong last = new AtomicLong(-1);
-        LogSegmentPath segment = LogSegmentPath.matchLogSegment(file);
-        try {
-            LogSegment.readSegmentFile(
-                    file.toFile(),
-                    segment.getStartEnd(),
-                    maxEntrySize,
-                    CorruptionPolicy.EXCEPTION,
-                    null,
-                    entry -> last.set(entry.getIndex()));
-        } catch (IOException e) {
-            LOG.atWarn().addKeyValue("file", file).setCause(e).log("Cannot read a log file to its end");
-            // Keep the file: it may hold the only copy of later entries, and Ratis must reject it.
-            return Long.MAX_VALUE;
-        }
-        return last.get();
     }
 
     private static long newestMarker(Path directory) throws IOException {

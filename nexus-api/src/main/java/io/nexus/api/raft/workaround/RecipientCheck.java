@@ -18,15 +18,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Rejects Raft messages that are addressed to another node id. Ratis 3.3.0 checks the group id of a message but not its
  * recipient. A node that lost its disk returns at the same address with a new id. Without this check it would respond
- * as its former self, although it has lost that replica's votes and entries.
+ * as its former self, although it has lost that replica's votes and entries. The check also rejects the vote
+ * requests that {@link ElectionGuard} objects to.
  *
  * <p>{@code WipedMemberTest} in the {@code ratislab} tests shows how Ratis treats such a node, but no test covers this
  * check alone. This class can be removed when Ratis compares the recipient with its own id.
  */
 public final class RecipientCheck implements ServerInterceptor {
     private final ByteString self;
+    private final ElectionGuard electionGuard;
 
-    public RecipientCheck(String nodeId) {
+    public RecipientCheck(String nodeId, ElectionGuard electionGuard) {
+        this.electionGuard = electionGuard;
         this.self = ByteString.copyFromUtf8(nodeId);
     }
 
@@ -50,15 +53,13 @@ public final class RecipientCheck implements ServerInterceptor {
             if (refused) {
                 return;
             }
-            if (isForSelf(message)) {
+            Status refusal = refusal(message);
+            if (refusal == null) {
                 super.onMessage(message);
                 return;
             }
             refused = true;
-            call.close(
-                    Status.UNAVAILABLE.withDescription(
-                            "The message is addressed to a node id that is no longer at this address"),
-                    new Metadata());
+            call.close(refusal, new Metadata());
             super.onCancel();
         }
 
@@ -77,9 +78,14 @@ public final class RecipientCheck implements ServerInterceptor {
         }
     }
 
-    private boolean isForSelf(Object message) {
+    private @Nullable Status refusal(Object message) {
         RaftRpcRequestProto request = header(message);
-        return request == null || request.getReplyId().equals(self);
+        if (request != null && !request.getReplyId().equals(self)) {
+            return Status.UNAVAILABLE.withDescription(
+                    "The message is addressed to a node id that is no longer at this address");
+        }
+        String objection = message instanceof RequestVoteRequestProto vote ? electionGuard.objection(vote) : null;
+        return objection == null ? null : Status.FAILED_PRECONDITION.withDescription(objection);
     }
 
     /** Returns the header that names the sender and recipient, or null if the message is not a Raft request. */

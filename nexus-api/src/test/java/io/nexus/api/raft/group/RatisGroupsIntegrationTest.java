@@ -39,22 +39,12 @@ class RatisGroupsIntegrationTest {
     /* --------------- votes --------------- */
 
     @Test
-    void voteThatAFullDiskEmptied_isPutBack_andANodeWithoutItDoesNotStart() throws Exception {
+    void nodeWithoutItsVote_doesNotStart() throws Exception {
         try (TestCluster cluster = cluster(1).found()) {
             cluster.owner(0).decide(0, 1, 5);
             TestNode node = cluster.owner(0);
             Path file = RaftMeta.pathIn(new RaftGroupDirectory(directory.resolve(node.id()), cluster.id())
                     .of(GroupIds.of(cluster.id(), 0, 1)));
-            RaftMeta vote = RaftMeta.read(file);
-            assertThat(vote).isNotNull();
-
-            Files.write(file, new byte[0]);
-            await("the node to be told").atMost(LONG).until(() -> !node.fatal().isEmpty());
-            assertThat(node.fatal()).first().asString().contains("The disk is full");
-            assertThat(RaftMeta.read(file)).isEqualTo(vote);
-            node.kill();
-            node.start();
-            cluster.owner(0).decide(0, 6, 10);
 
             node.kill();
             Files.write(file, new byte[0]);

@@ -170,7 +170,12 @@ class DurableRepliesTest {
             RaftPeer self = peer("follower", port);
             AtomicReference<RaftServer> started = new AtomicReference<>();
             transport = new RaftTransport(
-                    "follower", group -> synced.applyAsLong(started.get(), group), ended -> {}, () -> 0, null);
+                    "follower",
+                    group -> synced.applyAsLong(started.get(), group),
+                    new ElectionGuard(() -> false, group -> null),
+                    ended -> {},
+                    () -> 0,
+                    null);
             Parameters parameters = new Parameters();
             transport.customize(parameters);
             server = RaftServer.newBuilder()

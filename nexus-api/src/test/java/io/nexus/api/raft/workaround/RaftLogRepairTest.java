@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.apache.ratis.util.SizeInBytes;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,8 +13,6 @@ import org.junit.jupiter.api.io.TempDir;
 class RaftLogRepairTest {
     @TempDir
     private Path group;
-
-    private final RaftLogRepair repair = new RaftLogRepair(SizeInBytes.valueOf("1MB"));
 
     @BeforeEach
     void directories() throws IOException {
@@ -29,7 +26,7 @@ class RaftLogRepairTest {
         file("log_26-40");
         file("log_78-90");
         marker("3_80");
-        repair.repair(group);
+        RaftLogRepair.repair(group, -1);
         assertThat(names()).containsExactly("log_78-90");
     }
 
@@ -38,7 +35,7 @@ class RaftLogRepairTest {
         file("log_0-25");
         file("log_78-90");
         marker("3_20");
-        repair.repair(group);
+        RaftLogRepair.repair(group, -1);
         assertThat(names()).containsExactly("log_0-25", "log_78-90");
     }
 
@@ -48,7 +45,7 @@ class RaftLogRepairTest {
         file("log_26-40");
         marker("1_30");
         marker("1_12");
-        repair.repair(group);
+        RaftLogRepair.repair(group, -1);
         assertThat(names()).containsExactly("log_0-25", "log_26-40");
     }
 
@@ -58,7 +55,7 @@ class RaftLogRepairTest {
         file("log_0-25");
         file("log_inprogress_26");
         marker("1_12");
-        repair.repair(group);
+        RaftLogRepair.repair(group, -1);
         assertThat(names()).containsExactly("log_0-25", "log_inprogress_26");
     }
 
@@ -66,7 +63,7 @@ class RaftLogRepairTest {
     void withoutMarker_nothingIsTouched() throws IOException {
         file("log_0-25");
         file("log_78-90");
-        repair.repair(group);
+        RaftLogRepair.repair(group, -1);
         assertThat(names()).containsExactly("log_0-25", "log_78-90");
     }
 

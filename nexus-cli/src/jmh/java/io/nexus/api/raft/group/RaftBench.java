@@ -2,6 +2,7 @@ package io.nexus.api.raft.group;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.nexus.api.raft.transport.RaftTransport;
+import io.nexus.api.raft.workaround.ElectionGuard;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
@@ -113,8 +114,13 @@ public class RaftBench {
     private RaftServer server(RaftPeer peer) throws IOException {
         String address = peer.getAddress();
         int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
-        RaftTransport transport =
-                new RaftTransport(peer.getId().toString(), group -> Long.MAX_VALUE, member -> {}, () -> 0, null);
+        RaftTransport transport = new RaftTransport(
+                peer.getId().toString(),
+                group -> Long.MAX_VALUE,
+                new ElectionGuard(() -> false, group -> null),
+                member -> {},
+                () -> 0,
+                null);
         Parameters parameters = new Parameters();
         transport.customize(parameters);
         transports.add(transport);

@@ -1,0 +1,203 @@
+package io.nexus.api.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.nexus.api.cluster.TestCluster;
+import io.nexus.api.raft.log.LogFileScan;
+import io.nexus.api.raft.log.RaftMeta;
+import io.nexus.statemachine.ratis.StoreAheadFlag;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordedEvent;
+import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One Raft group of three on real Ratis, whose disks tear, stall, fail and forget. */
+@Timeout(180)
+class DiskFaultIntegrationTest {
+    private static final List<String> ABC = List.of("a", "b", "c");
+
+    @TempDir
+    private Path directory;
+
+    private TestCluster cluster;
+    private TestNode leader;
+
+    @BeforeEach
+    void start() throws Exception {
+        cluster = new TestCluster(directory, TestCluster.calm(), ABC, List.of(ABC));
+        leader = cluster.found().owner(0);
+        leader.decide(0, 1, 5);
+        awaitCommands(5);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void tornAppendOnEveryNode_allStartWithEveryAcknowledgedCommand() throws Exception {
+        List<Path> groups = cluster.nodes().stream().map(this::group).toList();
+        for (TestNode node : cluster.nodes()) {
+            node.store().flush();
+            node.kill();
+        }
+        for (Path group : groups) {
+            byte[] log = Files.readAllBytes(openFile(group));
+            int end = LogFileScan.of(log, Long.MAX_VALUE).length();
+            byte[] torn = Arrays.copyOf(log, end + 4_096);
+            System.arraycopy(log, LogFileScan.of(log, 1).length(), torn, end, 32); // the start of a further entry
+            Files.write(openFile(group), torn);
+        }
+        for (TestNode node : cluster.nodes()) {
+            node.start();
+        }
+        cluster.owner(0).decide(0, 6, 6);
+        awaitCommands(6);
+    }
+
+    @Test
+    void zerosInAnAppliedEntry_stopTheStart_untilTheOperatorCutsTheFile() throws Exception {
+        TestNode follower = cluster.others(leader).get(0);
+        Path file = openFile(group(follower));
+        follower.store().flush();
+        follower.kill();
+        byte[] log = Files.readAllBytes(file);
+        int firstEnd = LogFileScan.of(log, 1).length();
+        Arrays.fill(log, firstEnd + 20, log.length, (byte) 0);
+        Files.write(file, log);
+
+        assertThatThrownBy(follower::start).hasMessageContaining("truncate -s " + firstEnd + " " + file);
+        follower.close();
+        Files.write(file, Arrays.copyOf(log, firstEnd));
+        follower.start();
+        leader.decide(0, 6, 6);
+        awaitCommands(6);
+    }
+
+    /** Without the guard, the two logs without the entry elect a leader, and an acknowledged command is lost. */
+    @Test
+    void replicaWhoseLogLostAnAppliedEntry_electsNoLeaderWithoutIt() throws Exception {
+        TestNode forgetful = cluster.others(leader).get(0);
+        TestNode behind = cluster.others(leader).get(1);
+        behind.kill();
+        Path file = openFile(group(forgetful));
+        byte[] withoutTheEntry = Files.readAllBytes(file);
+        leader.decide(0, 6, 6);
+        await().atMost(TestCluster.PATIENCE).until(() -> forgetful.seen(0).size() == 6);
+        forgetful.store().flush();
+        leader.kill();
+        forgetful.kill();
+        Files.write(file, withoutTheEntry);
+
+        forgetful.start();
+        behind.start();
+        await("no leader for three election timeouts")
+                .during(Duration.ofSeconds(6))
+                .atMost(Duration.ofSeconds(20))
+                .until(() ->
+                        forgetful.groups().leader(0) == null && behind.groups().leader(0) == null);
+
+        leader.start();
+        cluster.owner(0).decide(0, 7, 7);
+        awaitCommands(7);
+    }
+
+    @Test
+    void newReplicaWithRows_isFlaggedUntilItsLogHasReachedThem() throws Exception {
+        TestNode added = cluster.add("d");
+        cluster.copy(added, 0, 0, added.rows(0));
+        added.groups().createEmpty(0).get(60, TimeUnit.SECONDS);
+        assertThat(StoreAheadFlag.isSet(group(added))).isTrue();
+
+        leader.groups().addMember(0, added.entry()).get(60, TimeUnit.SECONDS);
+        await().atMost(TestCluster.PATIENCE).until(() -> !StoreAheadFlag.isSet(group(added)));
+    }
+
+    @Test
+    void leaderWhoseSyncHangs_isReplaced_andFollowsWhenTheSyncReturns() throws Exception {
+        TestNode healthy = cluster.others(leader).get(0);
+        // The log worker needs this monitor in each sync.
+        synchronized (leader.groups().hosted(0).division().getStateMachine().data()) {
+            CompletableFuture<CommandResult> command = healthy.submit(0, 6, TestCluster.PATIENCE);
+            await("the command").atMost(TestCluster.PATIENCE).until(command::isDone);
+            assertThat(command).isCompleted();
+            assertThat(leader.scrape()).contains("nexus_disk_stalled 1");
+            assertThat(healthy.scrape()).contains("nexus_disk_stalled 0");
+        }
+        await().atMost(TestCluster.PATIENCE).until(() -> !leader.groups().diskStalled());
+        leader.decide(0, 7, 7);
+        awaitCommands(7);
+    }
+
+    @Test
+    void votesAndNewLogFiles_haveTheirDirectoryEntriesSynced() throws Exception {
+        TestNode survivor = cluster.others(leader).get(0);
+        Path dump = directory.resolve("syncs.jfr");
+        try (Recording recording = new Recording()) {
+            recording.enable("jdk.FileForce").withoutThreshold().withStackTrace();
+            recording.start();
+            leader.kill();
+            survivor.decide(0, 6, 6);
+            recording.dump(dump);
+        }
+        List<String> callers = new ArrayList<>();
+        for (RecordedEvent sync : RecordingFile.readAllEvents(dump)) {
+            if (String.valueOf(sync.getString("path")).endsWith("/current")) {
+                sync.getStackTrace()
+                        .getFrames()
+                        .forEach(frame -> callers.add(frame.getMethod().getName()));
+            }
+        }
+        // Ratis replies, asks for votes and acknowledges entries only after these methods have returned.
+        assertThat(callers).contains("requestVote", "initElection", "flushIfNecessary");
+    }
+
+    @Test
+    void voteThatCannotBeWritten_isFatal_andKeepsThePreviousVote() throws Exception {
+        TestNode follower = cluster.others(leader).get(0);
+        Path file = RaftMeta.pathIn(group(follower));
+        RaftMeta vote = RaftMeta.read(file);
+        Files.createSymbolicLink(file.resolveSibling("raft-meta.tmp"), Path.of("/dev/full"));
+
+        leader.kill();
+        await().atMost(TestCluster.PATIENCE).until(() -> !follower.fatal().isEmpty());
+        assertThat(follower.fatal()).first().asString().contains("cannot write the term and vote");
+        assertThat(RaftMeta.read(file)).isEqualTo(vote);
+    }
+
+    private void awaitCommands(int count) {
+        for (TestNode node : cluster.nodes()) {
+            await(node.id())
+                    .atMost(TestCluster.PATIENCE)
+                    .until(() -> node.seen(0).size() == count);
+            assertThat(node.fatal()).isEmpty();
+        }
+    }
+
+    private Path group(TestNode node) {
+        return node.groups().directory(0);
+    }
+
+    private static Path openFile(Path group) throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(group.resolve("current"), "log_inprogress_*")) {
+            return files.iterator().next();
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.nexus.statemachine.ratis;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * An empty file in a Raft group's directory, which says that the store may be ahead of the group's log. It is internal
+ * to Nexus and not part of the stable interface.
+ *
+ * <p>A replica applies only entries that it has synced. So the store's position normally proves that the log was durable
+ * up to there, and that damage below it is not the result of a torn write. That does not hold while the log catches up
+ * with rows that came from another node: those of a promoted read replica, or of a pull. The flag is durable before such
+ * rows are, and is removed once the log has reached them. Thread-safe.
+ */
+public final class StoreAheadFlag {
+    private static final String NAME = "store-ahead";
+
+    private final Path group;
+    private volatile boolean set;
+
+    StoreAheadFlag(Path group) {
+        this.group = group;
+        this.set = isSet(group);
+    }
+
+    /** Returns whether the flag is set in the directory of a Raft group. */
+    public static boolean isSet(Path group) {
+        return Files.exists(group.resolve(NAME));
+    }
+
+    /** Sets the flag durably. Blocks on disk. */
+    synchronized void set() {
+        try {
+            if (!set) {
+                Files.write(group.resolve(NAME), new byte[0]);
+            }
+            FileSync.sync(group);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        set = true;
+    }
+
+    /** Removes the flag. Does no I/O if it is not set. */
+    void clear() throws IOException {
+        if (set) {
+            synchronized (this) {
+                Files.deleteIfExists(group.resolve(NAME));
+                FileSync.sync(group);
+                set = false;
+            }
+        }
+    }
+}
