@@ -100,6 +100,45 @@ tests:
               summary: Node n1 is running but not ready.
               runbook_url: docs/operations/runbook.md#nexusnodenotready
 
+  - name: NexusDiskStalled
+    interval: 1m
+    input_series:
+      - series: nexus_disk_stalled{job="nexus", instance="n1"}
+        values: 0 0 1 0x7
+      - series: nexus_disk_stalled{job="nexus", instance="n2"}
+        values: 0x10
+    alert_rule_test:
+      - {alertname: NexusDiskStalled, eval_time: 1m, exp_alerts: []}
+      - alertname: NexusDiskStalled
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: nexus, instance: n1, severity: critical}
+            exp_annotations:
+              summary: The disk of node n1 has stopped completing syncs.
+              runbook_url: docs/operations/runbook.md#nexusdiskstalled
+      - {alertname: NexusDiskStalled, eval_time: 6m, exp_alerts: []}
+
+  - name: NexusNodeCannotWrite
+    interval: 1m
+    input_series:
+      - series: nexus_writable{job="nexus", instance="n1"}
+        values: 1 0x9
+      - series: nexus_ready{job="nexus", instance="n1"}
+        values: 1x10
+      - series: nexus_writable{job="nexus", instance="n2"}
+        values: 0x10
+      - series: nexus_ready{job="nexus", instance="n2"}
+        values: 0x10
+    alert_rule_test:
+      - {alertname: NexusNodeCannotWrite, eval_time: 1m, exp_alerts: []}
+      - alertname: NexusNodeCannotWrite
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: nexus, instance: n1, severity: warning}
+            exp_annotations:
+              summary: Node n1 serves lookups but reaches no leader.
+              runbook_url: docs/operations/runbook.md#nexusnodecannotwrite
+
   - name: NexusNoLeader
     interval: 1m
     input_series:

@@ -52,6 +52,24 @@ groups:
           summary: Node {{ $labels.instance }} is running but not ready.
           runbook_url: docs/operations/runbook.md#nexusnodenotready
 
+      # A disk that stalls again and again keeps the alert firing.
+      - alert: NexusDiskStalled
+        expr: max_over_time(nexus_disk_stalled[2m]) == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: The disk of node {{ $labels.instance }} has stopped completing syncs.
+          runbook_url: docs/operations/runbook.md#nexusdiskstalled
+
+      - alert: NexusNodeCannotWrite
+        expr: nexus_writable == 0 and nexus_ready == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.instance }} serves lookups but reaches no leader.
+          runbook_url: docs/operations/runbook.md#nexusnodecannotwrite
+
       - alert: NexusNoLeader
         expr: count by (job) (max by (job, segment) (nexus_segment_has_leader) == 0)
         for: 30s

@@ -32,6 +32,7 @@ public final class AccessRules {
                 "grpc.health.v1.Health/Watch",
                 "GET /health",
                 "GET /ready",
+                "GET /writable",
                 "GET /",
                 "GET /page/{file}");
         add(rules, needs(PUBLIC).scoped().andAudited(), "nexus.v1.ClusterService/Join");

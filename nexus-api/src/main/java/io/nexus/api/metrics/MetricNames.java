@@ -35,6 +35,7 @@ public final class MetricNames {
     public static final String CLSET_ENTRIES = "nexus_clset_entries_total";
     public static final String CLSET_CONFLICTS = "nexus_clset_conflicts_total";
     public static final String READY = "nexus_ready";
+    public static final String WRITABLE = "nexus_writable";
     public static final String BUILD_INFO = "nexus_build_info";
     public static final String FEATURE_LEVEL = "nexus_feature_level";
     public static final String FEATURE_LEVEL_SUPPORTED = "nexus_feature_level_supported";
@@ -118,6 +119,7 @@ public final class MetricNames {
             gauge(CLSET_ENTRIES, "Allocations stored on this node"),
             counter(CLSET_CONFLICTS, "Records written concurrently on two nodes"),
             gauge(READY, "1 while /ready returns 200"),
+            gauge(WRITABLE, "1 while /writable returns 200"),
             gauge(BUILD_INFO, "Always 1", "version"),
             gauge(FEATURE_LEVEL, "Cluster feature level"),
             gauge(FEATURE_LEVEL_SUPPORTED, "Highest feature level this node supports"),

@@ -228,7 +228,7 @@ final class Endpoints implements AutoCloseable {
                 base.audits());
         this.watches = base.watches();
         this.grpc = new GrpcServer(settings, services, access, base.meters());
-        grpc.reportReadiness(readiness::ready);
+        grpc.reportReadiness(readiness::ready, readiness::writable);
         this.http = new HttpServer(
                 base.setup().http(base.tls()),
                 new HttpServer.Services(

@@ -3,23 +3,32 @@ package io.nexus.api.node;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.node.NodeCondition.Phase;
 import io.nexus.api.raft.RaftGroupView;
+import io.nexus.api.raft.group.DiskStallDetector;
 import io.nexus.api.service.Readiness;
 import io.nexus.statemachine.model.ClusterPlan;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Decides whether the node is ready. A ready node has joined a cluster, is not shutting down, and has no stopped Raft
- * group. Each segment must have caught up with its leader once since the start, and the records with another node.
+ * group and no stalled disk. Each segment must have caught up with its leader once since the start, and the records with another node.
  *
  * <p>Catching up once is enough, so a node that is partitioned later stays ready and keeps serving lookups.
  * Single-replica segments are ignored, because their node may be down for a long time and other nodes must not wait for
  * it.
+ *
+ * <p>A ready node is also <em>writable</em> while it is in contact with the leader of at least one replicated segment.
+ * Requiring all of them would take every node out of service when a single segment loses its quorum.
  */
 final class NodeReadiness implements Readiness {
+    /** Longer than an election, so that a failover takes no healthy node out of service. */
+    private static final Duration CONTACT_LIMIT = Duration.ofSeconds(5);
+
     private final StartupGate gate;
     private final ClusterView cluster;
     private final RaftGroupView groups;
@@ -68,7 +77,33 @@ final class NodeReadiness implements Readiness {
 
     @Override
     public List<String> warnings() {
-        return warnings.get();
+        List<String> all = new ArrayList<>(warnings.get());
+        List<Integer> lost = replicatedGroups()
+                .filter(segment -> cluster.stalenessMillis(segment) > CONTACT_LIMIT.toMillis())
+                .boxed()
+                .toList();
+        if (!lost.isEmpty() && ready()) {
+            all.add("this node has lost contact with the leaders of segments " + lost
+                    + " (0 is the meta group), so its writes to them fail and its lookups grow stale");
+        }
+        return all;
+    }
+
+    @Override
+    public List<String> writeObstacles() {
+        List<String> reasons = reasons();
+        boolean inContact = replicatedGroups()
+                .filter(segment -> segment != ClusterPlan.META_SEGMENT)
+                .mapToLong(cluster::stalenessMillis)
+                .anyMatch(millis -> millis >= 0 && millis <= CONTACT_LIMIT.toMillis());
+        return inContact || !reasons.isEmpty()
+                ? reasons
+                : List.of("this node has had no contact with a leader for " + CONTACT_LIMIT.toSeconds() + " s");
+    }
+
+    private IntStream replicatedGroups() {
+        ClusterPlan topology = cluster.plan();
+        return topology.groups().filter(segment -> !topology.isLone(segment));
     }
 
     @Override
@@ -81,6 +116,10 @@ final class NodeReadiness implements Readiness {
             return waiting.isEmpty() ? List.of("this node is starting its Raft groups") : waiting;
         }
         List<String> reasons = new ArrayList<>(membershipProblems.get());
+        if (groups.diskStalled()) {
+            reasons.add(
+                    "the disk is stalled: a sync has taken more than " + DiskStallDetector.LIMIT.toSeconds() + " s");
+        }
         List<Integer> missing = segmentsNotCaughtUp();
         if (!missing.isEmpty()) {
             reasons.add("segments " + missing + " have not caught up with their leaders yet (0 is the meta group)");
@@ -111,10 +150,8 @@ final class NodeReadiness implements Readiness {
     }
 
     private boolean reachesQuorums() {
-        ClusterPlan topology = cluster.plan();
-        return topology.groups()
-                .filter(segment -> !topology.isLone(segment))
-                .mapToObj(topology.seats()::get)
+        return replicatedGroups()
+                .mapToObj(segment -> cluster.plan().seats().get(segment))
                 .allMatch(voters -> voters.stream().filter(this::isUp).count() > voters.size() / 2);
     }
 

@@ -170,6 +170,12 @@ final class StartupGate {
                 Components running = components;
                 return running == null ? null : running.groups.leader(segment);
             }
+
+            @Override
+            public boolean diskStalled() {
+                Components running = components;
+                return running != null && running.groups.diskStalled();
+            }
         };
     }
 

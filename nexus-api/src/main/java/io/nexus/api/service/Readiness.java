@@ -17,6 +17,18 @@ public interface Readiness {
     /** Returns one sentence for each unmet condition. The list is empty exactly if the node is {@link #ready}. */
     List<String> reasons();
 
+    /**
+     * Returns why a load balancer should send writes elsewhere. The list is empty if the node is ready and in contact
+     * with a leader.
+     */
+    default List<String> writeObstacles() {
+        return reasons();
+    }
+
+    default boolean writable() {
+        return writeObstacles().isEmpty();
+    }
+
     /** Returns one sentence for each problem that does not prevent the node from serving. */
     List<String> warnings();
 }

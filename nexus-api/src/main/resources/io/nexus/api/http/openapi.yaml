@@ -1736,7 +1736,9 @@ paths:
       security: []
       tags: [operations]
       summary: Check readiness
-      description: Reports whether the node serves all requests.
+      description: >-
+        Reports whether the node has caught up since its start and its disk responds. A node that is cut off later stays
+        ready, because it still serves lookups.
       responses:
         '200':
           description: The node is ready.
@@ -1744,6 +1746,21 @@ paths:
         '503':
           description: The node is not ready. The body lists the reasons.
           content: {application/json: {schema: {$ref: '#/components/schemas/Readiness'}}}
+
+  /writable:
+    get:
+      operationId: writable
+      security: []
+      tags: [operations]
+      summary: Check whether the node can write
+      description: The probe for a load balancer in front of writes.
+      responses:
+        '200':
+          description: The node is ready and in contact with the leader of a segment.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Writability'}}}
+        '503':
+          description: The node cannot write. The body lists the reasons.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Writability'}}}
 
 components:
   securitySchemes:
@@ -2695,9 +2712,10 @@ components:
 
     Readiness:
       type: object
-      required: [ready, reasons, warnings]
+      required: [ready, writable, reasons, warnings]
       properties:
         ready: {type: boolean}
+        writable: {type: boolean, description: Whether /writable returns 200.}
         reasons: {type: array, items: {type: string, description: A reason why the node is not ready.}}
         warnings: {type: array, items: {type: string, description: A warning for the operator.}}
 
@@ -3065,3 +3083,10 @@ components:
         known_from: {type: string, format: date-time}
         as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
         answered_by: {type: string, description: Id of the responding node.}
+
+    Writability:
+      type: object
+      required: [writable, reasons]
+      properties:
+        writable: {type: boolean}
+        reasons: {type: array, items: {type: string, description: A reason why the node cannot write.}}

@@ -43,6 +43,7 @@ public final class ClusterGauges {
                 MetricNames.HASHRING_POOLS,
                 samples -> poolsByLeader(cluster).forEach((leader, count) -> samples.add(count, "owner", leader)));
         meters.gauge(MetricNames.READY, () -> cluster.readiness().ready() ? 1 : 0);
+        meters.gauge(MetricNames.WRITABLE, () -> cluster.readiness().writable() ? 1 : 0);
         meters.family(
                 MetricNames.BUILD_INFO,
                 samples -> samples.add(1, "version", cluster.status().version()));

@@ -132,9 +132,9 @@ public final class GrpcServer implements AutoCloseable {
         }
     }
 
-    /** Makes the health service name {@code ready} follow the given check, which must not block. */
-    public void reportReadiness(BooleanSupplier ready) {
-        readyHealth.follow(ready);
+    /** Makes the health service names {@code ready} and {@code writable} follow the given checks, which must not block. */
+    public void reportReadiness(BooleanSupplier ready, BooleanSupplier writable) {
+        readyHealth.follow(ready, writable);
     }
 
     /** Sets the health status to SERVING, which tells load balancers that this node serves lookups. */

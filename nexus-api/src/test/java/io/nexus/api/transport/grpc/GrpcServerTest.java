@@ -126,7 +126,7 @@ final class GrpcServerTest extends GrpcFixture {
         HealthCheckRequest request =
                 HealthCheckRequest.newBuilder().setService("ready").build();
         AtomicBoolean ready = new AtomicBoolean();
-        server.reportReadiness(ready::get);
+        server.reportReadiness(ready::get, () -> false);
         server.markServing();
         Iterator<HealthCheckResponse> watch =
                 health.withDeadlineAfter(20, TimeUnit.SECONDS).watch(request);

@@ -54,6 +54,7 @@ class AccessMatrixIntegrationTest {
     private static final Set<String> OPEN = Set.of(
             "GET /health",
             "GET /ready",
+            "GET /writable",
             "GET /",
             "GET /page/{file}",
             "grpc.health.v1.Health/Check",

@@ -253,7 +253,9 @@ final class OpenApiAnswersTest {
         Awaitility.await().until(() -> get("/api/v1/verify").text("state").equals("done"));
         get("/health");
         get("/ready");
+        get("/writable");
         nexus.cluster.notReady.add("not yet");
+        get("/writable");
         get("/ready");
         nexus.cluster.notReady.clear();
         get("/metrics");

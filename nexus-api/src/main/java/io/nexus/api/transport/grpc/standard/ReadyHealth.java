@@ -12,28 +12,33 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Keeps the health service name {@code ready} equal to {@code /ready}. It updates the status before each call of the
+ * Keeps the health service names {@code ready} and {@code writable} equal to the HTTP routes of those names. It updates them before each call of the
  * health service, and once a second for open watches.
  */
 public final class ReadyHealth implements ServerInterceptor, AutoCloseable {
-    private static final String SERVICE_NAME = "ready";
-
     private final HealthStatusManager health;
     private final ScheduledExecutorService poller =
             Threads.daemons("grpc-ready").scheduler();
     private BooleanSupplier ready = () -> false;
+    private BooleanSupplier writable = () -> false;
 
     public ReadyHealth(HealthStatusManager health) {
         this.health = health;
     }
 
-    public synchronized void follow(BooleanSupplier readiness) {
+    public synchronized void follow(BooleanSupplier readiness, BooleanSupplier writability) {
         ready = readiness;
+        writable = writability;
         var unused = poller.scheduleWithFixedDelay(this::update, 1, 1, TimeUnit.SECONDS);
     }
 
     private synchronized void update() {
-        health.setStatus(SERVICE_NAME, ready.getAsBoolean() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
+        health.setStatus("ready", status(ready));
+        health.setStatus("writable", status(writable));
+    }
+
+    private static ServingStatus status(BooleanSupplier check) {
+        return check.getAsBoolean() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
     }
 
     @Override

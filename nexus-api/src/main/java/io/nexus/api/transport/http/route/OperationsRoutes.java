@@ -27,6 +27,7 @@ public final class OperationsRoutes {
         // A BNG considers itself partitioned after three failed checks, so /health only says that lookups are served.
         routes.get("/health", this::health);
         routes.get("/ready", this::ready);
+        routes.get("/writable", this::writable);
         routes.get(
                 "/cluster/status",
                 exchange -> exchange.json(200, ProtoJson.of(ClusterMapper.response(cluster.status(exchange.scope())))));
@@ -43,9 +44,17 @@ public final class OperationsRoutes {
         exchange.text(serves ? 200 : 503, "text/plain; charset=utf-8", serves ? "ok\n" : "starting\n");
     }
 
+    private void writable(Exchange exchange) {
+        List<String> reasons = cluster.readiness().writeObstacles();
+        ObjectNode json = JsonNodeFactory.instance.objectNode().put("writable", reasons.isEmpty());
+        reasons.forEach(json.putArray("reasons")::add);
+        exchange.json(reasons.isEmpty() ? 200 : 503, json);
+    }
+
     private void ready(Exchange exchange) {
         List<String> reasons = cluster.readiness().reasons();
         ObjectNode json = JsonNodeFactory.instance.objectNode().put("ready", reasons.isEmpty());
+        json.put("writable", cluster.readiness().writable());
         ArrayNode list = json.putArray("reasons");
         reasons.forEach(list::add);
         ArrayNode warnings = json.putArray("warnings");
