@@ -53,6 +53,10 @@ final class RandomSessionCommands {
         sessions.add(new Session(lease.instance(), lease.owner(), login.attempt(), lease.prefix(), lease.unit()));
     }
 
+    boolean hasLogin() {
+        return !sessions.isEmpty();
+    }
+
     /** Returns a new login to the pool, or a command for a recent login to any pool. */
     Command next(int instance, long nowMillis) {
         if (sessions.isEmpty() || random.nextInt(3) == 0) {

@@ -96,7 +96,7 @@ public final class SegmentWorkload {
     /** Reports more RADIUS sessions for one lease than its row can list. */
     public void runCrowdedLease() {
         apply(List.of(new Command.OpenPool(TestSegment.entry(TestSegment.spec("10.8.0.0/24", 32, 600), 1))));
-        while (answered.isEmpty()) {
+        while (!sessions.hasLogin()) {
             apply(List.of(sessions.next(1, nowMillis)));
         }
         for (int i = 0; i < 200; i++) {
