@@ -65,17 +65,13 @@ public final class Idempotency {
     /**
      * Wraps a command that the state machine does not remember by itself.
      *
-     * @param request the values that must be equal in a retry; their {@code toString} must be the same on every node
+     * @param request the values that must be equal in a retry, of the types that {@link RequestFingerprint} knows
      */
     public Command once(CommandRouter router, Command command, @Nullable Object... request) {
         if (router.featureLevel() < FeatureLevel.LEVEL_1) {
             return withAge(router, command);
         }
-        int fingerprint = 0;
-        for (Object value : request) {
-            fingerprint = 31 * fingerprint + String.valueOf(value).hashCode();
-        }
-        return withAge(router, new DedupCommand.Once(command, fingerprint));
+        return withAge(router, new DedupCommand.Once(command, RequestFingerprint.of(request)));
     }
 
     /**

@@ -5,15 +5,13 @@ import io.nexus.statemachine.model.HoldPolicy;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Unvalidated pool, reservation and read requests, shared by gRPC and HTTP. A missing text is empty.
  * {@link RequestValidator} and the services convert them to domain values.
  *
- * <p>{@link Idempotency#once} hashes the {@code toString} of {@link NewPool}, {@link Terms} and {@link PoolOptions}. If
- * these records or their components are renamed, nodes of different versions no longer recognise each other's retries.
+ * <p>A new component of {@link NewPool}, {@link Terms} or {@link PoolOptions} must be added to {@link RequestFingerprint}.
  */
 public final class Requests {
     private Requests() {}
@@ -95,23 +93,6 @@ public final class Requests {
                     metadata,
                     Terms.DEFAULT,
                     0);
-        }
-
-        /** The same request with its metadata in key order, so that its text does not depend on the sender. */
-        public NewPool sorted() {
-            return new NewPool(
-                    id,
-                    cidr,
-                    prefixLength,
-                    gateway,
-                    exclusions,
-                    dns,
-                    space,
-                    defaultTtlSeconds,
-                    new TreeMap<>(metadata),
-                    terms,
-                    replicas,
-                    options);
         }
 
         public NewPool withDefaultReplicas() {

@@ -11,9 +11,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * One criterion of a watch. A null component matches anything.
  *
- * <p>Resume tokens contain a hash of {@link #toString}. Renaming this record or its components, or reordering them,
- * therefore invalidates the tokens that clients hold.
- *
  * @param allocations matches allocations
  * @param pools matches the configuration and threshold state of pools
  * @param address matches the allocation that contains this address
@@ -75,6 +72,21 @@ record Selector(
             return new IndexKey(IndexKey.Kind.POOL, pool);
         }
         return IndexKey.ANY;
+    }
+
+    /**
+     * Returns the text whose hash resume tokens contain. Clients keep their tokens across an upgrade, so the text never
+     * changes. A new component is appended, and only if it is set.
+     */
+    String tokenText() {
+        return "Selector[allocations=" + allocations
+                + ", pools=" + pools
+                + ", pool=" + pool
+                + ", subscriber=" + subscriber
+                + ", space=" + space
+                + ", address=" + (address == null ? "null" : address.address() + "/" + address.length())
+                + ", subtree=" + subtree
+                + ", path=[" + String.join(", ", path) + "]]";
     }
 
     boolean matches(Watched value) {

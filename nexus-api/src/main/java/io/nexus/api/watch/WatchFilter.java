@@ -94,7 +94,7 @@ record WatchFilter(List<Selector> selectors, WatchScope scope) {
      * filter or other contents of the scope.
      */
     int hash() {
-        return selectors.stream().map(Selector::toString).sorted().toList().hashCode() + scope.hash();
+        return selectors.stream().map(Selector::tokenText).sorted().toList().hashCode() + scope.hash();
     }
 
     private static List<Selector> selectors(List<String> path, String text, Set<String> subtrees) {

@@ -194,7 +194,7 @@ public final class PoolService implements Scoped<PoolService> {
             scope.requireUnclaimed(spec.id());
             requireFeatureLevel(spec);
             return catalogue
-                    .call("create pool", spec.id(), idempotency, deadlineNanos, request.sorted(), node)
+                    .call("create pool", spec.id(), idempotency, deadlineNanos, request, node)
                     .submit(new Command.CreatePool(spec, singleReplicaPools.candidateNodes(spec, node)))
                     .thenCompose(result -> open(result, deadlineNanos)
                             .thenApply(view ->
@@ -236,12 +236,7 @@ public final class PoolService implements Scoped<PoolService> {
             String id = RequestValidator.pool("id", change.body().id());
             scope.requireTarget(id);
             CatalogueCalls.Call call = catalogue.call(
-                    "update pool",
-                    id,
-                    idempotency,
-                    deadlineNanos,
-                    change.body().sorted(),
-                    new TreeSet<>(change.fields()));
+                    "update pool", id, idempotency, deadlineNanos, change.body(), new TreeSet<>(change.fields()));
             if (!idempotency.hasReceipts(router)) {
                 return update(change, id, call, UPDATE_ATTEMPTS_MAX, deadlineNanos);
             }

@@ -1,0 +1,63 @@
+package io.nexus.api.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.nexus.statemachine.model.AllocPolicy;
+import io.nexus.statemachine.model.HoldPolicy;
+import io.nexus.statemachine.model.Role;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.RecordComponent;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class RequestFingerprintTest {
+    /** A component that the fingerprint omits would let a different request pass as a retry. */
+    @Test
+    void everyComponentOfAPoolRequest_changesTheFingerprint() throws ReflectiveOperationException {
+        Record full = RequestHashTest.withEverySetting("p", AllocPolicy.LRU, HoldPolicy.STRICT);
+        Record plain = new Requests.NewPool("q", "", 0, "", List.of(), List.of(), "", 0, Map.of());
+
+        assertThat(withOneComponentOf(full, plain))
+                .hasSizeGreaterThan(20)
+                .allSatisfy((component, changed) -> assertThat(RequestFingerprint.of(changed))
+                        .as(component)
+                        .isNotEqualTo(RequestFingerprint.of(plain)));
+    }
+
+    @Test
+    void valueWithoutAFixedText_isRefused() {
+        assertThatIllegalArgumentException().isThrownBy(() -> RequestFingerprint.of(Role.BNG));
+        assertThatIllegalArgumentException().isThrownBy(() -> RequestFingerprint.of(Set.of("unordered")));
+    }
+
+    /** Returns copies of {@code base} by component name, each with that one component from {@code source}. */
+    private static Map<String, Object> withOneComponentOf(Object source, Object base)
+            throws ReflectiveOperationException {
+        RecordComponent[] components = base.getClass().getRecordComponents();
+        Constructor<?> constructor = base.getClass()
+                .getConstructor(
+                        Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new));
+        Object[] values = new Object[components.length];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = components[i].getAccessor().invoke(base);
+        }
+        Map<String, Object> copies = new TreeMap<>();
+        for (int i = 0; i < values.length; i++) {
+            Object value = components[i].getAccessor().invoke(source);
+            Map<String, Object> replacements = value instanceof Record
+                    ? withOneComponentOf(value, values[i])
+                    : Map.of(components[i].getName(), value);
+            for (Map.Entry<String, Object> replacement : replacements.entrySet()) {
+                Object[] changed = values.clone();
+                changed[i] = replacement.getValue();
+                copies.put(replacement.getKey(), constructor.newInstance(changed));
+            }
+        }
+        return copies;
+    }
+}
