@@ -13,6 +13,9 @@ final class BlockTables {
     /** A cache miss decompresses one block. With 16 KiB it takes three times as long, and the files are barely smaller. */
     private static final int BLOCK_BYTES = 4 << 10;
 
+    /** The format that the releases write. A newer library's default could prevent a rollback. */
+    private static final int FORMAT_VERSION = 7;
+
     private static final int CACHE_SHARD_BITS = 4;
 
     private BlockTables() {}
@@ -24,6 +27,7 @@ final class BlockTables {
 
     static BlockBasedTableConfig config(Cache cache) {
         return new BlockBasedTableConfig()
+                .setFormatVersion(FORMAT_VERSION)
                 .setBlockCache(cache)
                 .setBlockSize(BLOCK_BYTES)
                 .setCacheIndexAndFilterBlocks(false);

@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
+import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
@@ -51,7 +52,8 @@ final class RecordDatabase implements AutoCloseable {
             readOptions = register(new ReadOptions());
             BlockBasedTableConfig table = BlockTables.config(register(BlockTables.cache(options.cacheBytes())))
                     .setFilterPolicy(register(new BloomFilter(10)));
-            Options settings = register(new Options())
+            Options settings = register(
+                            new Options(register(VerifiedWals.options()), register(new ColumnFamilyOptions())))
                     .setCreateIfMissing(true)
                     .setWriteBufferSize(options.memtableBytes() / 2)
                     .setMaxWriteBufferNumber(2)

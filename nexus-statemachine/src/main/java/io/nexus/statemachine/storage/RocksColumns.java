@@ -8,8 +8,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
-import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -220,12 +218,7 @@ final class RocksColumns {
     private DBOptions database(StoreOptions options) {
         // Compaction takes seconds of CPU and no request waits for it, so it runs at low priority.
         Env env = Env.getDefault().lowerThreadPoolCPUPriority(Priority.LOW);
-        // Recovery must stop at the end of a WAL file that lost its tail, though the next file reached the disk: it
-        // would otherwise leave a position without its rows. The Java API has no setter for this option.
-        Properties verifiedWals = new Properties();
-        verifiedWals.setProperty("track_and_verify_wals", "true");
-        return Objects.requireNonNull(
-                        DBOptions.getDBOptionsFromProps(verifiedWals), "RocksDB rejected the database options")
+        return VerifiedWals.options()
                 .setEnv(env)
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /** Opens copies of a running store's files. An exact copy is what a killed process leaves; a cut one, a power cut. */
@@ -50,7 +51,7 @@ class WalRecoveryTest {
         store.flush();
         write(100);
 
-        assertThat(recover(copyOfFiles())).isEqualTo(200);
+        assertThat(recover(copyOf(live))).isEqualTo(200);
     }
 
     @Test
@@ -60,7 +61,7 @@ class WalRecoveryTest {
         write(100);
         SplittableRandom random = new SplittableRandom(SEED);
         for (int round = 0; round < 4; round++) {
-            Path copy = copyOfFiles();
+            Path copy = copyOf(live);
             Path wal = wals(copy).get(0);
             truncate(wal, random.nextLong(Files.size(wal) / 2, Files.size(wal)));
 
@@ -79,7 +80,7 @@ class WalRecoveryTest {
         try (FlushOptions switchOnly = new FlushOptions().setWaitForFlush(false)) {
             columns.db().flush(switchOnly, List.of(columns.rows(), columns.subscribers(), columns.positions()));
             write(50);
-            copy = copyOfFiles();
+            copy = copyOf(live);
         } finally {
             columns.db().continueBackgroundWork();
         }
@@ -87,6 +88,36 @@ class WalRecoveryTest {
         truncate(wals(copy).get(0), intactBytes);
 
         assertThat(recover(copy)).isEqualTo(50);
+    }
+
+    @Test
+    void lostTailOfAnOlderWalOfTheRecords_discardsTheNewerOne() throws IOException, RocksDBException {
+        Path records = directory.resolve("records");
+        Path copy;
+        long intactBytes;
+        try (RecordDatabase database = RecordDatabase.open(records, OPTIONS, failure -> {});
+                FlushOptions switchOnly = new FlushOptions().setWaitForFlush(false)) {
+            database.write(batch -> batch.put(new byte[] {1}, new byte[] {1}), false);
+            intactBytes = Files.size(wals(records).get(0));
+            database.write(batch -> batch.put(new byte[] {2}, new byte[] {2}), false);
+            RocksDB db = database.enter();
+            db.pauseBackgroundWork();
+            try {
+                db.flush(switchOnly);
+                database.write(batch -> batch.put(new byte[] {3}, new byte[] {3}), false);
+                copy = copyOf(records);
+            } finally {
+                db.continueBackgroundWork();
+                database.leave();
+            }
+        }
+        assertThat(wals(copy)).hasSize(2);
+        truncate(wals(copy).get(0), intactBytes);
+
+        try (RecordDatabase recovered = RecordDatabase.open(copy, OPTIONS, failure -> {})) {
+            assertThat(recovered.get(new byte[] {1})).containsExactly(1);
+            assertThat(recovered.get(new byte[] {3})).isNull();
+        }
     }
 
     @Test
@@ -124,9 +155,9 @@ class WalRecoveryTest {
         }
     }
 
-    private Path copyOfFiles() throws IOException {
+    private Path copyOf(Path database) throws IOException {
         Path copy = Files.createTempDirectory(directory, "copy");
-        try (Stream<Path> files = Files.list(live)) {
+        try (Stream<Path> files = Files.list(database)) {
             for (Path file : files.toList()) {
                 Files.copy(file, copy.resolve(file.getFileName()));
             }
