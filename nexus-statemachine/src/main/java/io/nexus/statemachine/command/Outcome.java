@@ -149,9 +149,9 @@ public sealed interface Outcome {
      * The command was rejected.
      *
      * <p>The message is replicated state: from feature level 1 on, a receipt stores the rejection of a
-     * {@link DedupCommand.Once} together with its text. Once a release has written a message at that level, changing
-     * its wording would make the replicas of two versions store different rows. New wording then needs a new feature
-     * level.
+     * {@link DedupCommand.Once} together with its text. A released text that a receipt can store never changes,
+     * because replicas of two versions would store different rows. A feature level cannot gate a new wording, because a
+     * segment does not know the level.
      *
      * @param reason the error code for programs
      * @param field the API's name for the request field at fault, or null

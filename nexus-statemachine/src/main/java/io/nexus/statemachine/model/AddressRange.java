@@ -93,12 +93,18 @@ public record AddressRange(Prefix first, Prefix last) {
         return first.commonPrefix(last);
     }
 
-    /** The form {@code first-last}, also where a shorter one exists. */
+    /**
+     * The form {@code first-last}, also where a shorter one exists.
+     * Stored rejections contain this text, so it never changes; the command log fixtures hold it.
+     */
     public String firstToLast() {
         return first.address() + "-" + last.address();
     }
 
-    /** Returns the shortest of the forms that {@link #parse} reads. */
+    /**
+     * Returns the shortest of the forms that {@link #parse} reads.
+     * Stored rejections contain this text, so it never changes; the command log fixtures hold it.
+     */
     @Override
     public String toString() {
         if (first.equals(last)) {

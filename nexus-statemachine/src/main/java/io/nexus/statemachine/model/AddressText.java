@@ -4,6 +4,9 @@ package io.nexus.statemachine.model;
  * Parses and formats IP addresses and prefixes. The parser is strict: it rejects any text that two programs could read
  * differently, and its message says how to write the value. The formatter produces the canonical form (RFC 5952 for
  * IPv6).
+ *
+ * <p>The meta group stores the messages of {@link #parsePrefix} when it rejects a credential, so they never change; the
+ * command log fixtures hold them.
  */
 public final class AddressText {
     /** Longer than any valid address. Longer input is rejected before it reaches the parsers. */

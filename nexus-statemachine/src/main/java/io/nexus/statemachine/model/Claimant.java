@@ -44,6 +44,7 @@ public record Claimant(Kind kind, String name) {
         };
     }
 
+    /** Stored rejections contain this text, so it never changes; the command log fixtures hold it. */
     @Override
     public String toString() {
         return switch (kind) {

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Validates credentials. The meta group applies these rules, so changing one needs a new feature level. No message
  * repeats an invalid name or hash, because a user may have put a key there.
+ *
+ * <p>The meta group stores these messages in rejections, so they never change; the command log fixtures hold them.
  */
 public final class CredentialRules {
     /** The maximum number of networks, pools, address spaces or ISPs of one credential. */

@@ -1,6 +1,9 @@
 package io.nexus.statemachine.model;
 
-/** An IP version and its address length in bits. */
+/**
+ * An IP version and its address length in bits.
+ * Stored rejections contain the names of the constants, so they never change; the command log fixtures hold them.
+ */
 public enum Family {
     IPV4(32),
     IPV6(128);

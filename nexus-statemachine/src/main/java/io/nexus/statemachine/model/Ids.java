@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * The rules for identifiers. Subscriber, BNG and circuit ids are any Unicode text without control characters, limited in
  * bytes of UTF-8 and never normalised. Pool, space and request ids consist of ASCII letters, digits and
  * {@code - _ . : @ /}. Each check returns a description of the problem, or null.
+ *
+ * <p>The meta group stores these messages in rejections, so they never change; the command log fixtures hold them.
  */
 public final class Ids {
     public static final int SUBSCRIBER_MAX = 256;

@@ -8,7 +8,11 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Validates an ISP configuration on its own, without the catalogue. Reports the first problem of each field. Pure. */
+/**
+ * Validates an ISP configuration on its own, without the catalogue. Reports the first problem of each field. Pure.
+ *
+ * <p>The meta group stores these messages in rejections, so they never change; the command log fixtures hold them.
+ */
 public final class IspRules {
     public static final int NAME_BYTES_MAX = 256;
     public static final int REALM_MAX = 253;

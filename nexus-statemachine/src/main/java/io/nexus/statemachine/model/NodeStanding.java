@@ -3,6 +3,7 @@ package io.nexus.statemachine.model;
 /**
  * The membership state of a node, as decided by the meta group. It is independent of whether the node is reachable. The
  * codes are part of the durable format.
+ * Stored rejections contain the names of the constants, so they never change; the command log fixtures hold them.
  */
 public enum NodeStanding {
     /** The node was admitted and is replicating the segments. It has no voting replicas yet. */

@@ -324,17 +324,26 @@ public record PoolSpec(
         return range == null ? cidr.contains(prefix) : range.addresses().contains(AddressRange.of(prefix));
     }
 
-    /** {@link #addresses} as the operator writes them: a CIDR, or {@code first-last}. */
+    /**
+     * {@link #addresses} as the operator writes them: a CIDR, or {@code first-last}.
+     * Stored rejections contain this text, so it never changes; the command log fixtures hold it.
+     */
     public String addressesText() {
         return range() == null ? cidr.toString() : addresses().firstToLast();
     }
 
-    /** {@link #stayingAddresses} as the operator writes them. */
+    /**
+     * {@link #stayingAddresses} as the operator writes them.
+     * Stored rejections contain this text, so it never changes; the command log fixtures hold it.
+     */
     public String stayingText() {
         return range() == null ? staying().toString() : stayingAddresses().firstToLast();
     }
 
-    /** The API field that defines the pool's addresses, for error messages. */
+    /**
+     * The API field that defines the pool's addresses, for error messages.
+     * Stored rejections contain this text, so it never changes; the command log fixtures hold it.
+     */
     public String addressesField() {
         return range() == null ? "cidr" : "range";
     }

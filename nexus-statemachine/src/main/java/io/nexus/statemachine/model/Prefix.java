@@ -102,7 +102,10 @@ public record Prefix(Family family, long hi, long lo, int length) implements Com
         return AddressText.format(this);
     }
 
-    /** Returns the canonical CIDR notation, such as {@code 100.64.0.0/16}. */
+    /**
+     * Returns the canonical CIDR notation, such as {@code 100.64.0.0/16}.
+     * Stored rejections contain this text, so it never changes; the command log fixtures hold it.
+     */
     @Override
     public String toString() {
         return address() + "/" + length;

@@ -1,6 +1,9 @@
 package io.nexus.statemachine.model;
 
-/** Quotes a caller's text for a message. It truncates the text and masks characters that could forge a log line. */
+/**
+ * Quotes a caller's text for a message. It truncates the text and masks characters that could forge a log line.
+ * Stored rejections contain the result, so it never changes; the command log fixtures hold it.
+ */
 public final class Quoted {
     private static final int LENGTH_MAX = 64;
 
