@@ -118,7 +118,7 @@ public final class RaftLogRepair {
                     .addKeyValue("file", file)
                     .addKeyValue("index", next)
                     .addKeyValue("offset", scan.length())
-                    .log("Removed a torn append, which was never acknowledged, from the end of a Raft log");
+                    .log("Removed a torn append from the end of a Raft log");
         }
         return new LogFile(file, start, next - 1, true);
     }
