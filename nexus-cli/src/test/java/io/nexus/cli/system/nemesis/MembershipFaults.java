@@ -53,7 +53,7 @@ final class MembershipFaults {
                 leaving = roster.any(node -> node != victim);
                 roster.leave(leaving);
             }
-            roster.awaitMove(leaving == null ? nodes : nodes - 1);
+            roster.awaitMove(leaving == null ? nodes : nodes - 1, leaving);
             scene.say("  on their way: " + roster.moves());
         }
 
@@ -87,7 +87,7 @@ final class MembershipFaults {
     /** One after the other, so that never two are away. Who was killed on its way out may be gone when it is back. */
     private static void killSome(Roster roster, int nodes, @Nullable LabNode leaving) {
         Scene scene = roster.scene();
-        for (int i = 0; i < KILLS && roster.awaitMove(nodes); i++) {
+        for (int i = 0; i < KILLS && roster.awaitMove(nodes, leaving); i++) {
             LabNode victim = roster.any(node -> true);
             scene.say("  kill -9 of " + victim.name() + ", on their way: " + roster.moves());
             victim.process().kill();

@@ -116,11 +116,15 @@ record Roster(Scene scene) {
         scene.lab().letGo(node);
     }
 
-    /** Waits until a seat is on its way, in whatever phase; false if all have arrived before. */
-    boolean awaitMove(int nodes) {
+    /**
+     * Waits until a seat is on its way, in whatever phase; false if all have arrived before.
+     *
+     * @param leaving is not asked, because a node that has left keeps its last view of the cluster
+     */
+    boolean awaitMove(int nodes, @Nullable LabNode leaving) {
         boolean[] settled = new boolean[1];
         Scene.await(MOVING, () -> {
-            StatusResponse status = anyStatus();
+            StatusResponse status = statusBeside(leaving);
             settled[0] = status != null && isSettled(status, nodes);
             return settled[0] || (status != null && status.getMovesCount() > 0);
         });
