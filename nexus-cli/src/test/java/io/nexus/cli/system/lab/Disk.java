@@ -13,10 +13,10 @@ interface Disk extends AutoCloseable {
     /** Space again. */
     void free();
 
-    /** From now on every access fails, and what was not synced is lost; fails if that cannot be had here. */
-    void cut();
+    /** Returns the hardware below the file system; fails if that cannot be had here. */
+    Drive drive();
 
-    /** What a new start of the machine finds after {@link #cut}; nobody may use the disk. */
+    /** What a new start of the machine finds; nobody may use the disk. */
     void mountAgain();
 
     /** An empty disk. */

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -103,7 +104,7 @@ public final class Lab implements AutoCloseable {
     private LabNode node(int number, Setup setup) throws IOException {
         Path home = Files.createDirectories(dir.resolve("n" + (number + 1)));
         Disk disk = machine.can(Ability.DISKS)
-                ? new LoopDisk(machine, home.resolve("disk"))
+                ? new LoopDisk(machine.tool("labdisk"), home.resolve("disk"))
                 : new PlainDisk(Files.createDirectories(home.resolve("disk")));
         Map<String, String> environment = new HashMap<>(setup.extra);
         environment.putAll(network.configuration(number));
@@ -221,6 +222,17 @@ public final class Lab implements AutoCloseable {
 
     public void healNetwork() {
         network.shape(Shape.clear(hosts.size()));
+    }
+
+    /**
+     * Cuts the power of these nodes while each appends to a file, and mounts their disks again. Each disk keeps a random
+     * subset of its unsynced sectors. The nodes see no I/O error, because their accesses hang until they are killed.
+     */
+    public void cutPowerDuringAppends(List<LabNode> victims, Random random) {
+        victims.forEach(node -> node.drive().beginTornCut(random));
+        victims.forEach(node -> node.drive().awaitTornCut());
+        victims.forEach(LabNode::powerOff);
+        victims.forEach(LabNode::mountDiskAgain);
     }
 
     /** Ends all processes and removes what was made outside of the directory. */

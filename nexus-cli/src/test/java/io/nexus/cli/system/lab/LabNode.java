@@ -79,9 +79,24 @@ public final class LabNode {
         disk.free();
     }
 
-    /** Every access fails from now on, and what was not synced is lost. */
+    /** Returns the node's drive, which is a new one after each mount. */
+    public Drive drive() {
+        return disk.drive();
+    }
+
+    /** Every access to the drive fails from now on, and what was not synced is lost. */
     public void cutDisk() {
-        disk.cut();
+        drive().cut();
+        drive().disconnect();
+    }
+
+    /** Kills the process. It cannot exit while it waits for its drive, so the drive goes between the signal and the wait. */
+    void powerOff() {
+        process.handle().ifPresent(ProcessHandle::destroyForcibly);
+        if (disk instanceof LoopDisk) {
+            drive().disconnect();
+        }
+        process.kill();
     }
 
     /** The process must have ended. */
@@ -163,7 +178,7 @@ public final class LabNode {
     }
 
     void close() {
-        process.kill();
+        powerOff();
         disk.close();
     }
 }

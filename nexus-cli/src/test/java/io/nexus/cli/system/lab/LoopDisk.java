@@ -10,30 +10,25 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * An ext4 file system in a file, in memory if there is room. Its disk can be cut ({@code labcut.c}), which is the real
- * thing: the kernel drops what was not synced and lets every access fail. For root on Linux.
+ * An ext4 file system on a loop device whose {@link Drive} can tear, stall and fail. The image is in memory if there is
+ * room. For root on Linux.
  */
 final class LoopDisk implements Disk {
     private static final Path MEMORY = Path.of("/dev/shm");
     private static final String PREFIX = "nexuslab-";
+    private static final String OWN_PREFIX = PREFIX + ProcessHandle.current().pid() + "-";
     private static final long SIZE = 1L << 30; // sparse
     private static final String FILLER = "filler";
 
-    private final Machine machine;
+    private final Path labdisk;
     private final Path image;
     private final Path mountPoint;
+    private Drive drive;
 
     /** Why this cannot be had on this machine; empty: it can. */
-    static Optional<String> problem(Path directory) {
-        Path image = directory.resolve("probe.img");
-        Path mountPoint = directory.resolve("probe");
+    static Optional<String> problem(Path labdisk, Path directory) {
         try {
-            Files.createDirectories(mountPoint);
-            make(image, 8 << 20);
-            Shell.run("mount", "-o", "loop,noatime", image.toString(), mountPoint.toString());
-            unmount(mountPoint);
-            Trees.delete(mountPoint);
-            Files.delete(image);
+            new LoopDisk(labdisk, directory.resolve("probe")).close();
             return Optional.empty();
         } catch (IOException | IllegalStateException | UncheckedIOException e) {
             return Optional.of(String.valueOf(e.getMessage()));
@@ -41,14 +36,19 @@ final class LoopDisk implements Disk {
     }
 
     /** Made, and mounted in the directory given. */
-    LoopDisk(Machine machine, Path directory) throws IOException {
-        this.machine = machine;
+    LoopDisk(Path labdisk, Path directory) throws IOException {
+        this.labdisk = labdisk;
         this.mountPoint = Files.createDirectories(directory);
         this.image = roomInMemory()
-                ? Files.createTempFile(MEMORY, PREFIX + ProcessHandle.current().pid() + "-", ".img")
+                ? Files.createTempFile(MEMORY, OWN_PREFIX, ".img")
                 : directory.resolveSibling("disk.img");
-        make(image, SIZE);
-        mount();
+        try {
+            make(image, SIZE);
+            this.drive = mount();
+        } catch (IllegalStateException | UncheckedIOException e) {
+            Files.deleteIfExists(image);
+            throw e;
+        }
     }
 
     private static void make(Path image, long size) throws IOException {
@@ -66,8 +66,31 @@ final class LoopDisk implements Disk {
         return store.type().equals("tmpfs") && store.getUsableSpace() > 8 * SIZE;
     }
 
-    private void mount() {
-        Shell.run("mount", "-o", "loop,noatime", image.toString(), mountPoint.toString());
+    private Drive mount() {
+        Drive started;
+        try {
+            started = new Drive(labdisk, image, mountPoint.resolveSibling(OWN_PREFIX + "drive"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        try {
+            Shell.run(
+                    "mount", "-t", "ext4", "-o", "loop,noatime", started.file().toString(), mountPoint.toString());
+            return started;
+        } catch (IllegalStateException e) {
+            remove(started);
+            throw e;
+        }
+    }
+
+    private void unmount() {
+        unmount(mountPoint);
+        remove(drive);
+    }
+
+    private static void remove(Drive drive) {
+        drive.disconnect();
+        unmount(drive.file());
     }
 
     /** A process that was just killed may not be gone altogether. */
@@ -90,6 +113,12 @@ final class LoopDisk implements Disk {
     @Override
     public void fill() {
         byte[] chunk = new byte[1 << 20];
+        // Takes most of the space without sending it through the drive, and fails when the disk is full.
+        Shell.attempt(
+                "fallocate",
+                "-l",
+                Long.toString(SIZE),
+                mountPoint.resolve(FILLER).toString());
         for (int size = chunk.length; size > 0; size /= 16) {
             try (var out = Files.newOutputStream(
                     mountPoint.resolve(FILLER),
@@ -114,26 +143,28 @@ final class LoopDisk implements Disk {
     }
 
     @Override
-    public void cut() {
-        Shell.run(machine.tool("labcut").toString(), mountPoint.toString());
+    public Drive drive() {
+        return drive;
     }
 
     @Override
     public void mountAgain() {
-        unmount(mountPoint);
-        mount();
+        unmount();
+        drive = mount();
     }
 
     @Override
     public void wipe() {
-        unmount(mountPoint);
+        unmount();
         Shell.run("mkfs.ext4", "-q", "-F", "-m", "0", image.toString());
-        mount();
+        drive = mount();
     }
 
     @Override
     public void close() {
+        drive.disconnect();
         Shell.attempt("umount", "-l", mountPoint.toString());
+        Shell.attempt("umount", "-l", drive.file().toString());
         try {
             Files.deleteIfExists(image);
         } catch (IOException e) {
@@ -150,6 +181,12 @@ final class LoopDisk implements Disk {
                 Shell.attempt("umount", "-l", words[0]);
             }
         }
+        for (String line : Shell.run("cat", "/proc/mounts").lines().toList()) {
+            String[] words = line.split(" ");
+            if (words[2].equals("fuse") && orphan(Path.of(words[0]))) {
+                Shell.attempt("umount", "-l", words[1]);
+            }
+        }
         try (var files = Files.newDirectoryStream(MEMORY, PREFIX + "*.img")) {
             for (Path file : files) {
                 if (orphan(file)) {
@@ -162,7 +199,7 @@ final class LoopDisk implements Disk {
     }
 
     private static boolean orphan(Path image) {
-        String name = image.getFileName().toString();
+        String name = String.valueOf(image.getFileName());
         if (!name.startsWith(PREFIX)) {
             return false;
         }

@@ -28,7 +28,7 @@ public final class Machine {
             return;
         }
         note(Ability.NAMESPACES, SwitchedNetwork.problem().or(() -> compile("labswitch")));
-        note(Ability.DISKS, LoopDisk.problem(tools).or(() -> compile("labcut")));
+        note(Ability.DISKS, compile("labdisk").or(() -> LoopDisk.problem(tool("labdisk"), tools)));
         note(Ability.CLOCKS, compile("labtime"));
     }
 

@@ -17,7 +17,7 @@ record PlainDisk(Path dir) implements Disk {
     }
 
     @Override
-    public void cut() {
+    public Drive drive() {
         throw new IllegalStateException(NEEDS);
     }
 
