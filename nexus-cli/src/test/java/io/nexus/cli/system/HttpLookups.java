@@ -24,9 +24,13 @@ public final class HttpLookups {
     }
 
     public HttpResponse<String> get(String address, String subscriber) {
+        return getPath(address, "/api/v1/allocations/" + subscriber);
+    }
+
+    /** Requests any path, such as {@code /ready}. */
+    public HttpResponse<String> getPath(String address, String path) {
         String scheme = security.isPlaintext() ? "http://" : "https://";
-        HttpRequest.Builder request = HttpRequest.newBuilder(
-                        URI.create(scheme + address + "/api/v1/allocations/" + subscriber))
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(scheme + address + path))
                 .header("Accept", "application/json")
                 .timeout(timeout);
         security.apiKey().ifPresent(key -> request.header("Authorization", "Bearer " + key));

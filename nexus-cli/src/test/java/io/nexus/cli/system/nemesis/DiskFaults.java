@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.system.lab.Ability;
+import io.nexus.cli.system.lab.Drive;
 import io.nexus.cli.system.lab.LabNode;
 import io.nexus.cli.system.nemesis.Fault.Act;
 import io.nexus.cli.system.nemesis.Fault.Layer;
@@ -12,6 +13,7 @@ import io.nexus.cli.system.nemesis.Fault.Reach;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Disks that are full, fail, forget or lie. A node that cannot write must end, with the exit code of its disk. */
 final class DiskFaults {
@@ -29,8 +31,8 @@ final class DiskFaults {
                         Set.of(Ability.DISKS),
                         (scene, victim) -> victim.fillDisk(),
                         DiskFaults::freeDisk),
-                one("write errors", 1000, Set.of(Ability.DISKS), DiskFaults::failWrites, DiskFaults::mountAgain)
-                        .needingQuorum(),
+                ioError("EIO from writes and syncs", Drive::fail),
+                ioError("EIO from one sync", Drive::failOnce),
                 one("power cut", 1000, Set.of(Ability.DISKS), DiskFaults::cutPower, DiskFaults::mountAgain),
                 new Fault(
                         "power cut of all",
@@ -75,15 +77,25 @@ final class DiskFaults {
                 "  " + victim.name() + " ended with exit code " + ExitCode.STORAGE.code() + " while its disk was full");
     }
 
-    private static void failWrites(Scene scene, LabNode victim) {
-        victim.cutDisk();
+    /** An I/O error can abort the file system's journal, so the disk is mounted again before the restart. */
+    private static Fault ioError(String name, Consumer<Drive> error) {
+        Act heal = (scene, victim) -> {
+            victim.drive().heal();
+            mountAgain(scene, victim);
+        };
+        return one(name, 1000, Set.of(Ability.DISKS), (scene, victim) -> failWrites(victim, error), heal)
+                .needingQuorum();
+    }
+
+    private static void failWrites(LabNode victim, Consumer<Drive> error) {
+        error.accept(victim.drive());
         assertThat(victim.process().awaitExit(END.toSeconds()))
                 .as("%s ends when its disk fails", victim.name())
                 .isTrue();
         assertStorageExit(victim);
     }
 
-    private static void assertStorageExit(LabNode node) {
+    static void assertStorageExit(LabNode node) {
         assertThat(node.process().exitCode())
                 .as(
                         "exit code of %s, whose disk failed; see %s",

@@ -4,6 +4,7 @@ import io.nexus.cli.system.lab.Ability;
 import io.nexus.cli.system.lab.LabNode;
 import io.nexus.cli.system.lab.Machine;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.Set;
 
 /**
@@ -15,7 +16,6 @@ import java.util.Set;
  * @param nodesMax its checks do not hold for more nodes
  * @param holdMillis it lasts between so long and twice as long
  * @param resume allocation goes on within this time after the injection; for those that last, while they last
- * @param needsQuorum its injection needs a victim that can write, so it precedes a network fault
  */
 record Fault(
         String name,
@@ -28,7 +28,7 @@ record Fault(
         Duration resume,
         Act inject,
         Act heal,
-        boolean needsQuorum) {
+        Set<Trait> traits) {
     /** A fault for clusters of any size from {@code nodesMin} on. */
     Fault(
             String name,
@@ -40,11 +40,32 @@ record Fault(
             Duration resume,
             Act inject,
             Act heal) {
-        this(name, layer, reach, needs, nodesMin, Integer.MAX_VALUE, holdMillis, resume, inject, heal, false);
+        this(name, layer, reach, needs, nodesMin, Integer.MAX_VALUE, holdMillis, resume, inject, heal, Set.of());
     }
 
     Fault needingQuorum() {
-        return new Fault(name, layer, reach, needs, nodesMin, nodesMax, holdMillis, resume, inject, heal, true);
+        return with(Trait.NEEDS_QUORUM);
+    }
+
+    Fault with(Trait trait) {
+        Set<Trait> more = EnumSet.of(trait);
+        more.addAll(traits);
+        return new Fault(name, layer, reach, needs, nodesMin, nodesMax, holdMillis, resume, inject, heal, more);
+    }
+
+    boolean has(Trait trait) {
+        return traits.contains(trait);
+    }
+
+    enum Trait {
+        /** Its injection needs a victim that can write, so it precedes a network fault. */
+        NEEDS_QUORUM,
+        /** Its victim leads the segment of the measured pool. */
+        HITS_LEADER,
+        /** Its victim is a follower in that segment. */
+        HITS_FOLLOWER,
+        /** It comes before all other faults, and even the shortest run includes it. */
+        IN_EVERY_RUN
     }
 
     enum Layer {

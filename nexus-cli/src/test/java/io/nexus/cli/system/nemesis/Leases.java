@@ -60,8 +60,9 @@ final class Leases implements AutoCloseable {
     private void run() {
         try (NexusClient client = load.client(load.servers(), Duration.ofSeconds(8))) {
             for (int i = 0; !stopped; i = (i + 1) % SUBSCRIBERS) {
-                look(client, i);
-                renew(client, i);
+                int number = i;
+                look(client, number);
+                load.unlessSuspended(() -> renew(client, number));
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
         }

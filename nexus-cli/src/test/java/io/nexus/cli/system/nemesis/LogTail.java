@@ -4,39 +4,19 @@ import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletionException;
-import java.util.stream.Stream;
 
 /** The last bytes that were written to the busiest Raft log of a node that does not run. */
 record LogTail(Path file, long end) {
     /** The open log file with the most in it: allocated beforehand, with zeros after its end. */
     static LogTail of(Path data) throws IOException {
-        try (Stream<Path> tree = Files.walk(data)) {
-            List<Path> open = tree.filter(path -> path.getFileName().toString().startsWith("log_inprogress_"))
-                    .toList();
-            return open.stream()
-                    .map(LogTail::measured)
-                    .max(Comparator.comparingLong(LogTail::end))
-                    .orElseThrow(() -> new IOException("no open log below " + data));
-        }
-    }
-
-    private static LogTail measured(Path file) {
-        try {
-            byte[] bytes = Files.readAllBytes(file);
-            int end = bytes.length;
-            while (end > 0 && bytes[end - 1] == 0) {
-                end--;
-            }
-            return new LogTail(file, end);
-        } catch (IOException e) {
-            throw new java.io.UncheckedIOException(e);
-        }
+        return OpenLog.below(data).stream()
+                .map(log -> new LogTail(log.file(), log.end()))
+                .max(Comparator.comparingLong(LogTail::end))
+                .orElseThrow(() -> new IOException("no open log below " + data));
     }
 
     /** In the last bytes, which are an entry's data or its checksum. */

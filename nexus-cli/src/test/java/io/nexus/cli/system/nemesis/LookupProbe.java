@@ -58,7 +58,7 @@ final class LookupProbe {
                     ? Optional.empty()
                     : Optional.of(node.name() + " does not answer with " + ip + ". gRPC: " + grpc + " HTTP: " + http);
         } catch (CompletionException | UncheckedIOException e) {
-            return Optional.of(node.name() + " serves no lookup during a network fault: " + e.getCause());
+            return Optional.of(node.name() + " serves no lookup during the fault: " + e.getCause());
         }
     }
 }

@@ -51,6 +51,6 @@ final class MinorityFaults {
                 Scene.READY,
                 inject,
                 ProcessFaults::awaitAll,
-                false);
+                Set.of());
     }
 }

@@ -90,7 +90,7 @@ final class Nemesis implements AutoCloseable {
         this.load = new Workload(lab.servers(), security, POOL, WORKERS + WORKERS_OF_SMALL, settings.seconds);
         this.leases = new Leases(load, LEASE_POOL);
         this.lookups = new LookupProbe(security, POOL);
-        this.scene = new Scene(lab, load, POOL, random, report::say);
+        this.scene = new Scene(lab, load, POOL, random, report);
         try {
             begin();
         } catch (RuntimeException e) {
@@ -165,8 +165,8 @@ final class Nemesis implements AutoCloseable {
      * first, because a node that is brought back needs the others.
      */
     void step(List<Fault> faults) throws Exception {
-        LabNode victim = random.nextInt(10) < 6 ? scene.owner() : lab.node(random.nextInt(lab.size()));
         scene.awaitInStep();
+        LabNode victim = victim(faults);
         String name = Report.name(faults);
         report.begin(name, victim.name());
         load.pauses().watch();
@@ -191,6 +191,14 @@ final class Nemesis implements AutoCloseable {
         scene.letLoadRun(1000);
         report.end(name, load.pauses().longestMillis(), resumed, limit);
         usages.sample(lab);
+    }
+
+    private LabNode victim(List<Fault> faults) {
+        if (faults.stream().anyMatch(fault -> fault.has(Fault.Trait.HITS_FOLLOWER))) {
+            return scene.follower();
+        }
+        boolean leader = faults.stream().anyMatch(fault -> fault.has(Fault.Trait.HITS_LEADER));
+        return leader || random.nextInt(10) < 6 ? scene.owner() : lab.node(random.nextInt(lab.size()));
     }
 
     /** True if what was recorded up to now is wrong already: the load goes on meanwhile. */

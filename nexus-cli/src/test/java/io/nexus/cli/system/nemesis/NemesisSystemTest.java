@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -46,7 +47,7 @@ class NemesisSystemTest {
         Plan plan = new Plan(nemesis.possible(chosen()), companion, nemesis.random());
         plan.leftOut().forEach(fault -> report.leftOut(fault, "cannot come with the companion"));
         try {
-            while ((EVERY_FAULT && plan.unfinished()) || System.nanoTime() - until < 0) {
+            while ((EVERY_FAULT ? plan.unfinished() : plan.owesAFault()) || System.nanoTime() - until < 0) {
                 nemesis.step(plan.next());
             }
             plan.toCome().forEach(report::notReached);
@@ -57,19 +58,10 @@ class NemesisSystemTest {
         }
     }
 
-    /**
-     * {@code -Dnexus.nemesis.only=pause} leaves those out whose name does not contain it. Changes of membership come only
-     * when they are asked for, by name or with {@code -Dnexus.nemesis.membership=true}: they take minutes.
-     */
+    /** {@code -Dnexus.nemesis.only="pause|stalled"} keeps the faults in whose name the regular expression finds a match. */
     private static List<Fault> chosen() {
-        String only = System.getProperty("nexus.nemesis.only", "");
-        List<Fault> faults = new ArrayList<>(all());
-        if (only.isEmpty() && !Boolean.getBoolean("nexus.nemesis.membership")) {
-            List<String> changes =
-                    MembershipFaults.all().stream().map(Fault::name).toList();
-            faults.removeIf(fault -> changes.contains(fault.name()));
-        }
-        return faults.stream().filter(fault -> fault.name().contains(only)).toList();
+        Pattern only = Pattern.compile(System.getProperty("nexus.nemesis.only", ""));
+        return all().stream().filter(fault -> only.matcher(fault.name()).find()).toList();
     }
 
     /** {@code -Dnexus.nemesis.with="a node joins"}: the first fault whose name contains it comes with every other one. */
@@ -88,6 +80,10 @@ class NemesisSystemTest {
         all.addAll(ProcessFaults.all());
         all.addAll(NetworkFaults.all());
         all.addAll(DiskFaults.all());
+        all.addAll(TornWriteFaults.all());
+        all.addAll(ZeroedSectorFaults.all());
+        all.addAll(StalledDiskFaults.all());
+        all.addAll(SlowDiskFaults.all());
         all.addAll(MinorityFaults.all());
         all.addAll(ClockFaults.all());
         all.addAll(MembershipFaults.all());

@@ -3,6 +3,7 @@ package io.nexus.cli.system.nemesis;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Random;
@@ -37,6 +38,7 @@ final class Plan {
         this.random = random;
         List<Fault> order = new ArrayList<>(this.faults);
         Collections.shuffle(order, random);
+        order.sort(Comparator.comparing(fault -> !fault.has(Fault.Trait.IN_EVERY_RUN)));
         order.forEach(fault -> once.add(companion == null ? List.of(fault) : ordered(companion, fault)));
     }
 
@@ -48,6 +50,13 @@ final class Plan {
     /** True while there are faults that did not come yet. */
     boolean unfinished() {
         return !once.isEmpty();
+    }
+
+    /** True until the faults that belong in every run have come. */
+    boolean owesAFault() {
+        return once.stream()
+                .flatMap(List::stream)
+                .anyMatch(fault -> fault != companion && fault.has(Fault.Trait.IN_EVERY_RUN));
     }
 
     /** What did not come yet, and will before anything comes again. */
@@ -70,7 +79,7 @@ final class Plan {
 
     private static List<Fault> ordered(Fault first, Fault second) {
         boolean swaps = second.layer() == Fault.Layer.MEMBERSHIP
-                || (second.needsQuorum() && first.layer() == Fault.Layer.NETWORK);
+                || (second.has(Fault.Trait.NEEDS_QUORUM) && first.layer() == Fault.Layer.NETWORK);
         return swaps ? List.of(second, first) : List.of(first, second);
     }
 

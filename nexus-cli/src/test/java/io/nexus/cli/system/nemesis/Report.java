@@ -22,6 +22,7 @@ final class Report {
     private final List<String> violations = new ArrayList<>();
     private final List<String> leftOut = new ArrayList<>();
     private final List<String> facts = new ArrayList<>();
+    private final Map<String, Integer> tallies = new TreeMap<>();
     private final long start = System.nanoTime();
     private int steps;
 
@@ -103,6 +104,11 @@ final class Report {
                 Locale.ROOT, "owners' answers by address: %,d; leases renewed: %,d", addressReads, renewals));
     }
 
+    /** Adds to a total that shows whether a fault had its intended effect. */
+    void tally(String what, int count) {
+        tallies.merge(what, count, Integer::sum);
+    }
+
     void usage(String usage) {
         facts.add(usage);
     }
@@ -111,6 +117,7 @@ final class Report {
     void write(Path file) throws IOException {
         List<String> lines = new ArrayList<>();
         facts.forEach(fact -> lines.add("* " + fact));
+        tallies.forEach((what, count) -> lines.add("* " + what + ": " + count));
         lines.add(String.format(
                 Locale.ROOT,
                 "* %d faults in %d s, violations: %d",

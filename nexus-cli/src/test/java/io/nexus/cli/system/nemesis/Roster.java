@@ -29,7 +29,7 @@ record Roster(Scene scene) {
     /** With dice of its own: how often they are thrown depends on how long seats are on their way. */
     static Roster of(Scene scene) {
         Random dice = new Random(scene.random().nextLong());
-        return new Roster(new Scene(scene.lab(), scene.load(), scene.pool(), dice, scene.journal()));
+        return new Roster(new Scene(scene.lab(), scene.load(), scene.pool(), dice, scene.report()));
     }
 
     /** A new node is on its way into the cluster when this returns. */

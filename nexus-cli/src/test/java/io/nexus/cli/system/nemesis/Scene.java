@@ -14,16 +14,15 @@ import java.util.Random;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 /** What a fault has to do with: the nodes, the load that goes on, and the dice. One thread. */
-record Scene(Lab lab, Workload load, String pool, Random random, Consumer<String> journal) {
+record Scene(Lab lab, Workload load, String pool, Random random, Report report) {
     static final Duration READY = Patience.ofSeconds(120);
     private static final Duration IN_STEP = Patience.ofSeconds(30);
     private static final long OLD_MILLIS = 3_000;
 
     void say(String text) {
-        journal.accept(text);
+        report.say(text);
     }
 
     /** Load goes on for a while: the length of a phase, not a way to wait for something. */
@@ -111,6 +110,23 @@ record Scene(Lab lab, Workload load, String pool, Random random, Consumer<String
                     .findFirst()
                     .orElseGet(() -> lab.node(0));
         }
+    }
+
+    /** Returns a node that is a Raft follower in the measured pool's segment. */
+    LabNode follower() {
+        try (NexusClient client = client()) {
+            int segment = client.getPool(pool).join().getSegment();
+            return shuffled().stream()
+                    .filter(node -> LocalCluster.status(node.process()).getSegmentsList().stream()
+                            .anyMatch(replica -> replica.getSegment() == segment
+                                    && replica.getRole().equals("member")))
+                    .findFirst()
+                    .orElseThrow(() -> new AssertionError("Segment " + segment + " has no follower."));
+        }
+    }
+
+    List<LabNode> others(LabNode node) {
+        return lab.nodes().stream().filter(other -> other != node).toList();
     }
 
     NexusClient client() {

@@ -69,7 +69,7 @@ final class Worker {
         try (NexusClient writer = load.client(load.servers(), WRITE_TIMEOUT)) {
             while (!load.stopped()) {
                 int number = random.nextInt(lives.length);
-                step(writer, readers, name + "-s" + number + "-" + lives[number], number);
+                load.unlessSuspended(() -> step(writer, readers, name + "-s" + number + "-" + lives[number], number));
                 load.pause();
             }
         } finally {

@@ -15,7 +15,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 
 /** Bounded load from several workers, each on a thread of its own. Everything is recorded. */
@@ -36,6 +39,7 @@ final class Workload implements AutoCloseable {
     private final long pauseNanos;
     private final AtomicLong unanswered = new AtomicLong();
     private final AtomicLong recoveries = new AtomicLong();
+    private final ReadWriteLock suspension = new ReentrantReadWriteLock(true);
     private volatile boolean stopped;
 
     /**
@@ -99,6 +103,25 @@ final class Workload implements AutoCloseable {
 
     void pause() {
         LockSupport.parkNanos(pauseNanos);
+    }
+
+    /** Makes calls of the load, but not during {@link #whileSuspended}. */
+    void unlessSuspended(Runnable calls) {
+        run(suspension.readLock(), calls);
+    }
+
+    /** Waits for the calls in progress, and runs the action while the load makes no others. */
+    void whileSuspended(Runnable action) {
+        run(suspension.writeLock(), action);
+    }
+
+    private static void run(Lock lock, Runnable action) {
+        lock.lock();
+        try {
+            action.run();
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** How long the first pool went without an acknowledged allocation. */
