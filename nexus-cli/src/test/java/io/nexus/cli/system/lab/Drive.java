@@ -8,6 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The simulated hardware below a node's file system, from one power-on to the next. The program {@code labdisk.c} serves
@@ -17,6 +19,9 @@ public final class Drive {
     private static final int SECTORS_PER_PAGE = 8;
     /** A sync waits for the flushes that are queued before its own, and a journal commit needs two. */
     private static final String SLOW_FLUSH_MILLIS = "100 175";
+
+    /** A row of {@code filefrag -e}, such as {@code 0: 0.. 2047: 270336.. 272383: 2048:}. The groups are the second range. */
+    private static final Pattern EXTENT = Pattern.compile("\\d+\\.\\. *\\d+: *(\\d+)\\.\\. *(\\d+):");
 
     private final Path file;
     private final Process program;
@@ -67,12 +72,31 @@ public final class Drive {
         run("cut");
     }
 
+    /** Makes a torn cut wait for a write to the sectors that the files with matching names occupy now. */
+    void watch(Path directory, String nameGlob) {
+        Matcher extents = EXTENT.matcher(Shell.run(
+                "find",
+                directory.toString(),
+                "-ignore_readdir_race",
+                "-name",
+                nameGlob,
+                "-exec",
+                "filefrag",
+                "-e",
+                "-b512",
+                "{}",
+                ";"));
+        while (extents.find()) {
+            run("watch " + extents.group(1) + " " + extents.group(2));
+        }
+    }
+
     /**
-     * Arranges a power cut during the next append, which keeps a random subset of the unsynced sectors or, one time in
-     * four, of the unsynced pages. Without an append, the power fails after three seconds.
+     * Arranges a power cut during the next write that spans two {@linkplain #watch watched} sectors or pages. The cut keeps
+     * one of the two, and a random subset of the other unsynced ones. Without such a write, it comes after six seconds.
      */
-    void beginTornCut(Random random) {
-        send("tear " + random.nextInt(Integer.MAX_VALUE) + " " + (random.nextInt(4) == 0 ? SECTORS_PER_PAGE : 1));
+    void beginTornCut(Random random, boolean wholePages) {
+        send("tear " + random.nextInt(Integer.MAX_VALUE) + " " + (wholePages ? SECTORS_PER_PAGE : 1));
     }
 
     /** Waits until the power has failed. Accesses then hang until {@link #disconnect}. */

@@ -56,7 +56,8 @@ class DriveSystemTest {
         Set<String> survivors = new HashSet<>();
         for (int round = 0; round < 20; round++) {
             writeAndSync(0, new byte[LOG_BYTES]);
-            disk.drive().beginTornCut(random);
+            disk.drive().watch(disk.dir(), "log");
+            disk.drive().beginTornCut(random, round % 4 == 0);
             CompletableFuture<Integer> appender = CompletableFuture.supplyAsync(this::appendUntilFailure);
             disk.drive().awaitTornCut();
             disk.drive().disconnect();
@@ -69,7 +70,7 @@ class DriveSystemTest {
             boolean tail = bytes[synced + ENTRY_BYTES - 1] == FILL;
             survivors.add(head == tail ? "both or neither" : head ? "head" : "tail");
         }
-        assertThat(survivors).contains("head", "tail");
+        assertThat(survivors).containsExactlyInAnyOrder("head", "tail");
     }
 
     @Test

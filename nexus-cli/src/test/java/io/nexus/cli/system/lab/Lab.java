@@ -225,11 +225,13 @@ public final class Lab implements AutoCloseable {
     }
 
     /**
-     * Cuts the power of these nodes while each appends to a file, and mounts their disks again. Each disk keeps a random
-     * subset of its unsynced sectors. The nodes see no I/O error, because their accesses hang until they are killed.
+     * Cuts the power of these nodes while each appends to a Raft log, and mounts their disks again. Each disk keeps a random
+     * subset of its unsynced sectors or, one time in four, pages. The nodes see no I/O error, because their accesses hang until they are killed.
      */
     public void cutPowerDuringAppends(List<LabNode> victims, Random random) {
-        victims.forEach(node -> node.drive().beginTornCut(random));
+        boolean wholePages = random.nextInt(4) == 0;
+        victims.forEach(node -> node.drive().watch(node.data(), "log_inprogress_*"));
+        victims.forEach(node -> node.drive().beginTornCut(random, wholePages));
         victims.forEach(node -> node.drive().awaitTornCut());
         victims.forEach(LabNode::powerOff);
         victims.forEach(LabNode::mountDiskAgain);

@@ -63,6 +63,9 @@ final class TornWriteFaults {
     }
 
     private static void cutPower(Scene scene, List<LabNode> nodes) throws IOException {
+        // Only a load that is being served produces appends. A paired fault can prevent that, so this is no
+        // requirement.
+        Scene.await(Patience.of(RESUME), () -> scene.load().pauses().firstMillis() > 0);
         scene.lab().cutPowerDuringAppends(nodes, scene.random());
         for (LabNode node : nodes) {
             int torn = (int)

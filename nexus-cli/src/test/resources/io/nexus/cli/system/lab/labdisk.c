@@ -13,8 +13,9 @@
  *   fail-once           the next flush fails with EIO
  *   heal                ends any of the above
  *   cut                 cuts the power now, and loses all unflushed sectors
- *   tear SEED SECTORS   cuts the power during an append, and keeps a random subset of the unflushed units of SECTORS
- *                       sectors; the answer follows the cut
+ *   watch FIRST LAST    adds a range of sectors to those that `tear` waits for
+ *   tear SEED SECTORS   cuts the power during a write to watched sectors, and keeps a random subset of the unflushed
+ *                       units of SECTORS sectors; the answer follows the cut
  *
  * After a cut, all requests hang. When this process ends, the kernel fails all pending and later requests. It ends with
  * its standard input, so it does not outlive a killed test, and also when requests have hung for ten minutes.
@@ -39,8 +40,8 @@ enum {
   SECTOR = 512,
   MAX_TRANSFER = 128 * 1024,
   MAX_HANG_SECONDS = 600,
-  /* A tear waits this long for an append, and meanwhile delays each flush so that appends accumulate. */
-  TEAR_WAIT_MILLIS = 3000,
+  /* A tear waits this long for a write, and meanwhile delays each flush so that writes accumulate. */
+  TEAR_WAIT_MILLIS = 6000,
   TEAR_FLUSH_MILLIS = 20,
 };
 
@@ -55,7 +56,7 @@ static uint64_t image_bytes;
 
 static struct undo *undos;
 static size_t undo_count, undo_capacity;
-static bool *has_undo; /* by sector */
+static bool *has_undo, *watched; /* by sector */
 
 static uint64_t held_flush; /* 0: none. The kernel sends one fsync of a file at a time. */
 static unsigned long long seed;
@@ -105,18 +106,12 @@ static void make_durable(void) {
   while (undo_count > 0) has_undo[undos[--undo_count].sector] = false;
 }
 
-static bool is_zero(const char *sector) {
-  static const char zeros[SECTOR];
-  return memcmp(sector, zeros, SECTOR) == 0;
-}
-
-/* Finds an unflushed append that fills up one unit and continues in the next. Returns the second unit, or 0. */
-static uint64_t unit_entered_by_an_append(void) {
-  for (size_t i = 1; i < undo_count; i++) {
-    const struct undo *first = &undos[i - 1], *second = &undos[i];
-    bool adjacent = second->sector == first->sector + 1 && second->sector % tear_unit == 0;
-    if (adjacent && !is_zero(first->old) && first->old[SECTOR - 1] == 0 && is_zero(second->old)) {
-      return second->sector / tear_unit;
+/* Finds an unflushed change that spans two units of watched sectors. Returns the second unit, or 0. */
+static uint64_t unit_entered_by_a_watched_write(void) {
+  for (size_t i = 0; i < undo_count; i++) {
+    uint64_t sector = undos[i].sector;
+    if (sector > 0 && sector % tear_unit == 0 && watched[sector] && watched[sector - 1] && has_undo[sector - 1]) {
+      return sector / tear_unit;
     }
   }
   return 0;
@@ -170,7 +165,7 @@ static void flush(uint64_t request) {
       usleep(1000 * (slow_min + lrand48() % (slow_max - slow_min + 1)));
       break;
     case TEARING: {
-      uint64_t split = unit_entered_by_an_append();
+      uint64_t split = unit_entered_by_a_watched_write();
       if (split != 0) cut_power(true, split);
       usleep(1000 * TEAR_FLUSH_MILLIS);
       break;
@@ -253,6 +248,7 @@ static void serve_request(void) {
 
 static void obey_command(void) {
   char line[128];
+  unsigned long long first, last;
   if (!fgets(line, sizeof line, stdin)) exit(0);
   if (strcmp(line, "cut\n") == 0) {
     cut_power(false, 0);
@@ -260,6 +256,8 @@ static void obey_command(void) {
     mode = TEARING;
     tear_deadline = now_millis() + TEAR_WAIT_MILLIS;
     return;
+  } else if (sscanf(line, "watch %llu %llu", &first, &last) == 2 && last < image_bytes / SECTOR) {
+    while (first <= last) watched[first++] = true;
   } else if (sscanf(line, "slow %llu %u %u", &seed, &slow_min, &slow_max) == 3 && slow_min <= slow_max) {
     mode = SLOW;
     srand48(seed);
@@ -291,7 +289,9 @@ int main(int argc, char **argv) {
   }
   require((image = open(argv[1], O_RDWR)) >= 0, argv[1]);
   image_bytes = lseek(image, 0, SEEK_END);
-  require((has_undo = calloc(image_bytes / SECTOR, sizeof *has_undo)) != NULL, "allocate the undo record");
+  has_undo = calloc(image_bytes / SECTOR, sizeof(bool));
+  watched = calloc(image_bytes / SECTOR, sizeof(bool));
+  require(has_undo != NULL && watched != NULL, "allocate the sector maps");
   require((fuse = open("/dev/fuse", O_RDWR | O_NONBLOCK)) >= 0, "/dev/fuse");
   char options[128];
   snprintf(options, sizeof options, "fd=%d,rootmode=%o,user_id=%u,group_id=%u,max_read=%d", fuse, S_IFREG, getuid(),
@@ -304,6 +304,10 @@ int main(int argc, char **argv) {
     require(poll(inputs, 2, mode == TEARING ? 100 : -1) >= 0 || errno == EINTR, "poll");
     if (inputs[0].revents) obey_command();
     if (inputs[1].revents) serve_request();
-    if (mode == TEARING && now_millis() >= tear_deadline) cut_power(true, 0);
+    if (mode == TEARING) {
+      int64_t left = tear_deadline - now_millis();
+      if (left <= TEAR_WAIT_MILLIS / 2) tear_unit = 1; /* few writes span two large units */
+      if (left <= 0) cut_power(true, 0);
+    }
   }
 }
