@@ -12,6 +12,7 @@ import io.nexus.api.admin.backup.RecordRestorer;
 import io.nexus.api.admin.backup.RestoreEndpoint;
 import io.nexus.api.admin.diagnostics.NodeDiagnostics;
 import io.nexus.api.admin.diagnostics.PeerProber;
+import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.bootstrap.FeatureLevelProbe;
 import io.nexus.api.cluster.bootstrap.JoinAuthorizer;
 import io.nexus.api.cluster.bootstrap.NamespaceCheck;
@@ -43,6 +44,7 @@ import io.nexus.api.service.pool.UtilizationAlerts;
 import io.nexus.api.service.query.AllocationQueryService;
 import io.nexus.api.service.read.LookupThreads;
 import io.nexus.api.service.read.ReplicaFreshness;
+import io.nexus.api.service.read.UnusedSegmentView;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.api.service.status.CapacityGauge;
 import io.nexus.api.service.status.ClusterGauges;
@@ -131,7 +133,8 @@ final class Endpoints implements AutoCloseable {
                 base.identity().nodeId());
         int replication = base.setup().config().hashring().replication();
         SingleReplicaPools singleReplicaPools = new SingleReplicaPools(gate.cluster(), replication);
-        ReplicaFreshness freshness = new ReplicaFreshness(base.store(), gate.cluster(), gate.groups(), gate.lookups());
+        ClusterView readView = new UnusedSegmentView(gate.cluster(), base.pools());
+        ReplicaFreshness freshness = new ReplicaFreshness(base.store(), readView, gate.groups(), gate.lookups());
         PoolService pools = new PoolService(
                 base.pools(), poolResolver, gate.router(), ids, freshness, singleReplicaPools, gate.lookups());
         this.shrinkMonitor = new ShrinkMonitor(
@@ -180,7 +183,7 @@ final class Endpoints implements AutoCloseable {
                 gate.clockWithFallback(InstantSource.system()),
                 keyspaceThreads);
         BngReleaseService bngReleases = new BngReleaseService(base.pools(), poolResolver, gate.router(), ids);
-        backups = new BackupEndpoint(base.store(), gate.cluster(), gate.intact(), base.records());
+        backups = new BackupEndpoint(base.store(), readView, gate.intact(), base.records());
         RestoreEndpoint restores = new RestoreEndpoint(
                 new PoolRestorer(poolResolver, gate.router(), ids, singleReplicaPools),
                 new CatalogueRestorer(poolResolver, gate.router(), ids, groupReader),

@@ -42,6 +42,7 @@ import io.nexus.api.service.access.CredentialDirectory;
 import io.nexus.api.service.access.NewReplicaCredentials;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.directory.StorePoolDirectory;
+import io.nexus.api.service.read.UnusedSegmentView;
 import io.nexus.api.tls.NodeTls;
 import io.nexus.api.tls.TlsSettings;
 import io.nexus.api.watch.WatchHub;
@@ -179,8 +180,10 @@ public final class NexusNode implements AutoCloseable {
         WatchHub changes = new WatchHub(expectedSegments + 1, store, pools, setup.watchWindowBytes());
         changes.start();
         List<Subtree> recordSubtrees = RecordSubtrees.of(records);
-        Watches watches = components.register(
-                new Watches(new Watches.Sources(changes, gate.cluster(), recordSubtrees), setup.maxWatchers(), meters));
+        Watches watches = components.register(new Watches(
+                new Watches.Sources(changes, new UnusedSegmentView(gate.cluster(), pools), recordSubtrees),
+                setup.maxWatchers(),
+                meters));
         AuditEndpoint audits = components.register(new AuditEndpoint());
         NodeBase base = new NodeBase(
                 setup,

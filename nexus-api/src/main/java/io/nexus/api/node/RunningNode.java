@@ -172,7 +172,8 @@ final class RunningNode implements AutoCloseable {
                         membership.reports(),
                         raft.router(),
                         new CommandIds()::next,
-                        new PlacementMetrics(base.meters())),
+                        new PlacementMetrics(base.meters()),
+                        base.pools()::isUnused),
                 base.setup().placement());
         PeerProgress progress = PeerProgress.from(membership.reports());
         feed = new FeedClient(new FeedClient.Dependencies(
@@ -219,7 +220,8 @@ final class RunningNode implements AutoCloseable {
                         raft.groups(),
                         membership.leadershipCheck(),
                         channels,
-                        repairs),
+                        repairs,
+                        raft.router()::outageTimeoutNanos),
                 lookupThreads);
     }
 

@@ -33,4 +33,12 @@ public interface CommandRouter {
     default int featureLevel() {
         return FeatureLevel.HIGHEST;
     }
+
+    /**
+     * Returns how long a request should wait for the segment's leader. The result is {@link Long#MAX_VALUE} unless this
+     * node has been without that leader for longer than a failover takes, as on the minority side of a partition.
+     */
+    default long outageTimeoutNanos(int segment) {
+        return Long.MAX_VALUE;
+    }
 }

@@ -4,6 +4,7 @@ import static io.nexus.cli.doctor.Finding.Check.QUORUM;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
+import io.nexus.api.service.status.ClusterService;
 import io.nexus.api.v1.SegmentStatus;
 import io.nexus.api.v1.StatusResponse;
 import java.util.ArrayList;
@@ -14,7 +15,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Checks that each Raft group has a running majority of its voting replicas, and a leader. */
+/** Checks that each Raft group has a running majority of its voting replicas, and a leader. An unused single-replica
+ * segment needs neither. */
 final class QuorumCheck {
     private QuorumCheck() {}
 
@@ -37,6 +39,9 @@ final class QuorumCheck {
         List<String> withoutLeader = new ArrayList<>();
         Set<String> missing = new TreeSet<>();
         viewsBySegment.forEach((segment, views) -> {
+            if (views.stream().anyMatch(view -> view.getCondition().equals(ClusterService.UNUSED))) {
+                return;
+            }
             String label = segment == 0 ? "meta" : segment.toString();
             List<String> voters = views.stream()
                     .max(Comparator.comparingLong(SegmentStatus::getTerm))

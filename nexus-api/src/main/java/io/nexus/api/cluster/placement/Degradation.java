@@ -2,18 +2,21 @@ package io.nexus.api.cluster.placement;
 
 import io.nexus.api.cluster.ClusterView.State;
 import io.nexus.statemachine.model.NodeEntry;
+import io.nexus.statemachine.model.NodeStanding;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Describes the under-replicated and unavailable segments, for status and metrics. A segment with a replica move in
  * progress is reported as a move instead, unless it has no majority. A single-replica segment never counts as
- * under-replicated, but produces a warning when its node does not serve it.
+ * under-replicated, but produces a warning when its node does not serve it. An unused one does so only while it
+ * keeps its node from draining or leaving.
  *
  * <p>The status page ({@code health.js}) recognizes the warnings that start with "node NAME does not answer:", and shows
  * the part after the first semicolon.
@@ -30,7 +33,7 @@ public record Degradation(List<Integer> segments, List<String> warnings) {
         warnings = List.copyOf(warnings);
     }
 
-    static Degradation of(PlacementSnapshot snapshot, TargetPlacement target) {
+    static Degradation of(PlacementSnapshot snapshot, TargetPlacement target, IntPredicate isUnused) {
         List<Integer> notMoving = snapshot.replicated()
                 .filter(segment -> snapshot.changes().moveOf(segment) == null)
                 .boxed()
@@ -73,9 +76,15 @@ public record Degradation(List<Integer> segments, List<String> warnings) {
                             .filter(segment -> snapshot.changes().moveOf(segment) == null)
                             .boxed()
                             .toList());
-            if (!unservedSingleReplica.isEmpty()) {
-                warnings.add(
-                        singleReplicaWarning(snapshot.node(entry.nodeId()).up(), entry.name(), unservedSingleReplica));
+            List<Integer> used = unservedSingleReplica.stream()
+                    .filter(segment -> !isUnused.test(segment))
+                    .toList();
+            if (!used.isEmpty()) {
+                warnings.add(singleReplicaWarning(snapshot.node(entry.nodeId()).up(), entry.name(), used));
+            } else if (!unservedSingleReplica.isEmpty()
+                    && snapshot.membershipState(entry.nodeId()) != NodeStanding.ACTIVE) {
+                warnings.add("node " + entry.name() + " cannot hand over segments " + unservedSingleReplica
+                        + ", which have no pools. If the node's disk is lost, run `nexus segment recover`");
             }
         }
         if (!missingBySegment.isEmpty()) {

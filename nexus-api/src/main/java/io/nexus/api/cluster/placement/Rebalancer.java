@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,6 +59,7 @@ public final class Rebalancer implements AutoCloseable {
      *
      * @param router submits commands to the meta group
      * @param ids generates command ids
+     * @param isUnused tells whether a segment has neither pools nor bindings of pool groups
      */
     public record Dependencies(
             LocalState self,
@@ -65,7 +67,8 @@ public final class Rebalancer implements AutoCloseable {
             PeerReports reports,
             CommandRouter router,
             LongSupplier ids,
-            PlacementMetrics metrics) {}
+            PlacementMetrics metrics,
+            IntPredicate isUnused) {}
 
     public Rebalancer(Dependencies dependencies, PlacementSettings settings) {
         this.dependencies = dependencies;
@@ -113,7 +116,7 @@ public final class Rebalancer implements AutoCloseable {
             return;
         }
         PlacementSnapshot snapshot = currentObserver.snapshot();
-        degraded = Degradation.of(snapshot, targetPlacement);
+        degraded = Degradation.of(snapshot, targetPlacement, dependencies.isUnused);
         boolean leads = dependencies.self.groups().group(META_SEGMENT).leaderReady();
         if (!leads
                 || commandInFlight

@@ -164,10 +164,12 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
     private long responseDeadline(int segment, long deadlineNanos, long now) {
         long remaining = deadlineNanos - now;
         remaining -= Math.min(limits.deadlineMargin.toNanos(), remaining / 10);
-        if (outages.shouldFailFast(segment, now)) {
-            remaining = Math.min(remaining, limits.failFastTimeout.toNanos());
-        }
-        return now + Math.min(remaining, MAX_TIMEOUT_NANOS);
+        return now + Math.min(Math.min(remaining, outageTimeoutNanos(segment)), MAX_TIMEOUT_NANOS);
+    }
+
+    @Override
+    public long outageTimeoutNanos(int segment) {
+        return outages.shouldFailFast(segment, System.nanoTime()) ? limits.failFastTimeout.toNanos() : Long.MAX_VALUE;
     }
 
     @Override

@@ -1,8 +1,11 @@
 package io.nexus.api.service.directory;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +39,22 @@ public interface PoolDirectory {
 
     /** Returns all pools of the catalogue, ordered by id. */
     List<PoolEntry> all();
+
+    /**
+     * Returns whether the segment has a pool that passes the filter. A pool counts while the catalogue lists it, and
+     * also while it is open in the local replica of its segment. The call may visit every pool.
+     */
+    default boolean hasPool(int segment, Predicate<PoolEntry> filter) {
+        return all().stream().anyMatch(pool -> pool.segment() == segment && filter.test(pool));
+    }
+
+    /**
+     * Returns whether the segment has no pool and stores the bindings of no pool group. Such a segment holds at most
+     * the history of deleted pools. The call may visit every pool and pool group.
+     */
+    default boolean isUnused(int segment) {
+        return segment != META_SEGMENT && !hasPool(segment, pool -> true);
+    }
 
     /** Returns the pool's usage, or null if its segment has not opened it yet. */
     @Nullable

@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -141,6 +142,20 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     @Override
     public List<PoolEntry> all() {
         return List.copyOf(sortedById.values());
+    }
+
+    @Override
+    public boolean hasPool(int segment, Predicate<PoolEntry> filter) {
+        Predicate<PoolEntry> matches = pool -> pool.segment() == segment && filter.test(pool);
+        // Either entry of a pool can be the newer one.
+        return catalogue.values().stream().anyMatch(matches)
+                || indexed.values().stream().anyMatch(matches);
+    }
+
+    @Override
+    public boolean isUnused(int segment) {
+        return PoolDirectory.super.isUnused(segment)
+                && catalogueDirectory.groups().stream().noneMatch(group -> group.home() == segment);
     }
 
     @Override

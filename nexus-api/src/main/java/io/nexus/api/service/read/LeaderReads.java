@@ -1,5 +1,7 @@
 package io.nexus.api.service.read;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.peer.Peers;
@@ -21,6 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
+import java.util.function.IntToLongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * Sends a query to the leaders of several segments in parallel; the leader may be this node.
  *
  * <p>If a segment has no responsive leader, for example during an election, the query is retried every
- * {@value #RETRY_DELAY_MILLIS} ms, for at most four seconds and within the caller's deadline. Thread-safe; never blocks.
+ * {@value #RETRY_DELAY_MILLIS} ms, for at most four seconds and within the caller's deadline. In a
+ * long outage, a read gives up as early as a command does. Thread-safe; never blocks.
  */
 final class LeaderReads {
     private static final int RETRY_DELAY_MILLIS = 150;
@@ -48,6 +53,7 @@ final class LeaderReads {
     private final RaftGroupView raftGroups;
     private final LinearizableReader localReader;
     private final LeaderReadBatcher batcher;
+    private final IntToLongFunction outageTimeoutNanos;
     private final Executor executor;
     private final AtomicInteger waitingRetries = new AtomicInteger();
 
@@ -59,20 +65,24 @@ final class LeaderReads {
             RaftGroupView raftGroups,
             LinearizableReader localReader,
             Supplier<String> clusterId,
+            IntToLongFunction outageTimeoutNanos,
             Executor executor) {
         this.peers = peers;
         this.raftGroups = raftGroups;
         this.localReader = localReader;
         this.batcher = new LeaderReadBatcher(peers, clusterId, executor);
+        this.outageTimeoutNanos = outageTimeoutNanos;
         this.executor = executor;
     }
 
     /**
      * @param failureReason the reason to fail with if a leader is unreachable
+     * @param isDispensable selects the segments that are not retried. If the leader of such a segment does not respond,
+     *     the read asks the meta group's leader instead, and returns that result in place of the segment's.
      */
-    record Request(LookupQuery query, Reason failureReason, long deadlineNanos) {}
+    record Request(LookupQuery query, Reason failureReason, long deadlineNanos, IntPredicate isDispensable) {}
 
-    /** Returns one confirmed result for each segment, or fails with the request's failure reason. */
+    /** Returns a confirmed result for each segment or its substitute, or fails with the request's failure reason. */
     CompletableFuture<List<LeaderResult>> readAll(Request request, Set<Integer> segments) {
         return new Operation(request, false).attempt(segments, 1);
     }
@@ -95,17 +105,18 @@ final class LeaderReads {
         }
     }
 
-    /** One read in flight. Each of its segments is in only one attempt at a time. */
+    /** One read in flight. Each of its segments, except the meta group, is in only one attempt at a time. */
     private final class Operation {
         private final Request request;
         private final boolean allowsPartialResult;
-        private final long untilNanos;
+        private final long startNanos = System.nanoTime();
+        private final long timeoutNanos;
 
         private Operation(Request request, boolean allowsPartialResult) {
-            long now = System.nanoTime();
             this.request = request;
             this.allowsPartialResult = allowsPartialResult;
-            this.untilNanos = now + Math.min(TOTAL_TIMEOUT_NANOS, request.deadlineNanos - now - DEADLINE_MARGIN_NANOS);
+            this.timeoutNanos =
+                    Math.min(TOTAL_TIMEOUT_NANOS, request.deadlineNanos - startNanos - DEADLINE_MARGIN_NANOS);
         }
 
         private CompletableFuture<List<LeaderResult>> attempt(Set<Integer> segments, int attempt) {
@@ -122,7 +133,7 @@ final class LeaderReads {
             CompletableFuture<List<LeaderResult>> results = sendToNodes(leaders, true, attempt);
             return remaining.isEmpty()
                     ? results
-                    : combine(results, retryLater(remaining, "the segment has no leader at the moment", attempt));
+                    : combine(results, recover(remaining, "the segment has no leader at the moment", attempt));
         }
 
         /**
@@ -164,18 +175,42 @@ final class LeaderReads {
             if (!redirected.isEmpty()) {
                 all = combine(all, sendToNodes(redirected, false, attempt));
             }
-            return remaining.isEmpty() ? all : combine(all, retryLater(remaining, reply.failureCause, attempt));
+            return remaining.isEmpty() ? all : combine(all, recover(remaining, reply.failureCause, attempt));
         }
 
         private CompletableFuture<List<LeaderResult>> combine(
                 CompletableFuture<List<LeaderResult>> results, CompletableFuture<List<LeaderResult>> more) {
-            return results.thenCombine(
-                    allowsPartialResult ? more.exceptionally(failure -> List.of()) : more, LeaderReads::concat);
+            if (allowsPartialResult) {
+                return results.exceptionally(failure -> List.of())
+                        .thenCombine(more.exceptionally(failure -> List.of()), LeaderReads::concat);
+            }
+            // thenCombine alone would hold back a failure until the other part has ended too.
+            CompletableFuture<List<LeaderResult>> all = results.thenCombine(more, LeaderReads::concat);
+            for (CompletableFuture<List<LeaderResult>> part : List.of(results, more)) {
+                var unused = part.whenComplete((value, failure) -> {
+                    if (failure != null) {
+                        all.completeExceptionally(failure);
+                    }
+                });
+            }
+            return all;
+        }
+
+        /** Continues with the segments whose leaders have not confirmed a result. */
+        private CompletableFuture<List<LeaderResult>> recover(Set<Integer> failed, String failureCause, int attempt) {
+            Set<Integer> required = new TreeSet<>(failed);
+            if (!required.removeIf(segment -> segment != META_SEGMENT && request.isDispensable.test(segment))) {
+                return retryLater(required, failureCause, attempt);
+            }
+            CompletableFuture<List<LeaderResult>> catalogue = attempt(Set.of(META_SEGMENT), attempt);
+            required.remove(META_SEGMENT);
+            return required.isEmpty() ? catalogue : combine(catalogue, retryLater(required, failureCause, attempt));
         }
 
         private CompletableFuture<List<LeaderResult>> retryLater(
                 Set<Integer> remaining, String failureCause, int attempt) {
-            boolean inTime = System.nanoTime() + RETRY_DELAY_NANOS - untilNanos <= 0 && attempt < ATTEMPTS_MAX;
+            long limitNanos = Math.min(timeoutNanos, shortestOutageTimeoutNanos(remaining));
+            boolean inTime = System.nanoTime() - startNanos + RETRY_DELAY_NANOS <= limitNanos && attempt < ATTEMPTS_MAX;
             if (!inTime
                     || waitingRetries.getAndUpdate(n -> Math.min(n + 1, WAITING_RETRIES_MAX)) == WAITING_RETRIES_MAX) {
                 int segment = remaining.iterator().next();
@@ -198,20 +233,21 @@ final class LeaderReads {
         }
         OwnerQuestion.Builder message = OwnerQuestion.newBuilder().addAllSegments(segments);
         LeaderReadMapper.writeQuery(request.query, message);
-        return batcher.send(node, message.build(), callTimeoutNanos(request.deadlineNanos - System.nanoTime()))
-                .thenApply(outcome -> {
-                    if (outcome.isPermanent()) {
-                        throw unreachable(request, segments.iterator().next(), outcome.failure());
-                    }
-                    if (outcome.reply() == null) {
-                        return NodeResponse.unconfirmed(segments, outcome.failure());
-                    }
-                    try {
-                        return decode(outcome.reply(), request, segments, unconfirmedCause);
-                    } catch (RuntimeException e) {
-                        return NodeResponse.unconfirmed(segments, "the response of node " + node + " is malformed");
-                    }
-                });
+        long timeoutNanos = Math.min(
+                callTimeoutNanos(request.deadlineNanos - System.nanoTime()), shortestOutageTimeoutNanos(segments));
+        return batcher.send(node, message.build(), timeoutNanos).thenApply(outcome -> {
+            if (outcome.isPermanent()) {
+                throw unreachable(request, segments.iterator().next(), outcome.failure());
+            }
+            if (outcome.reply() == null) {
+                return NodeResponse.unconfirmed(segments, outcome.failure());
+            }
+            try {
+                return decode(outcome.reply(), request, segments, unconfirmedCause);
+            } catch (RuntimeException e) {
+                return NodeResponse.unconfirmed(segments, "the response of node " + node + " is malformed");
+            }
+        });
     }
 
     /** Decodes a reply. A segment that it omits counts as unconfirmed. */
@@ -239,6 +275,14 @@ final class LeaderReads {
             }
         }
         return new NodeResponse(List.copyOf(results.values()), hints, unconfirmedCause);
+    }
+
+    private long shortestOutageTimeoutNanos(Set<Integer> segments) {
+        long shortest = Long.MAX_VALUE;
+        for (int segment : segments) {
+            shortest = Math.min(shortest, outageTimeoutNanos.applyAsLong(segment));
+        }
+        return shortest;
     }
 
     private static long callTimeoutNanos(long remainingNanos) {

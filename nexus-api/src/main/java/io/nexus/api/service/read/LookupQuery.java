@@ -53,6 +53,14 @@ public record LookupQuery(
                 && (visiblePools == null || visiblePools.contains(pool));
     }
 
+    /** Returns whether the query could find an allocation in the pool. */
+    boolean mayMatch(PoolEntry pool) {
+        return covers(pool)
+                && (address == null
+                        || (pool.spec().space().equals(space)
+                                && pool.spec().everOwned().overlaps(address)));
+    }
+
     /** Returns whether an allocation that another node returned belongs to the queried pool. */
     boolean matchesPool(Allocation allocation) {
         return poolId == null || poolId.equals(allocation.poolId());

@@ -4,6 +4,7 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.service.ReadConsistency;
+import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.read.LinearizableReader.LeaderResult;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.Reason;
@@ -27,6 +28,10 @@ import java.util.stream.Collectors;
  *   <li>It sends the query to the leaders of the segments whose replicas are too stale, lack the token's write or are
  *       not intact. If the result is still empty, it asks every leader that has not confirmed "not found".
  * </ol>
+ *
+ * <p>A segment is <em>vacant</em> if it has no pool in which the query could match. If the leader of a vacant segment
+ * does not respond, the meta group's leader confirms the catalogue instead. The lookup then tests the segment again,
+ * because the catalogue may have gained a pool there.
  *
  * <p>A replica that is not intact answers only if the caller has no consistency requirement and the leader is
  * unreachable. Its rows are most likely correct, and more useful to such a caller than an error. The result then reports
@@ -54,9 +59,13 @@ final class PendingLookup {
     /** Whether a confirmed read has shown that the queried pool is open in its segment. */
     private boolean poolOpen;
 
+    /** The segment whose local replica lacks the token's write, or -1. Only its own leader can answer for it. */
+    private volatile int segmentBehindToken = -1;
+
     /** The components that all lookups share. */
     record Context(
             ClusterView cluster,
+            PoolDirectory directory,
             StoreReader reader,
             LocalReplicas replicas,
             ReadBarrier barrier,
@@ -91,6 +100,7 @@ final class PendingLookup {
         return context.barrier.afterToken(token, consistency, deadlineNanos, hasWrite -> {
             Set<Integer> required = new TreeSet<>(fromLeaders);
             if (!hasWrite) {
+                segmentBehindToken = token.stream();
                 required.add(token.stream());
             }
             return read(required);
@@ -148,14 +158,30 @@ final class PendingLookup {
                 caughtUpAt.forEach(
                         (segment, nanos) -> reads.computeIfPresent(segment, (key, read) -> read.caughtUpAt(nanos)));
                 poolOpen = isOpen;
+                Long catalogueNanos = caughtUpAt.get(META_SEGMENT);
+                if (catalogueNanos != null) {
+                    reads.put(
+                            META_SEGMENT,
+                            context.replicas.currentState(META_SEGMENT).caughtUpAt(catalogueNanos));
+                    confirmVacantSegments(catalogueNanos);
+                }
                 return finishOrAskLeaders();
             }
         }
         return read(Set.of());
     }
 
-    /** Finishes if the reads so far suffice. The loop ends, because each round confirms at least one more segment. */
+    /**
+     * Finishes if the reads so far suffice. The loop ends, because each round confirms at least one more segment or
+     * finds that a segment is no longer vacant.
+     */
     private CompletableFuture<LookupResult> finishOrAskLeaders() {
+        if (!reads.keySet().containsAll(segments)) {
+            Set<Integer> unread = new TreeSet<>(segments);
+            unread.removeAll(reads.keySet());
+            return askLeaders(unread, ReadBarrier.failureReason(consistency), Long.MAX_VALUE)
+                    .thenCompose(done -> finishOrAskLeaders());
+        }
         long now = System.nanoTime();
         long bound = consistency.maxStalenessMillis();
         Set<Integer> tooStale = bound == 0 ? Set.of() : segmentsWhere(read -> read.mayExceed(bound, now));
@@ -171,8 +197,8 @@ final class PendingLookup {
      * Returns the segments whose leaders must still confirm an empty result.
      *
      * <p>An allocation is stored in the segment of its pool, so that segment's leader suffices while the pool is open
-     * there. If the pool is unknown or deleted, a pool in any other segment may have replaced it, and all leaders must
-     * confirm.
+     * there. If the pool is unknown or deleted, a pool in any other segment may have replaced it, and all segments
+     * must be confirmed.
      */
     private Set<Integer> neededForNotFound() {
         Set<Integer> confirmed = segmentsWhere(SegmentRead::confirmed);
@@ -183,6 +209,7 @@ final class PendingLookup {
             needed.addAll(allSegments);
             needed.addAll(isCatalogueConfirmed ? context.reader.segments() : Set.of());
             needed.removeAll(confirmed);
+            needed.removeIf(segment -> isCatalogueConfirmed && isVacant(segment));
             if (needed.isEmpty() && !isCatalogueConfirmed && ReplicaFreshness.isCatalogueStale(context.cluster)) {
                 needed.add(META_SEGMENT); // the catalogue may list a segment that this node does not know yet
             }
@@ -195,7 +222,7 @@ final class PendingLookup {
         long now = System.nanoTime();
         long untilNanos = now + Math.min(deadlineNanos - now, timeoutNanos);
         return context.leaders
-                .readAll(new LeaderReads.Request(query, failureReason, untilNanos), targets)
+                .readAll(new LeaderReads.Request(query, failureReason, untilNanos, this::isVacant), targets)
                 .thenCompose(context.barrier::awaitCatalogue)
                 .thenAccept(results -> {
                     for (LeaderResult result : results) {
@@ -203,7 +230,26 @@ final class PendingLookup {
                         reads.put(result.segment(), SegmentRead.ofLeader(result, now));
                         poolOpen |= result.poolOpen();
                     }
+                    if (results.stream().anyMatch(result -> result.segment() == META_SEGMENT)) {
+                        confirmVacantSegments(now);
+                    }
                 });
+    }
+
+    /** @param catalogueNanos the local catalogue has every write that was acknowledged before this time */
+    private void confirmVacantSegments(long catalogueNanos) {
+        for (int segment : segments) {
+            SegmentRead read = reads.get(segment);
+            if ((read == null || !read.confirmed()) && isVacant(segment)) {
+                reads.put(segment, context.replicas.currentState(segment).caughtUpAt(catalogueNanos));
+            }
+        }
+    }
+
+    private boolean isVacant(int segment) {
+        return segment != segmentBehindToken
+                && context.replicas.isIntact(META_SEGMENT)
+                && !context.directory.hasPool(segment, query::mayMatch);
     }
 
     private Map<Integer, SegmentRead> readLocal(Set<Integer> targets) {

@@ -5,6 +5,7 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.ReadConsistency;
+import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.read.LinearizableReader.LeaderResult;
 import io.nexus.crdt.Branches.Coverage;
 import io.nexus.crdt.Token;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -44,6 +46,7 @@ final class ReadBarrier {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final ClusterView cluster;
+    private final PoolDirectory directory;
     private final PositionWaiters waiters;
     private final LocalReplicas replicas;
     private final LeaderReads leaders;
@@ -52,11 +55,13 @@ final class ReadBarrier {
 
     ReadBarrier(
             ClusterView cluster,
+            PoolDirectory directory,
             PositionWaiters waiters,
             LocalReplicas replicas,
             LeaderReads leaders,
             Executor executor) {
         this.cluster = cluster;
+        this.directory = directory;
         this.waiters = waiters;
         this.replicas = replicas;
         this.leaders = leaders;
@@ -88,7 +93,10 @@ final class ReadBarrier {
         return new BestEffortBarrier(query, segments, catchUpDeadline(deadlineNanos)).nextRound();
     }
 
-    /** Joins a brief best-effort barrier that concurrent lookups of the same segments share. */
+    /**
+     * Joins a brief best-effort barrier that concurrent lookups of the same segments share. If a leader is missing, the
+     * barrier catches up the catalogue too, from which each lookup can tell whether it needs that leader.
+     */
     CompletableFuture<Map<Integer, Long>> shared(Set<Integer> segments) {
         return batcher.join(segments);
     }
@@ -141,7 +149,7 @@ final class ReadBarrier {
 
     private CompletableFuture<Map<Integer, Long>> runSharedRound(Set<Integer> segments) {
         long now = System.nanoTime();
-        return tryCatchUp(LookupQuery.POSITION, segments, now + SHARED_TIMEOUT_NANOS)
+        return tryCatchUp(LookupQuery.POSITION, segments, segment -> true, now + SHARED_TIMEOUT_NANOS)
                 .completeOnTimeout(Set.of(), SHARED_TIMEOUT_NANOS, TimeUnit.NANOSECONDS)
                 .thenApplyAsync(
                         caughtUp -> {
@@ -155,8 +163,10 @@ final class ReadBarrier {
     }
 
     /** Returns the segments whose leaders respond and whose replicas catch up in time. Never fails. */
-    private CompletableFuture<Set<Integer>> tryCatchUp(LookupQuery query, Set<Integer> segments, long untilNanos) {
-        return leaders.readAvailable(new LeaderReads.Request(query, Reason.OWNER_UNREACHABLE, untilNanos), segments)
+    private CompletableFuture<Set<Integer>> tryCatchUp(
+            LookupQuery query, Set<Integer> segments, IntPredicate isDispensable, long untilNanos) {
+        return leaders.readAvailable(
+                        new LeaderReads.Request(query, Reason.OWNER_UNREACHABLE, untilNanos, isDispensable), segments)
                 .thenCompose(results -> awaitPositions(results, untilNanos))
                 .exceptionally(failure -> Set.of());
     }
@@ -249,7 +259,9 @@ final class ReadBarrier {
         private CompletableFuture<Map<Integer, Long>> catchUp(Set<Integer> targets) {
             LookupQuery query = LookupQuery.POSITION.withToken(consistency.token());
             long now = System.nanoTime();
-            return leaders.readAll(new LeaderReads.Request(query, failureReason(consistency), deadlineNanos), targets)
+            return leaders.readAll(
+                            new LeaderReads.Request(query, failureReason(consistency), deadlineNanos, segment -> false),
+                            targets)
                     .thenCompose(results -> {
                         results.forEach(result -> ConsistencyTokenValidator.requireWrite(consistency.token(), result));
                         isWriteMissing = false;
@@ -302,16 +314,29 @@ final class ReadBarrier {
                 return CompletableFuture.completedFuture(caughtUpAt);
             }
             tried.addAll(remaining);
-            return tryCatchUp(query, remaining, untilNanos)
+            return tryCatchUp(query, remaining, this::isDispensable, untilNanos)
                     .thenComposeAsync(
                             caughtUp -> {
                                 // A corrupt replica can be at the leader's position too, so only intact ones count.
                                 caughtUp.stream()
                                         .filter(replicas::isIntact)
                                         .forEach(segment -> caughtUpAt.put(segment, now));
+                                if (caughtUp.contains(META_SEGMENT) && replicas.isIntact(META_SEGMENT)) {
+                                    remaining.stream()
+                                            .filter(segment -> !caughtUp.contains(segment) && isDispensable(segment))
+                                            .forEach(segment -> caughtUpAt.put(segment, now));
+                                }
                                 return nextRound();
                             },
                             executor);
+        }
+
+        /**
+         * The local replica of an unused segment has the whole history of each pool that it knows, because it has seen
+         * that pool sealed. A replicated segment is still awaited, since its leader returns without the operator's help.
+         */
+        private boolean isDispensable(int segment) {
+            return cluster.plan().isLone(segment) && directory.isUnused(segment);
         }
     }
 }

@@ -50,7 +50,8 @@ public final class ReadCoordinator implements ConsistencyWaiter {
         this.cluster = sources.cluster();
         this.executor = executor;
         StoreReader reader = new StoreReader(sources.store(), sources.directory());
-        this.replicas = new LocalReplicas(cluster, sources.raftGroups(), sources.intact(), reader);
+        this.replicas = new LocalReplicas(
+                new UnusedSegmentView(cluster, sources.directory()), sources.raftGroups(), sources.intact(), reader);
         LinearizableReader localLeader =
                 new LinearizableReader(reader, sources.raftGroups(), sources.leadershipCheck(), executor);
         LeaderReads leaders = new LeaderReads(
@@ -58,9 +59,11 @@ public final class ReadCoordinator implements ConsistencyWaiter {
                 sources.raftGroups(),
                 localLeader,
                 () -> cluster.plan().clusterId(),
+                sources.outageTimeoutNanos(),
                 executor);
-        this.barrier = new ReadBarrier(cluster, sources.waiters(), replicas, leaders, executor);
-        this.lookupContext = new PendingLookup.Context(cluster, reader, replicas, barrier, leaders, executor);
+        this.barrier = new ReadBarrier(cluster, sources.directory(), sources.waiters(), replicas, leaders, executor);
+        this.lookupContext =
+                new PendingLookup.Context(cluster, sources.directory(), reader, replicas, barrier, leaders, executor);
     }
 
     /** Returns every segment of the current topology, without the meta group. */
@@ -69,7 +72,7 @@ public final class ReadCoordinator implements ConsistencyWaiter {
     }
 
     /**
-     * Looks up allocations. The result is empty only if the leaders of all relevant segments have confirmed that.
+     * Looks up allocations. The result is empty only if leaders have confirmed that; see {@link PendingLookup}.
      *
      * @param pool the pool that the local directory associates with the query; null to search all segments
      */

@@ -7,12 +7,14 @@ import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.statemachine.storage.NodeStore;
 import java.util.function.IntPredicate;
+import java.util.function.IntToLongFunction;
 
 /**
  * The node components that reads depend on. {@code directory} and {@code waiters} must receive every change set.
  *
  * @param intact returns false for a segment whose local replica is suspected to be corrupt or is being replaced; reads
  *     of that segment go to its leader
+ * @param outageTimeoutNanos see {@link io.nexus.api.raft.CommandRouter#outageTimeoutNanos}
  */
 public record ReadSources(
         NodeStore store,
@@ -22,4 +24,5 @@ public record ReadSources(
         RaftGroupView raftGroups,
         LeadershipCheck leadershipCheck,
         Peers peers,
-        IntPredicate intact) {}
+        IntPredicate intact,
+        IntToLongFunction outageTimeoutNanos) {}

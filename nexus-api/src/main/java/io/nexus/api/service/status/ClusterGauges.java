@@ -68,8 +68,8 @@ public final class ClusterGauges {
                                 Integer.toString(segment.segment()))));
         meters.family(
                 MetricNames.SEGMENT_HAS_LEADER,
-                samples -> cluster.status()
-                        .segments()
+                samples -> cluster.status().segments().stream()
+                        .filter(segment -> !segment.condition().equals(ClusterService.UNUSED))
                         .forEach(segment -> samples.add(
                                 hasLeader(segment) ? 1 : 0, "segment", Integer.toString(segment.segment()))));
         meters.gauge(MetricNames.STORE_SIZE, () -> store.figures().diskBytes());

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Reports this node's view of the cluster to operators and dashboards. Thread-safe; reads only memory. */
 public final class ClusterService {
+    /** The condition of a single-replica segment that has neither pools nor a leader. Nothing waits for it. */
+    public static final String UNUSED = "unused";
+
     /** A replica with more staleness is shown as stale. A healthy feed stays far below this. */
     private static final long STALE_AFTER_MILLIS = 10_000;
 
@@ -94,7 +97,7 @@ public final class ClusterService {
      * @param leader the leader's node id; null if unknown
      * @param role "owner" (leader), "member" (other voting replica) or "follower" (read replica)
      * @param stalenessMillis -1 if unknown
-     * @param condition live, stale, catching-up, installing, suspect, superseded or stopped
+     * @param condition live, stale, catching-up, installing, suspect, superseded, stopped or {@link #UNUSED}
      * @param digest the digest of the rows, in hex
      * @param upstream the id of the node that feeds this replica; null if the local Raft log does
      * @param lag the number of change sets that another node has reported and this one lacks
@@ -230,6 +233,8 @@ public final class ClusterService {
         @Nullable FollowState followState = sources.replicas().state(segment);
         List<String> members =
                 group.members().isEmpty() ? sources.cluster().plan().seats().get(segment) : group.members();
+        String condition =
+                condition(group.condition(), followState, sources.intact().test(segment), position != null, staleness);
         return new SegmentStatus(
                 segment,
                 sources.raftGroups().leader(segment),
@@ -241,12 +246,19 @@ public final class ClusterService {
                 staleness,
                 position == null ? 0 : scope.isUnlimited() ? position.live() : allocatedIn(segment, pools),
                 segment == 0 ? pools.size() : poolsOf(segment, pools).size(),
-                condition(group.condition(), followState, sources.intact().test(segment), position != null, staleness),
+                isDormant(segment, condition) ? UNUSED : condition,
                 position == null || !scope.isUnlimited()
                         ? ""
                         : position.digest().hex(),
                 followState == null ? null : followState.upstream(),
                 sources.replicas().lag(segment));
+    }
+
+    /** Returns whether the segment is an unused single-replica segment that merely lacks its leader. */
+    private boolean isDormant(int segment, String condition) {
+        return (condition.equals("stale") || condition.equals("catching-up"))
+                && sources.cluster().plan().isLone(segment)
+                && sources.pools().isUnused(segment);
     }
 
     private static String condition(

@@ -23,7 +23,9 @@ const CONDITIONS = {
  * @returns the worst problem as a headline, or that there is none, and findings `{level, text, filter}`, the worst first;
  * a filter finds their pools
  */
-export function health(model) {
+export function health(cluster) {
+  // A single-replica segment without pools needs no leader.
+  const model = { ...cluster, segments: cluster.segments.filter((segment) => segment.condition !== "unused") };
   const order = { bad: 0, warn: 1, note: 2 };
   const findings = [
     ...ownNode(model),

@@ -247,7 +247,7 @@ final class NextMoveTest {
     }
 
     private Degradation degraded() {
-        return Degradation.of(sight(), wanted);
+        return Degradation.of(sight(), wanted, segment -> false);
     }
 
     private PlacementSnapshot sight() {

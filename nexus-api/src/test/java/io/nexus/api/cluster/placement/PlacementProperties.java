@@ -141,7 +141,9 @@ final class PlacementProperties {
         assertThat(cluster.plan().seats().subList(0, 7)).as(note()).noneMatch(seats -> seats.contains(dead));
         assertThat(cluster.plan().seats().get(7)).as(note()).containsExactly(dead);
         assertThat(Degradation.of(
-                        cluster.sight(), new TargetPlacement(new PlacementSettings(3, java.time.Duration.ZERO))))
+                        cluster.sight(),
+                        new TargetPlacement(new PlacementSettings(3, java.time.Duration.ZERO)),
+                        segment -> false))
                 .as("none is one member short, and the pools that are away are told")
                 .satisfies(degraded -> {
                     assertThat(degraded.segments()).isEmpty();

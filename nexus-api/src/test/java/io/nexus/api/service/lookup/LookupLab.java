@@ -45,6 +45,12 @@ public final class LookupLab {
     public final Set<String> cannotProve = ConcurrentHashMap.newKeySet();
     public volatile long stalenessMillis = 5;
 
+    /** The staleness of the segments for which it differs from {@link #stalenessMillis}. */
+    final Map<Integer, Long> stalenessBySegment = new ConcurrentHashMap<>();
+
+    /** The segments whose leaders a read does not wait for. */
+    final Set<Integer> inLongOutage = ConcurrentHashMap.newKeySet();
+
     LookupLab() {
         for (String id : List.of("a", "b", "c")) {
             nodes.put(id, new Node(id));
@@ -89,7 +95,8 @@ public final class LookupLab {
                             this,
                             this::confirm,
                             this,
-                            segment -> !suspect.contains(segment)),
+                            segment -> !suspect.contains(segment),
+                            segment -> inLongOutage.contains(segment) ? 0 : Long.MAX_VALUE),
                     threads);
             LeaderReadEndpoint endpoint =
                     new LeaderReadEndpoint(store, directory, this, this::confirm, () -> CLUSTER, threads);
@@ -150,7 +157,7 @@ public final class LookupLab {
 
         @Override
         public long stalenessMillis(int segment) {
-            return suspect.contains(segment) ? -1 : stalenessMillis;
+            return suspect.contains(segment) ? -1 : stalenessBySegment.getOrDefault(segment, stalenessMillis);
         }
 
         @Override
