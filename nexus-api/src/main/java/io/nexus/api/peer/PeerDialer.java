@@ -78,6 +78,11 @@ public final class PeerDialer {
         return dialPeer(address, LIVE_WINDOW_BYTES, peerTls -> peerTls.verifyHost(address));
     }
 
+    /** Like {@link #dialAnyNode}, for an IP address that no certificate lists. It verifies another address's host. */
+    public PeerChannel dialByIp(String address, String certifiedAddress) {
+        return dialPeer(address, LIVE_WINDOW_BYTES, peerTls -> peerTls.verifyHost(certifiedAddress));
+    }
+
     private PeerChannel dialPeer(String address, int windowBytes, Function<PeerTls, ServerVerifier> verifier) {
         return open(address, windowBytes, tls != null && tls.dialsTls() ? verifier.apply(tls) : null);
     }

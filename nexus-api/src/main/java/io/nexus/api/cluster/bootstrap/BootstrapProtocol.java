@@ -1,6 +1,8 @@
 package io.nexus.api.cluster.bootstrap;
 
+import io.nexus.api.cluster.PeerAddresses;
 import io.nexus.api.cluster.TopologyMapper;
+import io.nexus.api.cluster.bootstrap.BootstrapPolicy.Action;
 import io.nexus.api.cluster.bootstrap.BootstrapPolicy.CallResult;
 import io.nexus.api.cluster.bootstrap.BootstrapPolicy.Decision;
 import io.nexus.api.cluster.identity.BootstrapStage;
@@ -19,7 +21,9 @@ import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.NodeEntry;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -53,7 +57,8 @@ import org.slf4j.LoggerFactory;
  * commit but cannot violate safety. The choice of proposer matters only for liveness.
  *
  * <p>A node that the other nodes' peer lists omit adds itself to its own list. The lists then differ, so it takes part in
- * no bootstrap and can only join; see {@link AutoJoinAdmission}.
+ * no bootstrap and can only join; see {@link AutoJoinAdmission}. Such nodes can outlive the disks of all listed ones. In
+ * a StatefulSet, a blank node therefore asks the unlisted pods too; see {@link SurvivorPolicy}.
  *
  * <p><b>Liveness.</b> A proposer that crashes resumes with the topology on its disk. If a node loses its disk after the
  * topology was created and before it is committed, the topology can never commit, and every node tells the operator how
@@ -79,6 +84,11 @@ public final class BootstrapProtocol implements AutoCloseable {
     private volatile boolean closed;
     private int unchangedRounds;
     private int replaceAttempts;
+    private @Nullable HeadlessService service;
+
+    /** The reasons of the latest rounds. A node that asks several members in turn logs each one's refusal once. */
+    private final Deque<List<String>> recentReasons = new ArrayDeque<>();
+
     private @Nullable JoinClient joinClient;
     private @Nullable DiskRollbackCheck rollbackCheck;
 
@@ -110,6 +120,11 @@ public final class BootstrapProtocol implements AutoCloseable {
      */
     void checkForRollback(DiskRollbackCheck check) {
         rollbackCheck = check;
+    }
+
+    /** Makes a blank node ask every pod of the service before it bootstraps. Call before {@link #start}. */
+    void surveyPodsOf(HeadlessService headlessService) {
+        service = headlessService;
     }
 
     /** Makes a blank node join a running cluster instead of bootstrapping one. Call before {@link #start}. */
@@ -185,7 +200,7 @@ public final class BootstrapProtocol implements AutoCloseable {
             return;
         }
         HelloRequest hello = hello(stored);
-        callAll(policy.targets(stored), address -> transport.hello(address, hello), results -> act(stored, results));
+        callAll(policy.targets(stored), address -> transport.hello(address, hello), results -> decide(stored, results));
     }
 
     private HelloRequest hello(StoredIdentity stored) {
@@ -202,7 +217,7 @@ public final class BootstrapProtocol implements AutoCloseable {
      */
     private void join(StoredIdentity stored, JoinClient client) {
         if (!client.peers().isEmpty()) {
-            replace(stored, client.peers());
+            replace(stored, client.peers(), List.of());
             return;
         }
         thread.when(
@@ -245,7 +260,35 @@ public final class BootstrapProtocol implements AutoCloseable {
         }
     }
 
-    private void act(StoredIdentity storedBefore, Map<String, CallResult<HelloReply>> results) {
+    private void decide(StoredIdentity stored, Map<String, CallResult<HelloReply>> results) {
+        responder.advertiseSegmentCount(policy.advertisedSegmentCount(results));
+        Decision decision = policy.decide(stored, results);
+        HeadlessService pods = service;
+        if (pods == null
+                || closed
+                || stored.plan() != null
+                || decision.action() == Action.REPLACE
+                || results.values().stream().anyMatch(result -> result.reply() == null)) {
+            act(stored, results, decision);
+            return;
+        }
+        thread.when(
+                pods.unlistedPods(),
+                (addresses, failure) -> runStep(() -> {
+                    if (addresses == null) {
+                        String reason = failure == null ? "" : RpcFailureText.text(failure);
+                        act(stored, results, new Decision(Action.WAIT, List.of(reason), List.of()));
+                        return;
+                    }
+                    callAll(addresses, pods::hello, unlisted -> {
+                        Map<String, CallResult<HelloReply>> all = new TreeMap<>(results);
+                        all.putAll(unlisted);
+                        act(stored, results, SurvivorPolicy.revise(decision, all));
+                    });
+                }));
+    }
+
+    private void act(StoredIdentity storedBefore, Map<String, CallResult<HelloReply>> results, Decision decision) {
         StoredIdentity stored = identity.stored();
         if (closed || committed.isDone()) {
             return;
@@ -254,13 +297,11 @@ public final class BootstrapProtocol implements AutoCloseable {
             runRound();
             return;
         }
-        responder.advertiseSegmentCount(policy.advertisedSegmentCount(results));
-        Decision decision = policy.decide(stored, results);
         switch (decision.action()) {
             case WAIT -> retryLater(decision.reasons());
             case CREATE_TOPOLOGY -> createTopology(stored, results);
             case PROPOSE -> propose(decision);
-            case REPLACE -> replace(stored, decision.addresses());
+            case REPLACE -> replace(stored, decision.addresses(), decision.reasons());
             case START -> {
                 identity.markCommitted();
                 log.atInfo()
@@ -318,7 +359,8 @@ public final class BootstrapProtocol implements AutoCloseable {
         });
     }
 
-    private void replace(StoredIdentity stored, List<String> memberAddresses) {
+    /** @param advice the reasons to report before a member's refusal */
+    private void replace(StoredIdentity stored, List<String> memberAddresses, List<String> advice) {
         String address = memberAddresses.get(replaceAttempts++ % memberAddresses.size());
         ReplaceRequest request = ReplaceRequest.newBuilder()
                 .setNode(TopologyMapper.toWire(config.self().entry(stored.nodeId())))
@@ -335,7 +377,9 @@ public final class BootstrapProtocol implements AutoCloseable {
             if (refusal.isEmpty()) {
                 runRound();
             } else {
-                retryLater(List.of("waiting " + awaitedChange() + "; peer " + address + " replies: " + refusal));
+                List<String> waiting = new ArrayList<>(advice);
+                waiting.add("waiting " + awaitedChange() + "; peer " + address + " replies: " + refusal);
+                retryLater(waiting);
             }
         });
     }
@@ -385,8 +429,12 @@ public final class BootstrapProtocol implements AutoCloseable {
     }
 
     private void retryLater(List<String> newReasons) {
-        unchangedRounds = newReasons.equals(reasons) ? unchangedRounds + 1 : 0;
+        unchangedRounds = recentReasons.contains(newReasons) ? unchangedRounds + 1 : 0;
         if (unchangedRounds == 0) {
+            if (recentReasons.size() == PeerAddresses.MOST) {
+                recentReasons.removeFirst();
+            }
+            recentReasons.addLast(List.copyOf(newReasons));
             log.atInfo().addKeyValue("reasons", newReasons).log("This node is not in a cluster yet");
         }
         reasons = List.copyOf(newReasons);

@@ -28,6 +28,7 @@ import java.util.function.Function;
 /** Makes bootstrap calls over gRPC. It keeps one channel per called address until it is closed. */
 final class GrpcBootstrapTransport implements BootstrapTransport, AutoCloseable {
     private static final Duration HELLO_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration POD_HELLO_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration PROPOSE_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration REPLACE_TIMEOUT = Duration.ofSeconds(10);
@@ -54,6 +55,19 @@ final class GrpcBootstrapTransport implements BootstrapTransport, AutoCloseable 
     @Override
     public CompletableFuture<ReplaceReply> replace(String address, ReplaceRequest request) {
         return UnaryCall.of(observer -> stub(address, REPLACE_TIMEOUT).replace(request, observer));
+    }
+
+    /**
+     * Sends an anonymous Hello to an IP address. Pods change their addresses, so each call has its own channel.
+     *
+     * @param certified the address for whose host the server's certificate must be valid
+     */
+    CompletableFuture<HelloReply> helloPod(String address, String certified) {
+        PeerChannel channel = dialer.dialByIp(address, certified);
+        return UnaryCall.<HelloReply>of(observer -> ClusterPeerServiceGrpc.newStub(channel.channel())
+                        .withDeadlineAfter(POD_HELLO_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                        .hello(HelloRequest.getDefaultInstance(), observer))
+                .whenComplete((reply, failure) -> channel.close());
     }
 
     /** Sends a join request to a node's gRPC port or, with TLS, its peer port. */

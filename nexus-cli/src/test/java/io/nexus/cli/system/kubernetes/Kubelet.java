@@ -152,14 +152,15 @@ final class Kubelet implements AutoCloseable {
         Trees.delete(claims(manifests.podName(ordinal)));
     }
 
-    /** Makes the names of the running pods resolve, as far as the headless service publishes them. */
+    /** Makes the names of the headless service and the running pods resolve, as far as the service publishes them. */
     void publishNames() throws IOException {
         JsonNode service = manifests.headlessService();
         StringBuilder records = new StringBuilder();
         pods.forEach((ordinal, pod) -> {
             if (service.at("/spec/publishNotReadyAddresses").asBoolean() || passes(ordinal, "readinessProbe")) {
-                records.append(pod.endpoint.address() + " " + pod.name + "."
-                        + service.at("/metadata/name").asText() + "\n");
+                String domain = service.at("/metadata/name").asText();
+                records.append(pod.endpoint.address() + " " + pod.name + "." + domain + "\n");
+                records.append(pod.endpoint.address() + " " + domain + "\n");
             }
         });
         for (Pod pod : pods.values()) {
@@ -210,6 +211,16 @@ final class Kubelet implements AutoCloseable {
         Pod pod = pods.remove(ordinal);
         network.detach(pod.endpoint);
         kill(pod);
+    }
+
+    /** Sends a signal to process 1 of each container. */
+    void signal(String signal, int... ordinals) {
+        for (int ordinal : ordinals) {
+            pods.get(ordinal)
+                    .process
+                    .children()
+                    .forEach(child -> Shell.run("sh", "-c", "kill -" + signal + " " + child.pid()));
+        }
     }
 
     /** Sends SIGTERM to process 1 of the container, which must exit in the grace period. Skips the preStop hook. */

@@ -33,6 +33,7 @@ for device in null random urandom; do
 done
 mount -t proc proc "$root/proc"
 echo 'hosts: files' >"$root/etc/nsswitch.conf"
+echo 'multi on' >"$root/etc/host.conf"
 while [ "$1" != -- ]; do
   bind "$1" "$2" "$3"
   shift 3
