@@ -8,7 +8,10 @@ import java.net.SocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,6 +67,17 @@ public final class HandshakeFailures {
         suppressed = 0;
     }
 
+    /**
+     * Returns whether the failure is an alert with which the other end rejects a certificate. BoringSSL and the JDK
+     * report a received alert only in the message. BoringSSL sends internal_error when a trust manager rejects a chain.
+     */
+    public static boolean isCertificateAlert(Throwable failure) {
+        String text = String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT);
+        return failure instanceof SSLException
+                && text.contains("alert")
+                && Stream.of("certificate", "unknown_ca", "internal_error").anyMatch(text::contains);
+    }
+
     private static String describe(Throwable failure) {
         if (failure instanceof ClosedChannelException) {
             return UNFINISHED;
@@ -71,6 +85,9 @@ public final class HandshakeFailures {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateException) {
                 return String.valueOf(cause.getMessage());
+            }
+            if (isCertificateAlert(cause)) {
+                return "the caller rejected this node's certificate";
             }
         }
         return failure.getMessage() == null ? failure.toString() : failure.getMessage();

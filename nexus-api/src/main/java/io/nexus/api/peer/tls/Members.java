@@ -44,6 +44,11 @@ public record Members(@Nullable ClusterPlan plan, ClusterChanges changes) {
         return changes.standing(nodeId) == NodeStanding.REMOVED ? "node " + node.name() + REMOVED : null;
     }
 
+    /** Returns whether the topology lists the node, and not as removed. */
+    public boolean contains(String nodeId) {
+        return byId(nodeId).isPresent() && changes.standing(nodeId) != NodeStanding.REMOVED;
+    }
+
     public boolean anyIdentifiedBy(NodeCertificate certificate) {
         return listed().stream().anyMatch(node -> refusal(certificate, node.nodeId()) == null);
     }

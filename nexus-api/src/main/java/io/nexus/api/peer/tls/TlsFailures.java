@@ -1,11 +1,9 @@
 package io.nexus.api.peer.tls;
 
 import io.grpc.netty.shaded.io.netty.handler.ssl.NotSslRecordException;
+import io.nexus.api.tls.HandshakeFailures;
 import java.security.cert.CertificateException;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Stream;
-import javax.net.ssl.SSLException;
 
 /** Recognizes the failures of calls to other nodes that last until an operator changes a certificate or a setting. */
 public final class TlsFailures {
@@ -32,7 +30,7 @@ public final class TlsFailures {
                 return Optional.of(HANDSHAKE_FAILED + "the other node requires TLS, but this node dials plaintext;"
                         + " set security.tls_cert, and security.peer_tls to dial or require");
             }
-            if (cause instanceof SSLException && isCertificateAlert(message)) {
+            if (HandshakeFailures.isCertificateAlert(cause)) {
                 return Optional.of(HANDSHAKE_FAILED + "the other node rejects this node's certificate, which is"
                         + " expired, revoked or from a CA that it does not trust");
             }
@@ -43,12 +41,5 @@ public final class TlsFailures {
     /** Returns whether a failure text comes from {@link #describe} or from a refusal by {@link GuardedCall}. */
     public static boolean isTlsFailure(String text) {
         return text.startsWith(HANDSHAKE_FAILED) || text.startsWith(GuardedCall.REFUSED);
-    }
-
-    /** BoringSSL and the JDK report a received alert only in the message. BoringSSL sends internal_error when a trust manager rejects a chain. */
-    private static boolean isCertificateAlert(String message) {
-        String text = message.toLowerCase(Locale.ROOT);
-        return text.contains("alert")
-                && Stream.of("certificate", "unknown_ca", "internal_error").anyMatch(text::contains);
     }
 }
