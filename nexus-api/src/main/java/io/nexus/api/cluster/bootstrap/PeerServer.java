@@ -2,7 +2,6 @@ package io.nexus.api.cluster.bootstrap;
 
 import io.grpc.BindableService;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
@@ -10,6 +9,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.util.MutableHandlerRegistry;
 import io.nexus.api.cluster.address.PeerChannels;
 import io.nexus.api.cluster.identity.NodeIdentity;
+import io.nexus.api.peer.UnreadableMessages;
 import io.nexus.api.peer.v1.FeedServiceGrpc;
 import io.nexus.api.peer.v1.ForwardServiceGrpc;
 import java.io.IOException;
@@ -30,8 +30,9 @@ public final class PeerServer implements AutoCloseable {
      * Streams on the path of every allocation. Their handlers never block, so they run directly on the Netty event
      * loop.
      */
-    private static final Set<MethodDescriptor<?, ?>> EVENT_LOOP_METHODS =
-            Set.of(ForwardServiceGrpc.getForwardMethod(), FeedServiceGrpc.getTailMethod());
+    private static final Set<String> EVENT_LOOP_METHODS = Set.of(
+            ForwardServiceGrpc.getForwardMethod().getFullMethodName(),
+            FeedServiceGrpc.getTailMethod().getFullMethodName());
 
     private final Server server;
     private final MutableHandlerRegistry addedServices = new MutableHandlerRegistry();
@@ -62,7 +63,7 @@ public final class PeerServer implements AutoCloseable {
         if (authorizer != null) {
             authorizer.install(builder);
         }
-        services.forEach(builder::addService);
+        services.forEach(service -> builder.addService(UnreadableMessages.guard(service)));
         builder.fallbackHandlerRegistry(addedServices);
         this.server = builder.build();
     }
@@ -78,7 +79,7 @@ public final class PeerServer implements AutoCloseable {
 
     /** Adds a service to the running server. Most services exist only once the node is in a cluster. */
     public void add(BindableService service) {
-        addedServices.addService(service);
+        addedServices.addService(UnreadableMessages.guard(service));
     }
 
     public int port() {
@@ -88,7 +89,7 @@ public final class PeerServer implements AutoCloseable {
     private static final class EventLoopDispatch implements ServerCallExecutorSupplier {
         @Override
         public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata headers) {
-            return EVENT_LOOP_METHODS.contains(call.getMethodDescriptor()) ? Runnable::run : null;
+            return EVENT_LOOP_METHODS.contains(call.getMethodDescriptor().getFullMethodName()) ? Runnable::run : null;
         }
     }
 

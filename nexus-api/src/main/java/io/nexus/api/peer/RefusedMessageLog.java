@@ -1,0 +1,57 @@
+package io.nexus.api.peer;
+
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import java.util.concurrent.TimeUnit;
+import java.util.logging.LogRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs one line for each gRPC message that a server of this process cannot read. Anyone can send such messages to the
+ * health service, so it logs at most {@value #LINES_PER_MINUTE} lines a minute. Thread-safe.
+ */
+final class RefusedMessageLog {
+    private static final Logger LOG = LoggerFactory.getLogger(RefusedMessageLog.class);
+    private static final int LINES_PER_MINUTE = 32;
+
+    /** The field keeps the filter alive, because java.util.logging holds its loggers weakly. */
+    private static final java.util.logging.Logger GRPC_STREAMS =
+            java.util.logging.Logger.getLogger(NettyServerBuilder.class.getPackageName() + ".NettyServerStream");
+
+    private static long minuteStartNanos = System.nanoTime();
+    private static int lines;
+    private static long suppressed;
+
+    private RefusedMessageLog() {}
+
+    /** Takes over gRPC's own report of an oversized or badly framed message, which has a stack trace. Idempotent. */
+    static void install() {
+        GRPC_STREAMS.setFilter(RefusedMessageLog::passesOn);
+    }
+
+    private static boolean passesOn(LogRecord entry) {
+        Throwable thrown = entry.getThrown();
+        Status status = thrown == null ? Status.UNKNOWN : Status.fromThrowable(thrown);
+        if (status.getCode() == Status.Code.UNKNOWN) {
+            return true;
+        }
+        record(String.valueOf(status.getDescription()));
+        return false;
+    }
+
+    static synchronized void record(String cause) {
+        long now = System.nanoTime();
+        if (now - minuteStartNanos >= TimeUnit.MINUTES.toNanos(1)) {
+            minuteStartNanos = now;
+            lines = 0;
+        }
+        if (lines == LINES_PER_MINUTE) {
+            suppressed++;
+            return;
+        }
+        lines++;
+        LOG.atWarn().addKeyValue("suppressed", suppressed).log("Refused a gRPC message: {}", cause);
+        suppressed = 0;
+    }
+}
