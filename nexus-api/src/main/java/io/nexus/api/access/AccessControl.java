@@ -34,6 +34,15 @@ public final class AccessControl {
     private final Authenticator authenticator;
     private final RateLimiter rateLimiter = new RateLimiter(System::nanoTime);
     private volatile @Nullable AnonymousCall lastAnonymousCall;
+    private volatile Shutoff shutoff = operation -> null;
+
+    /** Takes a node out of service, whatever the caller's credential. It must not block. */
+    @FunctionalInterface
+    public interface Shutoff {
+        /** Returns the error for a call of the operation, or null if the node serves it. */
+        @Nullable
+        Problem refusal(String operation);
+    }
 
     /**
      * The parts of the node that access control uses.
@@ -58,6 +67,11 @@ public final class AccessControl {
                 new Authenticator(config, dependencies.credentials(), dependencies.isTrusted(), dependencies.clock());
     }
 
+    /** Sets the check that precedes authentication, and that ends open streams. Public operations are exempt. */
+    public void shutOffBy(Shutoff check) {
+        shutoff = check;
+    }
+
     public SecurityConfig config() {
         return config;
     }
@@ -67,6 +81,10 @@ public final class AccessControl {
         AccessRule rule = AccessRules.of(operation);
         if (rule.permission() == Permission.PUBLIC) {
             return new Admission(operation, rule, request.source(), Authenticator.Result.ANONYMOUS, null);
+        }
+        Problem outOfService = shutoff.refusal(operation);
+        if (outOfService != null) {
+            return refuse(operation, request, outOfService);
         }
         Authenticator.Result identity = authenticator.authenticate(request);
         return judge(operation, rule, request.source(), identity, identity.refusal());
@@ -188,9 +206,10 @@ public final class AccessControl {
             return identity.credential();
         }
 
-        /** Returns the error that must end a long-lived response because its credential has lapsed, or null. */
+        /** Returns the error that must end a long-lived response because its credential has lapsed or the node is out of service, or null. */
         public @Nullable Problem recheck() {
-            return authenticator.recheck(identity);
+            Problem outOfService = rule.permission() == Permission.PUBLIC ? null : shutoff.refusal(operation);
+            return outOfService != null ? outOfService : authenticator.recheck(identity);
         }
 
         /** Judges a further operation of the same sender: one call on an admitted stream. */

@@ -231,6 +231,7 @@ final class Endpoints implements AutoCloseable {
                 base.audits());
         this.watches = base.watches();
         this.grpc = new GrpcServer(settings, services, access, base.meters());
+        grpc.reportServing(readiness::servesLookups);
         grpc.reportReadiness(readiness::ready, readiness::writable);
         this.http = new HttpServer(
                 base.setup().http(base.tls()),
@@ -300,11 +301,6 @@ final class Endpoints implements AutoCloseable {
         } catch (RuntimeException e) {
             throw new IOException("Cannot listen for HTTP: " + e.getMessage(), e);
         }
-    }
-
-    /** Reports to gRPC health checks that the node is serving. */
-    void markServing() {
-        grpc.markServing();
     }
 
     /**

@@ -225,7 +225,9 @@ public final class MembershipSubsystem implements AutoCloseable {
         if (!closed) {
             channels.reconnectOutdated();
             topologyPoller.poll();
+            long metaStalenessMillis = view.stalenessMillis(ClusterPlan.META_SEGMENT);
             reconciler.reconcile();
+            bootstrap.formerMembership().update(reconciler.removal(), metaStalenessMillis);
             addresses.poll();
         }
     }
@@ -257,8 +259,7 @@ public final class MembershipSubsystem implements AutoCloseable {
 
     /** Returns whether this node knows that it has left the cluster, or was removed or replaced. */
     public boolean isFormerMember() {
-        return reconciler.problems().stream()
-                .anyMatch(problem -> problem.startsWith(ReplicaReconciler.NO_LONGER_A_MEMBER));
+        return bootstrap.formerMembership().reason() != null;
     }
 
     /** Returns messages for the operator about conditions that do not affect readiness. */

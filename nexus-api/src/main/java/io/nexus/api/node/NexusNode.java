@@ -212,10 +212,12 @@ public final class NexusNode implements AutoCloseable {
                         gate.clockWithFallback(InstantSource.system()),
                         auditLog,
                         meters));
+        access.shutOffBy(new FormerMemberRefusal(bootstrap.formerMembership()));
         SecurityWarnings.of(setup.config(), access)
                 .forEach(warning -> LOG.atWarn().log("Insecure configuration: {}", warning));
         NodeReadiness ready = new NodeReadiness(
                 gate,
+                bootstrap.formerMembership(),
                 records.freshness()::complete,
                 bootstrap::reasons,
                 this::problems,
@@ -341,10 +343,6 @@ public final class NexusNode implements AutoCloseable {
             RunningNode node = new RunningNode(base, topology, fatal);
             running = node;
             node.start(gate, peerServer);
-            Endpoints servers = endpoints;
-            if (servers != null) {
-                servers.markServing();
-            }
         } catch (IOException | RuntimeException e) {
             fatal.fatal("The node could not start its Raft groups.", e);
         }

@@ -1,6 +1,7 @@
 package io.nexus.api.node;
 
 import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.cluster.identity.FormerMembership;
 import io.nexus.api.node.NodeCondition.Phase;
 import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.raft.group.DiskStallDetector;
@@ -36,6 +37,7 @@ final class NodeReadiness implements Readiness {
     private final Supplier<List<String>> bootstrapReasons;
     private final Supplier<List<String>> membershipProblems;
     private final Supplier<List<String>> warnings;
+    private final FormerMembership formerMembership;
     private final BitSet caughtUpOnce = new BitSet();
     private volatile boolean stopping;
 
@@ -48,11 +50,13 @@ final class NodeReadiness implements Readiness {
      */
     NodeReadiness(
             StartupGate gate,
+            FormerMembership formerMembership,
             BooleanSupplier recordsCaughtUp,
             Supplier<List<String>> bootstrapReasons,
             Supplier<List<String>> membershipProblems,
             Supplier<List<String>> warnings) {
         this.gate = gate;
+        this.formerMembership = formerMembership;
         this.cluster = gate.cluster();
         this.groups = gate.groups();
         this.recordsCaughtUp = recordsCaughtUp;
@@ -67,7 +71,7 @@ final class NodeReadiness implements Readiness {
 
     @Override
     public boolean servesLookups() {
-        return gate.isOpen();
+        return gate.isOpen() && formerMembership.reason() == null;
     }
 
     @Override
@@ -110,6 +114,10 @@ final class NodeReadiness implements Readiness {
     public List<String> reasons() {
         if (stopping) {
             return List.of("this node is stopping");
+        }
+        String removal = formerMembership.reason();
+        if (removal != null) {
+            return List.of(removal);
         }
         if (!gate.isOpen()) {
             List<String> waiting = bootstrapReasons.get();

@@ -10,7 +10,8 @@ public interface Readiness {
     boolean ready();
 
     /**
-     * Returns true once lookups are served from the store. That needs no quorum and may be long before {@link #ready}.
+     * Returns true while lookups are served from the store. That needs no quorum and may begin long before {@link #ready}.
+     * It ends when the node learns that it is no longer a member.
      */
     boolean servesLookups();
 

@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.StreamObserver;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.cluster.identity.JoinInstruction;
@@ -32,10 +35,15 @@ import io.nexus.api.v1.ClusterServiceGrpc;
 import io.nexus.api.v1.CreateJoinTokenRequest;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.LeaveNodeRequest;
+import io.nexus.api.v1.LookupRequest;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.StatusResponse;
 import io.nexus.crdt.Position;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -172,7 +180,7 @@ class PeerTlsIntegrationTest {
 
     @Test
     @Order(5)
-    void aNodeJoinsAndIsRefusedOnOpenConnectionsOnceItHasLeft() throws IOException {
+    void aNodeJoinsAndIsRefusedOnOpenConnectionsOnceItHasLeft() throws IOException, InterruptedException {
         install(NEWCOMER, ca, ca);
         new JoinInstructionFile(dir.resolve("node-" + NEWCOMER))
                 .write(new JoinInstruction(nodes.peerAddress(0), token()));
@@ -201,10 +209,36 @@ class PeerTlsIntegrationTest {
             assertThat(heartbeatFailure(peer, id)).contains("it refuses this node");
             assertThatThrownBy(() -> raft.preVote(id, id(0))).hasMessageContaining("is not a known member");
         }
-        await().until(() -> status(NEWCOMER).getNotReadyBecauseList().stream()
-                .anyMatch(reason -> reason.startsWith(ReplicaReconciler.NO_LONGER_A_MEMBER)));
-        assertThat(status(NEWCOMER).getWarningsList())
-                .noneMatch(warning -> warning.contains("cannot call node") || warning.contains("segment recover"));
+        await().untilAsserted(this::assertNewcomerIsOutOfService);
+        nodes.stop(NEWCOMER);
+        nodes.start(NEWCOMER);
+        assertNewcomerIsOutOfService();
+    }
+
+    private void assertNewcomerIsOutOfService() throws IOException, InterruptedException {
+        ManagedChannel channel = ManagedChannelBuilder.forTarget(nodes.grpcAddress(NEWCOMER))
+                .usePlaintext()
+                .build();
+        try {
+            assertThat(HealthGrpc.newBlockingStub(channel)
+                            .check(HealthCheckRequest.getDefaultInstance())
+                            .getStatus())
+                    .isEqualTo(ServingStatus.NOT_SERVING);
+            assertThatThrownBy(() -> AllocationServiceGrpc.newBlockingStub(channel)
+                            .lookupBySubscriber(LookupRequest.newBuilder()
+                                    .setSubscriberId("anyone")
+                                    .build()))
+                    .hasMessageContainingAll("UNAVAILABLE", ReplicaReconciler.NO_LONGER_A_MEMBER);
+        } finally {
+            channel.shutdownNow();
+        }
+        for (String path : List.of("/health", "/ready", "/api/v1/pools", "/api/v1/watch", "/cluster/status")) {
+            URI uri = URI.create("http://127.0.0.1:" + (nodes.grpcPort(NEWCOMER) + 1) + path);
+            HttpResponse<String> response = HttpClient.newHttpClient()
+                    .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
+            assertThat(response.statusCode()).as(path).isEqualTo(503);
+            assertThat(response.body()).as(path).contains("no longer a");
+        }
     }
 
     @Test
@@ -218,6 +252,9 @@ class PeerTlsIntegrationTest {
 
         assertThat(id(2)).isNotEqualTo(before);
         assertEveryNodeAllocates();
+        assertThat(nodes.metric(2, "nexus_tls_handshake_failures_total{port=\"raft\"}"))
+                .as("handshakes of nodes that dial the former id")
+                .isZero();
     }
 
     @Test

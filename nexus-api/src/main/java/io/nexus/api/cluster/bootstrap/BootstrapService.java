@@ -11,12 +11,14 @@ import io.nexus.api.cluster.heartbeat.RolledBackPeers;
 import io.nexus.api.cluster.identity.DataDirectory;
 import io.nexus.api.cluster.identity.DataDirectoryException;
 import io.nexus.api.cluster.identity.DiskMarks;
+import io.nexus.api.cluster.identity.FormerMembership;
 import io.nexus.api.cluster.identity.JoinInstructionFile;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.peer.PeerDialer;
 import io.nexus.api.peer.Peers;
 import io.nexus.api.peer.tls.PeerTls;
 import io.nexus.statemachine.model.ClusterPlan;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,7 @@ public final class BootstrapService implements AutoCloseable {
     private final ClusterPeerEndpoint endpoint;
     private final NamespaceCheck namespaceCheck;
     private final DiskMarks marks;
+    private final FormerMembership formerMembership;
     private final RolledBackPeers rolledBackPeers;
     private final AnnouncedAddresses announced = new AnnouncedAddresses();
     private final AddressClient addressClient;
@@ -85,20 +88,19 @@ public final class BootstrapService implements AutoCloseable {
         this.config = config;
         this.authorizer = tls == null ? null : new PeerAuthorizer(tls, identity, config);
         this.marks = marks;
+        DataDirectory directory = new DataDirectory(marks.directory());
+        this.formerMembership = new FormerMembership(directory.formerMemberMarker(), System::nanoTime);
         this.rolledBackPeers = new RolledBackPeers();
         this.transport = new GrpcBootstrapTransport(new PeerDialer("", identity.nodeId(), tls), config.namespace());
         this.namespaceCheck = new NamespaceCheck(config.namespace());
         this.protocol = new BootstrapProtocol(identity, config, transport, threads.disk(), interval);
+        HeadlessService.of(config, InetAddress::getAllByName, transport::helloPod)
+                .ifPresent(protocol::surveyPodsOf);
         this.endpoint = new ClusterPeerEndpoint(protocol.responder(), marks);
         this.addressClient = new AddressClient(identity, config.self().entry(identity.nodeId()), marks, tls);
         this.addressEndpoint = new AddressEndpoint(identity, marks, announced, addressClient);
         this.addressGate = new AddressChangeGate(
-                addressClient,
-                announced,
-                config.peers(),
-                new DataDirectory(marks.directory()).addressConfirmation(),
-                threads.disk(),
-                interval);
+                addressClient, announced, config.peers(), directory.addressConfirmation(), threads.disk(), interval);
     }
 
     /**
@@ -184,6 +186,10 @@ public final class BootstrapService implements AutoCloseable {
 
     public DiskMarks marks() {
         return marks;
+    }
+
+    public FormerMembership formerMembership() {
+        return formerMembership;
     }
 
     public RolledBackPeers rolledBackPeers() {

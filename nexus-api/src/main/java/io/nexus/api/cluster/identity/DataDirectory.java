@@ -58,6 +58,11 @@ public record DataDirectory(Path root) {
         return root.resolve("confirm-address-change");
     }
 
+    /** Returns the file of {@link FormerMembership}. */
+    public Path formerMemberMarker() {
+        return root.resolve("former-member");
+    }
+
     private Path identity() {
         return root.resolve(IDENTITY_FILE);
     }

@@ -22,6 +22,7 @@ import io.nexus.api.raft.RaftGroupView.GroupState;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.NodeStanding;
 import io.nexus.statemachine.model.SeatMove;
 import java.util.List;
 import java.util.Objects;
@@ -99,8 +100,11 @@ public final class ReplicaReconciler {
 
     /** Returns the reasons why this node is not ready, for the operator. */
     public List<String> problems() {
-        return Stream.concat(problems.stream(), Stream.of(localFailure).filter(text -> !text.isEmpty()))
-                .toList();
+        String removal = removal();
+        return removal != null
+                ? List.of(removal)
+                : Stream.concat(problems.stream(), Stream.of(localFailure).filter(text -> !text.isEmpty()))
+                        .toList();
     }
 
     /** Returns the latest failure to reconfigure a group that this node leads. It does not affect readiness. */
@@ -154,12 +158,10 @@ public final class ReplicaReconciler {
         TopologyTracker.Snapshot snapshot = topology.snapshot();
         ClusterPlan plan = snapshot.plan();
         if (!plan.names(self.selfId())) {
-            problems = List.of(notAMemberProblem("topology version " + plan.version()));
             return;
         }
         boolean fresh = isFresh(plan);
-        problems = Stream.concat(lostGroups(snapshot, fresh).stream(), removalReportedByPeers(plan).stream())
-                .toList();
+        problems = lostGroups(snapshot, fresh);
         ReplicaOperation next = recordInitialTopology(plan);
         next = next == null ? createMissingReplica(snapshot) : next;
         next = next == null ? nextConfigurationChange(plan) : next;
@@ -173,6 +175,15 @@ public final class ReplicaReconciler {
         }
     }
 
+    /** Returns the present reason to believe that this node is no longer a member, or null. Any thread may call it. */
+    public @Nullable String removal() {
+        TopologyTracker.Snapshot snapshot = topology.snapshot();
+        ClusterPlan plan = snapshot.plan();
+        return !plan.names(self.selfId()) || snapshot.changes().standing(self.selfId()) == NodeStanding.REMOVED
+                ? notAMemberProblem("topology version " + plan.version())
+                : removalReportedByPeers(plan);
+    }
+
     private static String notAMemberProblem(String evidence) {
         return NO_LONGER_A_MEMBER + " (" + evidence
                 + "): it left, was removed, or was replaced at its address. Stop it, and empty its data"
@@ -184,13 +195,13 @@ public final class ReplicaReconciler {
      * its heartbeats. A refusal counts only if the peer's topology is newer; a peer with an older one may not know this
      * node yet.
      */
-    private List<String> removalReportedByPeers(ClusterPlan plan) {
+    private @Nullable String removalReportedByPeers(ClusterPlan plan) {
         return heartbeats.failureDetector.failures().stream()
                 .filter(failure -> HeartbeatResponder.excludingTopologyVersion(failure) > plan.version()
                         || (failure.startsWith(GuardedCall.REFUSED) && failure.endsWith(Members.REMOVED)))
-                .limit(1)
+                .findFirst()
                 .map(ReplicaReconciler::notAMemberProblem)
-                .toList();
+                .orElse(null);
     }
 
     /** The first task of the meta group's leader is to record the initial topology in the log. */

@@ -3,31 +3,30 @@ package io.nexus.api.transport.grpc;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
-import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.nexus.api.access.AccessControl;
 import io.nexus.api.access.AccessRules;
 import io.nexus.api.metrics.Meters;
+import io.nexus.api.peer.UnreadableMessages;
 import io.nexus.api.tls.GrpcTls;
 import io.nexus.api.tls.HandshakeFailures;
 import io.nexus.api.tls.NodeTls;
 import io.nexus.api.tls.TlsSettings;
-import io.nexus.api.transport.grpc.standard.ReadyHealth;
+import io.nexus.api.transport.grpc.standard.HealthStatuses;
 import io.nexus.api.transport.grpc.standard.ReflectionServices;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gRPC server of the public API. Calls run on the event loop, because the services never block. Health is SERVING
- * from {@link #markServing} until {@link #drain}, with or without a quorum, because lookups need none.
+ * The gRPC server of the public API. Calls run on the event loop, because the services never block. Health follows
+ * {@link #reportServing} until {@link #drain}.
  */
 public final class GrpcServer implements AutoCloseable {
     private static final int MESSAGE_BYTES_MAX = 64 << 10;
@@ -51,9 +50,7 @@ public final class GrpcServer implements AutoCloseable {
     private final List<BindableService> services;
     private final AccessControl access;
     private final Meters meters;
-    private final HealthStatusManager health = new HealthStatusManager();
-    private final ReadyHealth readyHealth = new ReadyHealth(health);
-    private final AtomicBoolean draining = new AtomicBoolean();
+    private final HealthStatuses health = new HealthStatuses();
     private @Nullable Server server;
 
     /**
@@ -81,6 +78,7 @@ public final class GrpcServer implements AutoCloseable {
         this.settings = settings;
         this.services = List.copyOf(services);
         this.meters = meters;
+        reportServing(() -> false);
     }
 
     /** Starts listening. Throws IOException if the address cannot be bound. */
@@ -99,17 +97,17 @@ public final class GrpcServer implements AutoCloseable {
                 .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .maxConnectionIdle(IDLE_TIMEOUT_MINUTES, TimeUnit.MINUTES)
                 .maxRstFramesPerWindow(RESETS_PER_CALL_SLOT * settings.callsPerConnection(), RESETS_WINDOW_SECONDS)
-                .addService(ServerInterceptors.intercept(health.getHealthService(), readyHealth, guard))
-                .addService(ServerInterceptors.intercept(ReflectionServices.v1(), guard))
-                .addService(ServerInterceptors.intercept(ReflectionServices.v1Alpha(), guard));
+                .addService(ServerInterceptors.intercept(UnreadableMessages.guard(health.start()), health, guard))
+                .addService(ServerInterceptors.intercept(UnreadableMessages.guard(ReflectionServices::v1), guard))
+                .addService(ServerInterceptors.intercept(UnreadableMessages.guard(ReflectionServices::v1Alpha), guard));
         applyTls(builder);
         MetricsInterceptor metrics = new MetricsInterceptor(meters);
         DeadlineInterceptor deadlines =
                 new DeadlineInterceptor(settings.defaultDeadline(), settings.maxDeadline(), meters);
         for (BindableService service : services) {
-            builder.addService(ServerInterceptors.intercept(service, deadlines, guard, metrics));
+            builder.addService(
+                    ServerInterceptors.intercept(UnreadableMessages.guard(service), deadlines, guard, metrics));
         }
-        setHealth(ServingStatus.NOT_SERVING);
         Server built = builder.build();
         built.getServices()
                 .forEach(service -> service.getMethods()
@@ -134,18 +132,15 @@ public final class GrpcServer implements AutoCloseable {
 
     /** Makes the health service names {@code ready} and {@code writable} follow the given checks, which must not block. */
     public void reportReadiness(BooleanSupplier ready, BooleanSupplier writable) {
-        readyHealth.follow(ready, writable);
+        health.follow("ready", ready);
+        health.follow("writable", writable);
     }
 
-    /** Sets the health status to SERVING, which tells load balancers that this node serves lookups. */
-    public void markServing() {
-        setHealth(ServingStatus.SERVING);
-    }
-
-    private void setHealth(ServingStatus status) {
-        health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, status);
+    /** Makes the empty health service name, and the name of each service, follow the check, which must not block. */
+    public void reportServing(BooleanSupplier serving) {
+        health.follow(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, serving);
         services.forEach(service ->
-                health.setStatus(service.bindService().getServiceDescriptor().getName(), status));
+                health.follow(service.bindService().getServiceDescriptor().getName(), serving));
     }
 
     /** Returns the listening port. Valid only between start and close. */
@@ -162,10 +157,7 @@ public final class GrpcServer implements AutoCloseable {
      * wait.
      */
     public void drain() {
-        if (draining.compareAndSet(false, true)) {
-            readyHealth.close();
-            health.enterTerminalState();
-        }
+        health.close();
         Server running = server;
         if (running != null) {
             running.shutdown();

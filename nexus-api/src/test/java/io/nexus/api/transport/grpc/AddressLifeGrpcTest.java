@@ -44,7 +44,7 @@ final class AddressLifeGrpcTest {
                 new AllocationEndpoint(cluster.allocations, cluster.lookupService),
                 new HistoryEndpoint(cluster.lookupService, cluster.allocations.dryRuns()),
                 new PoolEndpoint(cluster.pools, cluster.lookupService));
-        server.markServing();
+        server.reportServing(() -> true);
         client = new NexusClient(List.of("127.0.0.1:" + server.port()), Duration.ofSeconds(10));
         PoolSpec spec = PoolSpec.newBuilder()
                 .setId("p")

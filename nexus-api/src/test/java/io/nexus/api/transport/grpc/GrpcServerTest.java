@@ -112,7 +112,7 @@ final class GrpcServerTest extends GrpcFixture {
     void health_isServingFromTheWordToTheDrain() {
         HealthGrpc.HealthBlockingStub health = HealthGrpc.newBlockingStub(channel);
         assertHealth(health, ServingStatus.NOT_SERVING);
-        server.markServing();
+        server.reportServing(() -> true);
         assertHealth(health, ServingStatus.SERVING);
         server.drain();
         Awaitility.await("new connections are refused")
@@ -127,7 +127,7 @@ final class GrpcServerTest extends GrpcFixture {
                 HealthCheckRequest.newBuilder().setService("ready").build();
         AtomicBoolean ready = new AtomicBoolean();
         server.reportReadiness(ready::get, () -> false);
-        server.markServing();
+        server.reportServing(() -> true);
         Iterator<HealthCheckResponse> watch =
                 health.withDeadlineAfter(20, TimeUnit.SECONDS).watch(request);
         assertThat(watch.next().getStatus()).isEqualTo(ServingStatus.NOT_SERVING);

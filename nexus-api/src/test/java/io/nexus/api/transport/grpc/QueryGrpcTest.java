@@ -62,7 +62,7 @@ final class QueryGrpcTest {
                 new GatewayEndpoint(cluster.gateways),
                 new GroupEndpoint(cluster.catalogue.groups(), cluster.pools),
                 new IspEndpoint(cluster.catalogue.isps()));
-        server.markServing();
+        server.reportServing(() -> true);
         client = new NexusClient(List.of("127.0.0.1:" + server.port()), Duration.ofSeconds(10));
         channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port())
                 .usePlaintext()

@@ -68,7 +68,7 @@ final class TenantIsolationGrpcTest {
                 new QueryEndpoint(cluster.queries),
                 new GatewayEndpoint(cluster.gateways),
                 new GroupEndpoint(cluster.catalogue.groups(), cluster.pools));
-        server.markServing();
+        server.reportServing(() -> true);
         unlimited = NettyChannelBuilder.forAddress("127.0.0.1", server.port())
                 .usePlaintext()
                 .build();

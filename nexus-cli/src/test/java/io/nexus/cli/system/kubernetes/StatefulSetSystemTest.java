@@ -88,6 +88,7 @@ class StatefulSetSystemTest {
                 loseQuorum();
                 restartAllAndGrow();
                 loseVolume();
+                loseTheFirstThreeVolumes();
                 shrink();
                 assertThat(kubelet.logs().lines().filter(line -> line.contains("Created the initial topology")))
                         .hasSize(1);
@@ -175,22 +176,47 @@ class StatefulSetSystemTest {
         assertThat(status(0).get("node_id").asText()).isNotEqualTo(oldId);
     }
 
+    /** The survivors are silent when the blank pods find each other, and they have no quorum afterwards. */
+    private void loseTheFirstThreeVolumes() throws Exception {
+        eventually(() -> assertThat(status(0).path("moves")).isEmpty());
+        for (int ordinal : List.of(0, 1, 2)) {
+            kubelet.crash(ordinal);
+            kubelet.deleteClaims(ordinal);
+        }
+        kubelet.signal("STOP", 3, 4);
+        kubelet.start(0, 1, 2);
+        kubelet.publishNames();
+        awaitNotReadyBecause("may belong to a cluster, but does not reply", 0, 1, 2);
+        kubelet.signal("CONT", 3, 4);
+        awaitNotReadyBecause("cluster " + clusterId + " runs on nexus-3, nexus-4", 0, 1, 2);
+        assertThat(kubelet.logs()).contains("run `nexus segment recover` on one of those pods");
+
+        eventually(() -> assertThat(status(3).get("nodes").findValuesAsText("state"))
+                .filteredOn("DOWN"::equals)
+                .hasSize(3));
+        nexus(3, "segment", "recover", "--execute", "--accept-data-loss");
+        verify("recovered", 5);
+        eventually(() -> {
+            JsonNode status = status(0);
+            assertThat(status.at("/segments/0/members")).hasSize(5);
+            assertThat(status.path("moves")).isEmpty();
+        });
+    }
+
     private void shrink() throws Exception {
         for (int ordinal : List.of(4, 3)) {
-            assertThat(nexus("leave", manifests.podName(ordinal))).contains("has left the cluster");
-            eventually(
-                    () -> assertThat(kubelet.probe(ordinal, READINESS).status()).isEqualTo(503));
-            assertThat(kubelet.passes(ordinal, LIVENESS)).isTrue();
+            assertThat(nexus(1, "leave", manifests.podName(ordinal))).contains("has left the cluster");
+            awaitNotReadyBecause("no longer a cluster member", ordinal);
             kubelet.terminate(ordinal);
         }
         kubelet.publishNames();
         verify("shrunk", 3);
-        assertThat(nexus("export")).as("a command that discovers the nodes").contains(allocations.keySet());
+        assertThat(nexus(1, "export")).as("a command that discovers the nodes").contains(allocations.keySet());
     }
 
     /** As behind {@code kubectl port-forward}, the command reaches one pod on loopback and resolves no pod name. */
-    private String nexus(String... arguments) {
-        List<String> command = new ArrayList<>(kubelet.endpoint(1).enter());
+    private String nexus(int ordinal, String... arguments) {
+        List<String> command = new ArrayList<>(kubelet.endpoint(ordinal).enter());
         command.add(launcher.toString());
         command.addAll(List.of(arguments));
         command.addAll(List.of("--profile", adminDir.toString()));
@@ -198,9 +224,13 @@ class StatefulSetSystemTest {
     }
 
     private void awaitWaitingForPeers(int... ordinals) {
+        awaitNotReadyBecause("its name does not resolve", ordinals);
+    }
+
+    private void awaitNotReadyBecause(String reason, int... ordinals) {
         for (int ordinal : ordinals) {
             eventually(
-                    () -> assertThat(kubelet.probe(ordinal, READINESS).body()).contains("its name does not resolve"));
+                    () -> assertThat(kubelet.probe(ordinal, READINESS).body()).contains(reason));
             assertThat(kubelet.passes(ordinal, STARTUP)).isFalse();
             assertThat(kubelet.passes(ordinal, READINESS)).isFalse();
         }

@@ -3,6 +3,7 @@ package io.nexus.api.transport.http.route;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.nexus.api.cluster.placement.ReplicaReconciler;
 import io.nexus.api.config.SecurityConfig.Authentication;
 import io.nexus.api.mapping.ClusterMapper;
 import io.nexus.api.mapping.ProtoJson;
@@ -41,7 +42,13 @@ public final class OperationsRoutes {
 
     private void health(Exchange exchange) {
         boolean serves = cluster.readiness().servesLookups();
-        exchange.text(serves ? 200 : 503, "text/plain; charset=utf-8", serves ? "ok\n" : "starting\n");
+        exchange.text(serves ? 200 : 503, "text/plain; charset=utf-8", serves ? "ok\n" : notServing());
+    }
+
+    private String notServing() {
+        boolean hasLeft = cluster.readiness().reasons().stream()
+                .anyMatch(reason -> reason.startsWith(ReplicaReconciler.NO_LONGER_A_MEMBER));
+        return hasLeft ? "no longer a member\n" : "starting\n";
     }
 
     private void writable(Exchange exchange) {
