@@ -1,4 +1,5 @@
 # Gives each pod its DNS name. A pod becomes ready only after it has reached its peers, so the names must exist before.
+# Blank pods also ask every address of this service, so that they never bootstrap a second cluster beside survivors.
 apiVersion: v1
 kind: Service
 metadata:

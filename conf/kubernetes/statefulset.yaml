@@ -58,6 +58,7 @@ spec:
                 fieldRef:
                   fieldPath: metadata.name
             # Only these pods bootstrap the cluster. Keep the list when you scale: later pods join through it.
+            # The names must end in the headless service, through which blank pods find the pods that are not listed.
             - name: NEXUS_PEERS
               value: "nexus-0.nexus:9002,nexus-1.nexus:9002,nexus-2.nexus:9002"
             - name: NEXUS_AUTO_JOIN
@@ -80,7 +81,8 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 900
-          # /health needs no quorum, so an outage of the other pods never restarts this one.
+          # /health needs no quorum, so an outage of the other pods never restarts this one. It fails once the
+          # pod has left the cluster.
           livenessProbe:
             httpGet: {path: /health, port: http, scheme: HTTPS}
             periodSeconds: 10

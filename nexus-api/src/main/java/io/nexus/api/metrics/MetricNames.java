@@ -128,7 +128,7 @@ public final class MetricNames {
             gauge(SEGMENT_STALENESS, "Upper bound on the local replica's staleness; NaN if unknown", "segment"),
             gauge(
                     SEGMENT_HAS_LEADER,
-                    "1 if a leader with a quorum confirmed the local replica in the last 5 seconds",
+                    "1 if a leader with a quorum confirmed the local replica in the last 5 seconds; absent for an unused segment",
                     "segment"),
             gauge(CLOCK_OFFSET, "Local wall clock minus the cluster median"),
             gauge(CLOCK_CORRECTED, "1 while lease timestamps use the cluster median because of clock skew"),

@@ -77,6 +77,14 @@ final class DiagnosisTest {
     }
 
     @Test
+    void unusedSegmentWithoutLeader_isNoFinding() {
+        nodes.forEach(node -> node.status.addSegments(
+                SegmentStatus.newBuilder().setSegment(4).addMembers("lost").setCondition("unused")));
+
+        assertThat(diagnose().findings()).isEmpty();
+    }
+
+    @Test
     void nodeThatOnlyItsPeersReach_isNotDown() {
         n3.grpc = Result.NO_RESPONSE;
 

@@ -280,6 +280,19 @@ final class SeatKeeperTest extends KeptSeats {
     }
 
     @Test
+    void removal_isNoticedWhileAnOperationHangs() {
+        founded();
+        hostAll(3);
+        identity.storeGroups(List.of());
+        operation = new CompletableFuture<>();
+        keeper.reconcile();
+        assertThat(keeper.removal()).isNull();
+        watch.setPeers(List.of(founding.nodes().get(1).nodeId()));
+        watch.recordFailure(founding.nodes().get(1).nodeId(), "node x is not in the roster of plan version 9");
+        assertThat(keeper.removal()).contains("no longer a cluster member");
+    }
+
+    @Test
     void look_thisNodeWasReplaced_touchesNothing() {
         founded();
         record(TestPlans.replaced(founding, SELF, TestPlans.entry("n0:9002")), 2);
