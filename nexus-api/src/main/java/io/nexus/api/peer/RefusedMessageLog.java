@@ -19,18 +19,21 @@ final class RefusedMessageLog {
     private static final java.util.logging.Logger GRPC_STREAMS =
             java.util.logging.Logger.getLogger(NettyServerBuilder.class.getPackageName() + ".NettyServerStream");
 
-    private static long minuteStartNanos = System.nanoTime();
-    private static int lines;
-    private static long suppressed;
+    /** gRPC has one logger for all servers, so they share one limit. */
+    static final RefusedMessageLog SHARED = new RefusedMessageLog();
+
+    private long minuteStartNanos = System.nanoTime();
+    private int lines;
+    private long suppressed;
 
     private RefusedMessageLog() {}
 
     /** Takes over gRPC's own report of an oversized or badly framed message, which has a stack trace. Idempotent. */
-    static void install() {
-        GRPC_STREAMS.setFilter(RefusedMessageLog::passesOn);
+    void install() {
+        GRPC_STREAMS.setFilter(this::passesOn);
     }
 
-    private static boolean passesOn(LogRecord entry) {
+    private boolean passesOn(LogRecord entry) {
         Throwable thrown = entry.getThrown();
         Status status = thrown == null ? Status.UNKNOWN : Status.fromThrowable(thrown);
         if (status.getCode() == Status.Code.UNKNOWN) {
@@ -40,7 +43,7 @@ final class RefusedMessageLog {
         return false;
     }
 
-    static synchronized void record(String cause) {
+    synchronized void record(String cause) {
         long now = System.nanoTime();
         if (now - minuteStartNanos >= TimeUnit.MINUTES.toNanos(1)) {
             minuteStartNanos = now;

@@ -32,7 +32,7 @@ public final class UnreadableMessages {
 
     /** Returns the guarded service. An interceptor around it must not assume that a request has the method's type. */
     public static ServerServiceDefinition guard(BindableService service) {
-        RefusedMessageLog.install();
+        RefusedMessageLog.SHARED.install();
         ServerServiceDefinition original = service.bindService();
         List<ServerMethodDefinition<?, ?>> methods = original.getMethods().stream()
                 .<ServerMethodDefinition<?, ?>>map(UnreadableMessages::guardMethod)
@@ -122,7 +122,7 @@ public final class UnreadableMessages {
         }
 
         private synchronized void refuse(Problem problem) {
-            RefusedMessageLog.record(getMethodDescriptor().getFullMethodName() + " from "
+            RefusedMessageLog.SHARED.record(getMethodDescriptor().getFullMethodName() + " from "
                     + getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) + ": " + problem.message());
             refused = true;
             if (!closed) {

@@ -2,6 +2,7 @@ package io.nexus.api.cluster.bootstrap;
 
 import io.nexus.api.cluster.PeerAddresses;
 import io.nexus.api.cluster.TopologyMapper;
+import io.nexus.api.cluster.address.HeadlessService;
 import io.nexus.api.cluster.bootstrap.BootstrapPolicy.Action;
 import io.nexus.api.cluster.bootstrap.BootstrapPolicy.CallResult;
 import io.nexus.api.cluster.bootstrap.BootstrapPolicy.Decision;

@@ -7,6 +7,7 @@ import io.nexus.api.cluster.address.AddressChangeGate;
 import io.nexus.api.cluster.address.AddressClient;
 import io.nexus.api.cluster.address.AddressEndpoint;
 import io.nexus.api.cluster.address.AnnouncedAddresses;
+import io.nexus.api.cluster.address.HeadlessService;
 import io.nexus.api.cluster.heartbeat.RolledBackPeers;
 import io.nexus.api.cluster.identity.DataDirectory;
 import io.nexus.api.cluster.identity.DataDirectoryException;
@@ -94,8 +95,10 @@ public final class BootstrapService implements AutoCloseable {
         this.transport = new GrpcBootstrapTransport(new PeerDialer("", identity.nodeId(), tls), config.namespace());
         this.namespaceCheck = new NamespaceCheck(config.namespace());
         this.protocol = new BootstrapProtocol(identity, config, transport, threads.disk(), interval);
-        HeadlessService.of(config, InetAddress::getAllByName, transport::helloPod)
-                .ifPresent(protocol::surveyPodsOf);
+        if (config.autoJoin()) {
+            HeadlessService.of(config.peers(), InetAddress::getAllByName, transport::helloPod)
+                    .ifPresent(protocol::surveyPodsOf);
+        }
         this.endpoint = new ClusterPeerEndpoint(protocol.responder(), marks);
         this.addressClient = new AddressClient(identity, config.self().entry(identity.nodeId()), marks, tls);
         this.addressEndpoint = new AddressEndpoint(identity, marks, announced, addressClient);

@@ -1,5 +1,6 @@
 package io.nexus.api.cluster.bootstrap;
 
+import io.nexus.api.cluster.address.HeadlessService;
 import io.nexus.api.cluster.bootstrap.BootstrapPolicy.Action;
 import io.nexus.api.cluster.bootstrap.BootstrapPolicy.CallResult;
 import io.nexus.api.cluster.bootstrap.BootstrapPolicy.Decision;

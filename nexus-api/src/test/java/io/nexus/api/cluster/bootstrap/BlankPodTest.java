@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.nexus.api.cluster.ClusterThreads;
 import io.nexus.api.cluster.PeerAddresses;
 import io.nexus.api.cluster.TopologyMapper;
+import io.nexus.api.cluster.address.HeadlessService;
 import io.nexus.api.cluster.identity.DataDirectory;
 import io.nexus.api.cluster.identity.NodeAddresses;
 import io.nexus.api.cluster.identity.NodeIdentity;
@@ -49,11 +50,12 @@ final class BlankPodTest implements BootstrapTransport {
 
     @BeforeEach
     void createPodZero(@TempDir Path dir) {
-        BootstrapConfig config = config(address(0), LISTED, true);
+        BootstrapConfig config = config(address(0));
         identity = new DataDirectory(dir).open(TestTerms.SETTINGS, config.self());
         protocol = new BootstrapProtocol(identity, config, this, threads.disk(), Duration.ofMillis(5));
-        protocol.surveyPodsOf(HeadlessService.of(config, this::resolve, (ip, certified) -> reply(ip.charAt(8) - '0'))
-                .orElseThrow());
+        protocol.surveyPodsOf(
+                HeadlessService.of(config.peers(), this::resolve, (ip, certified) -> reply(ip.charAt(8) - '0'))
+                        .orElseThrow());
         published.addAll(List.of(0, 1, 2, 3, 4));
     }
 
@@ -105,21 +107,18 @@ final class BlankPodTest implements BootstrapTransport {
     }
 
     @Test
-    void onlyPodNamesWithAutoJoinImplyAService() {
-        assertThat(hasService(true, "nexus-0.nexus", "nexus-1.nexus")).isTrue();
-        assertThat(hasService(true, "db-0.pods.ipam.svc.cluster.local", "db-1.pods.ipam.svc.cluster.local"))
+    void onlyPodNamesImplyAService() {
+        assertThat(hasService("nexus-0.nexus", "nexus-1.nexus")).isTrue();
+        assertThat(hasService("db-0.pods.ipam.svc.cluster.local", "db-1.pods.ipam.svc.cluster.local"))
                 .isTrue();
-        assertThat(hasService(false, "nexus-0.nexus", "nexus-1.nexus")).isFalse();
-        assertThat(hasService(true, "node-0.example.net", "node-1.example.net")).isFalse();
-        assertThat(hasService(true, "node-0.lan", "node-1.lan")).isFalse();
-        assertThat(hasService(true, "nexus-0.nexus", "127.0.0.1")).isFalse();
+        assertThat(hasService("node-0.example.net", "node-1.example.net")).isFalse();
+        assertThat(hasService("node-0.lan", "node-1.lan")).isFalse();
+        assertThat(hasService("nexus-0.nexus", "127.0.0.1")).isFalse();
     }
 
-    private boolean hasService(boolean autoJoin, String... peers) {
+    private boolean hasService(String... peers) {
         return HeadlessService.of(
-                        config(peers[0] + ":9002", List.of(peers), autoJoin),
-                        this::resolve,
-                        (ip, certified) -> reply(1))
+                        PeerAddresses.of(List.of(peers), peers[0]), this::resolve, (ip, certified) -> reply(1))
                 .isPresent();
     }
 
@@ -132,9 +131,9 @@ final class BlankPodTest implements BootstrapTransport {
         return "nexus-" + pod + ".nexus:9002";
     }
 
-    private static BootstrapConfig config(String self, List<String> peers, boolean autoJoin) {
+    private static BootstrapConfig config(String self) {
         NodeAddresses addresses = new NodeAddresses(self.split("\\.", -1)[0], self, "r" + self, "g" + self, "h" + self);
-        return new BootstrapConfig(addresses, PeerAddresses.of(peers, self), TestTerms.SETTINGS, 3, "nexus", autoJoin);
+        return new BootstrapConfig(addresses, PeerAddresses.of(LISTED, self), TestTerms.SETTINGS, 3, "nexus", true);
     }
 
     private InetAddress[] resolve(String host) throws UnknownHostException {
@@ -155,7 +154,7 @@ final class BlankPodTest implements BootstrapTransport {
         if (cluster == null) {
             return CompletableFuture.failedFuture(Status.UNAVAILABLE.asRuntimeException());
         }
-        BootstrapConfig config = config(address(pod), LISTED, true);
+        BootstrapConfig config = config(address(pod));
         return CompletableFuture.completedFuture(HelloReply.newBuilder()
                 .setNode(TopologyMapper.toWire(config.self().entry(new UUID(0, pod).toString())))
                 .setClusterId(cluster)

@@ -1,4 +1,4 @@
-package io.nexus.api.cluster.bootstrap;
+package io.nexus.api.cluster.address;
 
 import io.nexus.api.cluster.PeerAddresses;
 import io.nexus.api.common.concurrent.Threads;
@@ -19,9 +19,9 @@ import java.util.stream.Collectors;
  * The headless service of a Kubernetes StatefulSet. Its DNS name resolves to the address of every pod, including the
  * pods that {@code cluster.peers} does not list. Thread-safe; never blocks.
  */
-final class HeadlessService {
+public final class HeadlessService {
     /** Far more than the largest cluster has, with room for pods that are terminating. */
-    static final int ADDRESSES_MAX = 64;
+    private static final int ADDRESSES_MAX = 64;
 
     /**
      * Matches {@code SET-N.SERVICE:PORT}. The service is either one label that starts with the set's name, as in
@@ -37,7 +37,7 @@ final class HeadlessService {
 
     /** Resolves a host name, and may block. */
     @FunctionalInterface
-    interface Resolver {
+    public interface Resolver {
         InetAddress[] resolve(String host) throws UnknownHostException;
     }
 
@@ -53,18 +53,15 @@ final class HeadlessService {
     }
 
     /**
-     * Returns the service if {@code cluster.auto_join} is set and all peers are named like pods of one service.
+     * Returns the service if all peers are named like pods of one service.
      *
-     * @param hello see {@link GrpcBootstrapTransport#helloPod}
+     * @param hello calls the first address, and verifies the server's certificate against the second
      */
-    static Optional<HeadlessService> of(
-            BootstrapConfig config,
-            Resolver resolver,
-            BiFunction<String, String, CompletableFuture<HelloReply>> hello) {
-        Set<String> names =
-                config.peers().all().stream().map(HeadlessService::serviceOf).collect(Collectors.toSet());
-        return config.autoJoin() && names.size() == 1 && !names.contains("")
-                ? Optional.of(new HeadlessService(names.iterator().next(), config.peers(), resolver, hello))
+    public static Optional<HeadlessService> of(
+            PeerAddresses peers, Resolver resolver, BiFunction<String, String, CompletableFuture<HelloReply>> hello) {
+        Set<String> names = peers.all().stream().map(HeadlessService::serviceOf).collect(Collectors.toSet());
+        return names.size() == 1 && !names.contains("")
+                ? Optional.of(new HeadlessService(names.iterator().next(), peers, resolver, hello))
                 : Optional.empty();
     }
 
@@ -78,7 +75,7 @@ final class HeadlessService {
      * Returns the peer addresses of the pods that {@code cluster.peers} does not list. The future fails, with a message
      * for the operator, unless DNS gives an answer that is recent enough to contain every listed pod.
      */
-    CompletableFuture<List<String>> unlistedPods() {
+    public CompletableFuture<List<String>> unlistedPods() {
         return CompletableFuture.supplyAsync(this::resolveUnlistedPods, Threads.daemons("pod-lookup")::start);
     }
 
@@ -119,7 +116,7 @@ final class HeadlessService {
     }
 
     /** Asks the pod at an IP address for its state. The pods share a certificate, so it must cover this pod's name. */
-    CompletableFuture<HelloReply> hello(String address) {
+    public CompletableFuture<HelloReply> hello(String address) {
         return hello.apply(address, peers.self());
     }
 }
