@@ -235,7 +235,9 @@ class PeerTlsIntegrationTest {
         for (String path : List.of("/health", "/ready", "/api/v1/pools", "/api/v1/watch", "/cluster/status")) {
             URI uri = URI.create("http://127.0.0.1:" + (nodes.grpcPort(NEWCOMER) + 1) + path);
             HttpResponse<String> response = HttpClient.newHttpClient()
-                    .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
+                    .send(
+                            HttpRequest.newBuilder(uri).header("Accept", "*/*").build(),
+                            HttpResponse.BodyHandlers.ofString());
             assertThat(response.statusCode()).as(path).isEqualTo(503);
             assertThat(response.body()).as(path).contains("no longer a");
         }
