@@ -25,6 +25,7 @@ public final class HandshakeFailures {
             "the client closed the connection, or did not finish the handshake within " + TIMEOUT.toSeconds() + " s";
     public static final String PLAINTEXT = "the client sent plaintext, but this port requires TLS";
 
+    private static final String REJECTED = "the caller rejected this node's certificate";
     private static final Logger LOG = LoggerFactory.getLogger(HandshakeFailures.class);
     private static final long LOG_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
     private static final int CAUSE_LENGTH_MAX = 300;
@@ -87,7 +88,11 @@ public final class HandshakeFailures {
                 return String.valueOf(cause.getMessage());
             }
             if (isCertificateAlert(cause)) {
-                return "the caller rejected this node's certificate";
+                return REJECTED;
+            }
+            // OpenSSL sends that alert unencrypted in TLS 1.3, and BoringSSL finds the record too short to decrypt.
+            if (String.valueOf(cause.getMessage()).endsWith("BAD_PACKET_LENGTH")) {
+                return REJECTED + ", or sent a damaged record";
             }
         }
         return failure.getMessage() == null ? failure.toString() : failure.getMessage();

@@ -18,6 +18,8 @@ final class HandshakeFailuresTest {
     void onlyACertificateAlertCountsAsARejectionByTheCaller() {
         assertThat(logLine("error:10000438:SSL routines:OPENSSL_internal:TLSV1_ALERT_INTERNAL_ERROR"))
                 .endsWith(REJECTED);
+        assertThat(logLine("error:10000070:SSL routines:OPENSSL_internal:BAD_PACKET_LENGTH"))
+                .contains(REJECTED);
         assertThat(logLine("Received fatal alert: unknown_ca")).endsWith(REJECTED);
         assertThat(logLine("OPENSSL_internal:PEER_DID_NOT_RETURN_A_CERTIFICATE"))
                 .endsWith("A_CERTIFICATE");
