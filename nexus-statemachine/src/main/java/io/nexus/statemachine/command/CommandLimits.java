@@ -24,6 +24,9 @@ public final class CommandLimits {
     /** The limit of durations in seconds, and of unit indexes. */
     private static final long UNSIGNED_INT_MAX = 0xffff_ffffL;
 
+    /** The highest segment number that a row key can hold. */
+    private static final int SEGMENT_MAX = 0xffff;
+
     /** The longest name that a reservation row can hold. */
     private static final int CLAIMANT_BYTES_MAX = 512;
 
@@ -62,7 +65,8 @@ public final class CommandLimits {
         if (command instanceof RestoreCommand.BeginRestore begin) {
             return begin.cursor() < 0 || begin.cursor() > UNSIGNED_INT_MAX ? "cursor" : check(begin.pool());
         } else if (command instanceof RestoreCommand.PlacePool place) {
-            return check(place.pool());
+            int segment = place.pool().segment();
+            return segment < 0 || segment > SEGMENT_MAX ? "segment" : check(place.pool());
         } else if (command instanceof RestoreCommand.RestoreGroup restore) {
             return checkNumbers(restore.group().instance(), restore.group().revision());
         } else if (command instanceof RestoreCommand.RestoreIsp restore) {

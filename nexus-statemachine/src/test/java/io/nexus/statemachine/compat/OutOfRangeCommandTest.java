@@ -89,10 +89,12 @@ final class OutOfRangeCommandTest {
                 new SeatCommand.KeepSeat(1, 1, false, 0, false, Identity.of("jane"), new byte[0], null, 60, tooLong);
         Command replace = new Command.ReplaceNode("n1", new NodeEntry("", "n", "", "", "", ""));
         Command reserve = new Command.Reserve(1, prefix("10.0.0.1/32"), new Claimant(Claimant.Kind.MAC, "no hex"));
+        PoolEntry pool = new PoolEntry(PoolSpecs.pool("p", "10.0.0.0/24").withReplicas(1), 1, 65_536);
+        Command place = new RestoreCommand.PlacePool(1, pool, false, List.of());
 
-        assertThat(List.of(keep, replace, reserve, new DedupCommand.Retry(keep, 1)))
+        assertThat(List.of(keep, replace, reserve, new DedupCommand.Retry(keep, 1), place))
                 .map(CommandLimits::fieldOutOfRange)
-                .containsExactly("gateway_id", "node_id", "mac", "gateway_id");
+                .containsExactly("gateway_id", "node_id", "mac", "gateway_id", "segment");
     }
 
     @Test
