@@ -1,6 +1,5 @@
 package io.nexus.cli.command.cluster;
 
-import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.NexusClientException;
@@ -18,6 +17,7 @@ import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.Table;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -43,7 +43,7 @@ public final class UpgradeCommand {
 
         @Override
         public Integer call() {
-            UpgradeStatus status = status(server);
+            UpgradeStatus status = askNewestBuild(server).status();
             if (server.json()) {
                 server.show(status);
                 return ExitCode.OK.code();
@@ -95,12 +95,15 @@ public final class UpgradeCommand {
 
         @Override
         public Integer call() {
-            FinalizeUpgradeResponse response = callUpgradedNode(
-                    server, UpgradeServiceGrpc.getFinalizeUpgradeMethod(), FinalizeUpgradeRequest.getDefaultInstance());
+            FinalizeUpgradeResponse response = server.call(
+                    askNewestBuild(server).servers(),
+                    client -> client.ask(
+                            UpgradeServiceGrpc.getFinalizeUpgradeMethod(),
+                            FinalizeUpgradeRequest.getDefaultInstance()));
             int level = response.getFeatureLevel();
             List<NodeFeatureLevel> behind = new ArrayList<>();
             boolean stored = new MembershipWait(server).until(waitSeconds, unused -> {
-                List<NodeFeatureLevel> nodes = status(server).getNodesList();
+                List<NodeFeatureLevel> nodes = askNewestBuild(server).status().getNodesList();
                 behind.clear();
                 nodes.stream()
                         .filter(node -> node.getReachable() && node.getStoredLevel() < level)
@@ -124,38 +127,49 @@ public final class UpgradeCommand {
         }
     }
 
-    private static UpgradeStatus status(ServerOptions server) {
-        return callUpgradedNode(
-                server, UpgradeServiceGrpc.getGetUpgradeStatusMethod(), GetUpgradeStatusRequest.getDefaultInstance());
+    /** The status of the upgrade, and the servers that reported it. */
+    private record Report(List<String> servers, UpgradeStatus status) {
+        /** A node knows no level above its own, so only the newest build can tell whether an upgrade is complete. */
+        boolean isFromNewestBuild() {
+            return status.getNodesList().stream().allMatch(node -> node.getSupportedLevel() <= status.getTargetLevel());
+        }
     }
 
-    /** A node of level 0 does not know these calls, but it lists the other nodes, and one of them may be upgraded. */
-    private static <Q, R> R callUpgradedNode(ServerOptions server, MethodDescriptor<Q, R> method, Q request) {
-        try {
-            return server.call(client -> client.ask(method, request));
-        } catch (NexusClientException e) {
-            rethrowUnlessUnimplemented(e);
+    /** Asks a node that runs the cluster's newest build. Any build can list the other nodes. */
+    private static Report askNewestBuild(ServerOptions server) {
+        Optional<Report> first = askIfNewest(server, server.servers());
+        if (first.isPresent()) {
+            return first.get();
         }
         List<NodeStatus> running = server.call(NexusClient::status).getNodesList().stream()
                 .filter(node -> node.getState().equals("UP"))
                 .toList();
         for (NodeStatus node : running) {
-            try {
-                return server.call(List.of(node.getGrpcAddr()), client -> client.ask(method, request));
-            } catch (NexusClientException e) {
-                rethrowUnlessUnimplemented(e);
+            Optional<Report> report = askIfNewest(server, List.of(node.getGrpcAddr()));
+            if (report.isPresent()) {
+                return report.get();
             }
         }
         throw new CommandException(
                 ExitCode.REFUSED,
-                "The cluster is at feature level 0, and every running node supports only that level: "
+                "None of the running nodes is upgraded: "
                         + running.stream().map(NodeStatus::getName).collect(Collectors.joining(", "))
                         + ". Upgrade the nodes one at a time.");
     }
 
-    private static void rethrowUnlessUnimplemented(NexusClientException failure) {
-        if (failure.code() != Status.Code.UNIMPLEMENTED) {
-            throw failure;
+    private static Optional<Report> askIfNewest(ServerOptions server, List<String> servers) {
+        try {
+            UpgradeStatus status = server.call(
+                    servers,
+                    client -> client.ask(
+                            UpgradeServiceGrpc.getGetUpgradeStatusMethod(),
+                            GetUpgradeStatusRequest.getDefaultInstance()));
+            return Optional.of(new Report(servers, status)).filter(Report::isFromNewestBuild);
+        } catch (NexusClientException e) {
+            if (e.code() == Status.Code.UNIMPLEMENTED) { // a node that supports only level 0
+                return Optional.empty();
+            }
+            throw e;
         }
     }
 }
