@@ -34,6 +34,15 @@ final class RaiseFeatureLevelTest {
     }
 
     @Test
+    void raise_maySkipALevel() {
+        assertThat(plan().featureLevel()).isLessThan(1);
+
+        assertThat(catalogue.apply(new RaiseFeatureLevel(2, ALL))).isEqualTo(Accepted.CHANGED);
+
+        assertThat(plan().formatVersion()).isEqualTo(4);
+    }
+
+    @Test
     void raise_repeatedOrLower_changesNothing() {
         catalogue.apply(new RaiseFeatureLevel(2, ALL));
         ClusterPlan raised = plan();

@@ -45,7 +45,7 @@ final class UpgradeServiceTest {
             new View(),
             node -> CompletableFuture.completedFuture(new Report(
                     node,
-                    old.contains(node.name()) ? FeatureLevel.BASE : FeatureLevel.HIGHEST,
+                    old.contains(node.name()) ? plan.featureLevel() : FeatureLevel.HIGHEST,
                     plan.featureLevel(),
                     down.contains(node.name()) ? "timeout" : "")),
             (segment, id, command, deadline) -> {
@@ -71,6 +71,19 @@ final class UpgradeServiceTest {
                 .hasMessageContaining("Node n2 supports only feature level 0")
                 .hasMessageContaining("Node n3 does not answer (timeout)");
         assertThat(proposed).isEmpty();
+    }
+
+    @Test
+    void finalize_fromLevelOne_waitsForTheNodesOfThatRelease() {
+        plan = plan.withFeatureLevel(FeatureLevel.LEVEL_1);
+        old.add("n2");
+
+        assertThat(UpgradeService.warning(plan)).isPresent();
+        assertThatThrownBy(() -> upgrades.finalizeUpgrade(0).join())
+                .hasMessageContaining("Node n2 supports only feature level 1");
+        old.clear();
+        assertThat(upgrades.finalizeUpgrade(0).join()).isTrue();
+        assertThat(proposed).containsExactly(new RaiseFeatureLevel(FeatureLevel.HIGHEST, List.of("n1", "n2", "n3")));
     }
 
     @Test

@@ -21,11 +21,12 @@ class RadiusSimulationProperties {
         int runs = given == null ? Integer.getInteger("nexus.seeds", SEEDS) : 1;
         Set<Scenario> missed = EnumSet.allOf(Scenario.class);
         for (long seed = first; seed < first + runs; seed++) {
-            RadiusSimulation.Result result = RadiusSimulation.run(seed, FeatureLevel.LEVEL_1, Faults::random);
+            int level = FeatureLevel.LEVEL_1 + Math.floorMod(seed, FeatureLevel.HIGHEST); // every level above 0 in turn
+            RadiusSimulation.Result result = RadiusSimulation.run(seed, level, Faults::random);
             if (!result.violations().isEmpty()) {
                 // A login waits for its rollback by the wall clock, so a stalled JVM can change one run.
                 // A real fault shows again with the same seed.
-                result = RadiusSimulation.run(seed, FeatureLevel.LEVEL_1, Faults::random);
+                result = RadiusSimulation.run(seed, level, Faults::random);
             }
             if (!result.violations().isEmpty()) {
                 fail(
