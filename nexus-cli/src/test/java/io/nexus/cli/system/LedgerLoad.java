@@ -10,14 +10,15 @@ import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.ConfirmRequest;
 import io.nexus.api.v1.LookupRequest;
-import io.nexus.api.v1.LookupResponse;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.api.v1.RenewRequest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,6 +30,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 final class LedgerLoad implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int SESSIONS_PER_CALLER_MAX = 10_000;
+    private static final int LOOKUPS_IN_FLIGHT = 64;
     private static final long THINK_NANOS = Duration.ofMillis(100).toNanos();
 
     private record Session(String subscriber, String pool) {}
@@ -40,11 +42,16 @@ final class LedgerLoad implements AutoCloseable {
     private final AtomicLong sessions = new AtomicLong();
     private final ReadWriteLock pause = new ReentrantReadWriteLock(true);
     private final List<Thread> callers = new ArrayList<>();
-    private volatile ClientSecurity security = ClientSecurity.plaintext();
+    private volatile ClientSecurity security;
     private volatile boolean stopped;
 
-    /** Starts one caller for each pool or pool group. */
+    /** Starts one caller in plaintext for each pool or pool group. */
     LedgerLoad(List<String> servers, List<String> pools) {
+        this(servers, pools, ClientSecurity.plaintext());
+    }
+
+    LedgerLoad(List<String> servers, List<String> pools, ClientSecurity security) {
+        this.security = security;
         for (String pool : pools) {
             Thread caller = new Thread(() -> call(servers, pool), "load-" + pool);
             callers.add(caller);
@@ -83,7 +90,7 @@ final class LedgerLoad implements AutoCloseable {
         return new NexusClient(ClientSettings.only(servers, TIMEOUT).withSecurity(security));
     }
 
-    /** Makes every later call use these settings. The load starts in plaintext. */
+    /** Makes every later call use these settings. */
     void switchTo(ClientSecurity newSecurity) {
         whilePaused(() -> security = newSecurity);
     }
@@ -116,7 +123,7 @@ final class LedgerLoad implements AutoCloseable {
                         .setTtlSeconds(7200)
                         .build())
                 .join();
-        assertThat(lookUp(client, session)).isEqualTo(ip);
+        assertThat(lookUp(client, session).join()).isEqualTo(ip);
         if (number % 3 == 0) {
             client.release(ReleaseRequest.newBuilder()
                             .setSubscriberId(session.subscriber)
@@ -127,15 +134,16 @@ final class LedgerLoad implements AutoCloseable {
         }
     }
 
-    private static String lookUp(NexusClient client, Session session) {
-        LookupResponse response = client.lookupBySubscriber(LookupRequest.newBuilder()
+    private static CompletableFuture<String> lookUp(NexusClient client, Session session) {
+        return client.lookupBySubscriber(LookupRequest.newBuilder()
                         .setSubscriberId(session.subscriber)
                         .setPoolId(session.pool)
                         .build())
-                .join();
-        return String.join(
-                ",",
-                response.getAllocationsList().stream().map(Allocation::getIp).toList());
+                .thenApply(response -> String.join(
+                        ",",
+                        response.getAllocationsList().stream()
+                                .map(Allocation::getIp)
+                                .toList()));
     }
 
     /** Waits until the callers have completed this many more sessions; fails if any call has failed so far. */
@@ -162,9 +170,15 @@ final class LedgerLoad implements AutoCloseable {
                 .isNotEmpty()
                 .doesNotHaveDuplicates();
         try (NexusClient client = client(List.of(server), security)) {
-            ledger.forEach((session, ip) -> assertThat(lookUp(client, session))
-                    .as("%s on %s", session, server)
-                    .isEqualTo(ip));
+            List<Session> all = List.copyOf(ledger.keySet());
+            for (int first = 0; first < all.size(); first += LOOKUPS_IN_FLIGHT) {
+                Map<Session, CompletableFuture<String>> answers = new HashMap<>();
+                all.subList(first, Math.min(all.size(), first + LOOKUPS_IN_FLIGHT))
+                        .forEach(session -> answers.put(session, lookUp(client, session)));
+                answers.forEach((session, answer) -> assertThat(answer.join())
+                        .as("%s on %s", session, server)
+                        .isEqualTo(ledger.get(session)));
+            }
         }
     }
 

@@ -2,14 +2,24 @@ package io.nexus.cli.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.client.ClientSecurity;
+import io.nexus.api.client.ClientSettings;
+import io.nexus.api.client.NexusClient;
+import io.nexus.cli.NexusCommand;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.local.LocalCluster;
+import io.nexus.cli.local.LocalSecurity;
 import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.system.lab.Operator;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -18,17 +28,28 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Upgrades real nodes from the released build, which {@code scripts/build-release} provides, to this one. */
+/**
+ * Upgrades real nodes from each release to this build. A release that has TLS runs with certificates and keys that it
+ * created itself, and also serves RADIUS.
+ */
+@ParameterizedClass
+@MethodSource(Release.ALL)
 class UpgradeSystemTest {
     private static final Duration READY = Duration.ofMinutes(2);
     private static final int SESSIONS_PER_STEP = 30;
+    private static final int RADIUS_ROUNDS_PER_STEP = 9;
     private static final Map<String, String> SETTINGS = Map.of("NEXUS_SEGMENTS", "4");
+
+    @Parameter
+    Release release;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path dir;
 
-    private final Path releaseLauncher = Release.first().launcher();
     private final Path currentLauncher = Path.of(System.getProperty("nexus.launcher"));
     private int basePort;
 
@@ -36,64 +57,68 @@ class UpgradeSystemTest {
     private LocalCluster released;
     private LocalCluster current;
 
+    private LedgerLoad load;
+
+    // Both are null for a release without TLS.
+    private LocalSecurity security;
+    private RadiusLoad radius;
+
     @BeforeEach
     void prepare() throws IOException {
         basePort = FreePorts.base();
-        released = new LocalCluster(3, dir, basePort, releaseLauncher, SETTINGS);
+        released = new LocalCluster(3, dir, basePort, release.launcher(), SETTINGS);
         current = new LocalCluster(3, dir, basePort, currentLauncher, SETTINGS);
     }
 
     @AfterEach
-    void killNodes() {
-        if (current != null) {
-            current.nodes().forEach(NodeProcess::kill);
+    void stop() {
+        try {
+            stopLoad();
+        } finally {
+            if (current != null) {
+                current.nodes().forEach(NodeProcess::kill);
+            }
         }
     }
 
     @Test
     void rollingUpgrade_withOneRollback_failsNoCallAndLosesNothing() throws IOException {
+        if (release.hasTls()) {
+            secureWithTheRelease();
+        }
         released.start();
         released.awaitReady(READY, text -> {});
-        Operator oldCli = cli(releaseLauncher, "n3");
-        oldCli.succeed("pool", "create", "v4", "--cidr", "10.0.0.0/16");
-        oldCli.succeed("pool", "create", "v6", "--cidr", "2001:db8::/32", "--prefix-length", "56");
-        oldCli.succeed("pool", "create", "a", "--cidr", "10.1.0.0/29");
-        oldCli.succeed("pool", "create", "b", "--cidr", "10.2.0.0/16");
-        oldCli.succeed("group", "create", "both", "a", "b");
+        Operator oldCli = releasedCli("n3");
+        startLoad(oldCli);
 
-        LedgerLoad load = new LedgerLoad(current.servers(), List.of("v4", "v6", "both"));
-        try (load) {
-            load.awaitSessions(SESSIONS_PER_STEP);
+        upgrade("n1");
+        assertFinalizeRefused("n2", "n3");
+        changeCatalogueThrough("n1");
+        assertEqualDigests();
 
-            upgrade("n1", load);
-            assertFinalizeRefused("n2", "n3");
-            changeCatalogueThrough("n1");
-            assertEqualDigests(load);
+        upgrade("n2");
+        upgrade("n3");
+        assertThat(LocalCluster.status(current.node("n1")).getWarningsList())
+                .anyMatch(warning -> warning.contains("nexus upgrade finalize"));
+        changeCatalogueThrough("n2");
 
-            upgrade("n2", load);
-            upgrade("n3", load);
-            assertThat(LocalCluster.status(current.node("n1")).getWarningsList())
-                    .anyMatch(warning -> warning.contains("nexus upgrade finalize"));
-            changeCatalogueThrough("n2");
+        // After a crash, the released build must read a store and a log tail that this build wrote.
+        current.node("n2").kill();
+        start(released, "n2");
+        assertFinalizeRefused("n2");
+        assertEqualDigests();
 
-            // After a crash, the released build must read a store and a log tail that this build wrote.
-            current.node("n2").kill();
-            start(released, "n2", load);
-            assertFinalizeRefused("n2");
-            assertEqualDigests(load);
+        upgrade("n2");
+        assertThat(succeed("n2", "upgrade", "finalize")).contains("now at feature level " + FeatureLevel.HIGHEST);
+        awaitLoad();
+        changeCatalogueThrough("n3");
 
-            upgrade("n2", load);
-            assertThat(cli(currentLauncher, "n2").succeed("upgrade", "finalize"))
-                    .contains("now at feature level 2");
-            load.awaitSessions(SESSIONS_PER_STEP);
-            changeCatalogueThrough("n3");
-
-            assertReleasedBuildRefuses("n3", load);
-        }
+        assertReleasedBuildRefuses("n3");
+        stopLoad();
 
         assertThat(current.awaitConvergence(READY)).as("equal digests").isTrue();
         for (NodeProcess node : current.nodes()) {
-            load.verifyOn(node.grpcAddress());
+            assertNothingLost(node);
             assertThat(LocalCluster.status(node).getWarningsList()).noneMatch(warning -> warning.contains("upgrade"));
             // Repair would make the digests equal after a divergence, so the logs must show none.
             assertThat(Files.readString(node.log()))
@@ -101,89 +126,185 @@ class UpgradeSystemTest {
                             "copies differ", "not what its position says", "replicas differ", "not match its position");
         }
         assertThat(oldCli.succeed("allocate", "late", "--pool", "v4")).contains("10.0.");
-        cli(currentLauncher, "n1").succeed("verify");
+        succeed("n1", "verify");
         assertReleasedBuildCannotJoin();
-        System.out.printf("[upgrade] %d sessions, no failed call%n", load.sessions());
+        System.out.printf("[upgrade from %s] %d sessions, no failed call%n", release, load.sessions());
     }
 
     @Test
-    void bootstrap_withOneReleasedNode_startsAtLevelZero() {
+    void bootstrap_withOneReleasedNode_startsAtTheLevelOfTheRelease() {
         current.node("n1").start();
         current.node("n2").start();
         released.node("n3").start();
         current.awaitReady(READY, text -> {});
 
-        assertThat(cli(currentLauncher, "n1").succeed("upgrade", "status"))
-                .contains("at feature level 0", "Node n3 supports only feature level 0");
+        // The released node cannot tell that the upgrade is incomplete, so the command must ask another one.
+        assertThat(succeed("n3", "upgrade", "status"))
+                .contains("at feature level " + release.featureLevel(), "Node " + tooOld("n3"));
     }
 
-    private void upgrade(String name, LedgerLoad load) {
+    private void secureWithTheRelease() {
+        Path pki = dir.resolve("pki");
+        new Operator(List.of(release.launcher().toString()), Map.of())
+                .succeed(
+                        "init",
+                        "--dir=" + pki,
+                        "--node=n1=127.0.0.1",
+                        "--node=n2=127.0.0.1",
+                        "--node=n3=127.0.0.1",
+                        "--node=n4=127.0.0.1");
+        released.secure(pki);
+        security = current.secure(pki);
+    }
+
+    private void startLoad(Operator oldCli) {
+        oldCli.succeed("pool", "create", "v4", "--cidr", "10.0.0.0/16");
+        succeed("n1", "pool", "create", "v6", "--cidr", "2001:db8::/32", "--prefix-length", "56");
+        succeed("n1", "pool", "create", "a", "--cidr", "10.1.0.0/29");
+        succeed("n1", "pool", "create", "b", "--cidr", "10.2.0.0/16");
+        succeed("n1", "group", "create", "both", "a", "b");
+        if (security != null) {
+            succeed("n1", "pool", "create", "ppp", "--range", "10.3.0.10-10.3.99.9");
+            String key = oldCli.succeed("key", "create", "radius", "--role", "bng")
+                    .lines()
+                    .filter(line -> line.startsWith("nxk_"))
+                    .findFirst()
+                    .orElseThrow();
+            assertThat(current.awaitConvergence(READY)).as("equal digests").isTrue();
+            radius = new RadiusLoad(
+                    current.nodes().stream().map(NodeProcess::httpAddress).toList(),
+                    "ppp",
+                    ClientSecurity.tls(security.caFile()).withApiKey(key));
+        }
+        load = new LedgerLoad(
+                current.servers(),
+                List.of("v4", "v6", "both"),
+                current.node("n1").clientSecurity());
+        awaitLoad();
+    }
+
+    private void awaitLoad() {
+        load.awaitSessions(SESSIONS_PER_STEP);
+        if (radius != null) {
+            radius.awaitRounds(RADIUS_ROUNDS_PER_STEP);
+        }
+    }
+
+    private void stopLoad() {
+        if (radius != null) {
+            radius.close();
+        }
+        if (load != null) {
+            load.close();
+        }
+    }
+
+    private void upgrade(String name) {
         assertThat(current.node(name).stop()).as("%s stops in time", name).isTrue();
-        start(current, name, load);
+        start(current, name);
     }
 
-    private static void start(LocalCluster build, String name, LedgerLoad load) {
+    private void start(LocalCluster build, String name) {
         build.node(name).start();
         build.awaitReady(build.node(name), READY);
-        load.awaitSessions(SESSIONS_PER_STEP);
+        awaitLoad();
     }
 
-    /** Sends the command to an old node, which does not know the call. */
+    /** Sends the command to an old node, which does not know the call or considers the cluster finalized. */
     private void assertFinalizeRefused(String... oldNodes) {
-        Operator.Typed result = cli(currentLauncher, oldNodes[0]).type("upgrade", "finalize");
+        Operator.Typed result = run(oldNodes[0], "upgrade", "finalize");
 
         assertThat(result.exit()).as(result.text()).isEqualTo(ExitCode.REFUSED.code());
         assertThat(result.text())
-                .contains(Stream.of(oldNodes)
-                        .map(name -> "Node " + name + " supports only feature level 0")
-                        .toList())
+                .contains(
+                        Stream.of(oldNodes).map(name -> "Node " + tooOld(name)).toList())
                 .doesNotContain("Node n1");
     }
 
+    private String tooOld(String name) {
+        return name + " supports only feature level " + release.featureLevel();
+    }
+
     private void changeCatalogueThrough(String name) {
-        Operator cli = cli(currentLauncher, name);
-        cli.succeed("pool", "create", "scratch", "--cidr", "10.9.0.0/24");
-        cli.succeed("pool", "delete", "scratch");
-        cli.succeed("isp", "set", "isp-" + name, "--realm", name + ".example", "--pool", "both");
+        succeed(name, "pool", "create", "scratch", "--cidr", "10.9.0.0/24");
+        succeed(name, "pool", "delete", "scratch");
+        succeed(name, "isp", "set", "isp-" + name, "--realm", name + ".example", "--pool", "both");
     }
 
-    private void assertEqualDigests(LedgerLoad load) {
-        load.whilePaused(() ->
-                assertThat(current.awaitConvergence(READY)).as("equal digests").isTrue());
+    private void assertEqualDigests() {
+        Runnable check = () ->
+                assertThat(current.awaitConvergence(READY)).as("equal digests").isTrue();
+        load.whilePaused(radius == null ? check : () -> radius.whilePaused(check));
     }
 
-    private void assertReleasedBuildRefuses(String name, LedgerLoad load) {
+    private void assertNothingLost(NodeProcess node) {
+        load.verifyOn(node.grpcAddress());
+        if (radius != null) {
+            try (NexusClient client = new NexusClient(
+                    ClientSettings.only(List.of(node.grpcAddress()), READY).withSecurity(node.clientSecurity()))) {
+                radius.verifyOn(client);
+            }
+        }
+    }
+
+    private void assertReleasedBuildRefuses(String name) {
         assertThat(current.node(name).stop()).isTrue();
         NodeProcess rolledBack = released.node(name);
         rolledBack.start();
         assertThat(rolledBack.awaitExit(READY.toSeconds())).isTrue();
         assertThat(rolledBack.exitCode()).hasValue(ExitCode.USAGE.code());
-        start(current, name, load);
+        start(current, name);
     }
 
     private void assertReleasedBuildCannotJoin() {
         String server = current.node("n1").grpcAddress();
-        String token = cli(currentLauncher, "n1").token(server);
-        Operator newcomer = new Operator(
-                List.of(releaseLauncher.toString()),
-                Map.of(
-                        "NEXUS_SEGMENTS", "4",
-                        "NEXUS_PEER_ID", "n4",
-                        "NEXUS_DATA_DIR", dir.resolve("n4").toString(),
-                        "NEXUS_GRPC_ADDR", "127.0.0.1:" + (basePort + 30),
-                        "NEXUS_HTTP_ADDR", "127.0.0.1:" + (basePort + 31),
-                        "NEXUS_PEER_ADDR", "127.0.0.1:" + (basePort + 32),
-                        "NEXUS_RAFT_ADDR", "127.0.0.1:" + (basePort + 33)));
+        String token = releasedCli("n1").token(server);
+        Map<String, String> environment = new HashMap<>(Map.of(
+                "NEXUS_SEGMENTS", "4",
+                "NEXUS_PEER_ID", "n4",
+                "NEXUS_DATA_DIR", dir.resolve("n4").toString(),
+                "NEXUS_GRPC_ADDR", "127.0.0.1:" + (basePort + 30),
+                "NEXUS_HTTP_ADDR", "127.0.0.1:" + (basePort + 31),
+                "NEXUS_PEER_ADDR", "127.0.0.1:" + (basePort + 32),
+                "NEXUS_RAFT_ADDR", "127.0.0.1:" + (basePort + 33)));
+        if (security != null) {
+            environment.putAll(security.environment("n4"));
+        }
 
-        Operator.Typed result = newcomer.type("join", server, "--token", token);
+        Operator.Typed result = new Operator(List.of(release.launcher().toString()), environment)
+                .type("join", server, "--token", token);
 
         assertThat(result.exit()).as(result.text()).isEqualTo(ExitCode.REFUSED.code());
-        assertThat(result.text()).contains("n4 supports only feature level 0");
+        assertThat(result.text()).contains(tooOld("n4"));
     }
 
-    private Operator cli(Path launcher, String node) {
-        return new Operator(
-                List.of(launcher.toString()),
-                Map.of("NEXUS_SERVER", current.node(node).grpcAddress()));
+    private String succeed(String node, String... words) {
+        Operator.Typed result = run(node, words);
+        assertThat(result.exit()).as("%s: %s", List.of(words), result.text()).isZero();
+        return result.text();
+    }
+
+    /** Runs a command of this build in the test's JVM, because a process for each would take much of the test's time. */
+    private Operator.Typed run(String node, String... words) {
+        List<String> arguments = new ArrayList<>(List.of(words));
+        arguments.addAll(List.of("--server", current.node(node).grpcAddress(), "--timeout", "60"));
+        if (security != null) {
+            arguments.add("--profile=" + security.profileFile());
+        }
+        StringWriter text = new StringWriter();
+        int exit = NexusCommand.commandLine()
+                .setOut(new PrintWriter(text))
+                .setErr(new PrintWriter(text))
+                .execute(arguments.toArray(String[]::new));
+        return new Operator.Typed(exit, text.toString());
+    }
+
+    private Operator releasedCli(String node) {
+        Map<String, String> environment = new HashMap<>();
+        environment.put("NEXUS_SERVER", current.node(node).grpcAddress());
+        if (security != null) {
+            environment.put("NEXUS_PROFILE", security.profileFile().toString());
+        }
+        return new Operator(List.of(release.launcher().toString()), environment);
     }
 }
