@@ -24,19 +24,26 @@ final class Answers {
 
     /** Text for people, and values that depend on the moment of the request. */
     private static final Set<String> ALWAYS_VARYING =
-            Set.of("error", "why", "as_of", "staleness_ms", "token", "forecast", "known_from", "owner");
+            Set.of("error", "why", "as_of", "staleness_ms", "token", "resume_token", "forecast", "known_from", "owner");
+
+    /** Whether a RADIUS attribute replaces the server's own is a matter for the tests with FreeRADIUS. */
+    private static final String RADIUS_OPERATOR = "op";
 
     private static final Set<String> SET_BY_A_WRITE = Set.of("allocated_at", "last_renewed", "expires_at");
 
     private Answers() {}
 
-    /** Asks the questions of the workload. The values of the named fields are not recorded. */
-    static void record(Caller caller, Set<String> varying, Path file) throws IOException, InterruptedException {
+    /** Sends the requests. The values of the named fields are not recorded. */
+    static void record(Caller caller, List<String> requests, Set<String> varying, Path file)
+            throws IOException, InterruptedException {
         List<String> lines = new ArrayList<>();
-        for (String request : Workload.questions()) {
+        boolean hasWritten = false;
+        for (String request : requests) {
             Set<String> masked = new HashSet<>(varying);
             masked.addAll(ALWAYS_VARYING);
-            if (request.startsWith("POST ")) {
+            masked.add(RADIUS_OPERATOR);
+            hasWritten |= request.startsWith("POST ");
+            if (hasWritten) {
                 masked.addAll(SET_BY_A_WRITE);
             }
             ObjectNode answer = ask(caller, request);

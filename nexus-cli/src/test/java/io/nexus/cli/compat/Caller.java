@@ -42,11 +42,20 @@ final class Caller {
 
     /** Runs a command that must succeed. The operands, such as paths, may contain spaces. */
     String requireCommand(String command, Object... operands) {
+        return succeeded(command, command(command, operands));
+    }
+
+    Reply command(String command, Object... operands) {
         List<String> arguments = words(command);
         for (Object operand : operands) {
             arguments.add(operand.toString());
         }
-        return succeeded(command, run(arguments));
+        return run(arguments);
+    }
+
+    /** Runs a command that contacts no node and must succeed. */
+    static void requireOffline(List<String> arguments) {
+        succeeded(arguments.toString(), execute(arguments));
     }
 
     private static String succeeded(String request, Reply reply) {
@@ -61,7 +70,14 @@ final class Caller {
     }
 
     private Reply run(List<String> arguments) {
-        arguments.addAll(List.of("--server", ports.grpc(), "--timeout", Long.toString(TIMEOUT.toSeconds())));
+        arguments.addAll(List.of("--server", ports.grpc()));
+        if (!arguments.contains("--timeout")) {
+            arguments.addAll(List.of("--timeout", Long.toString(TIMEOUT.toSeconds())));
+        }
+        return execute(arguments);
+    }
+
+    private static Reply execute(List<String> arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         int exitCode = NexusCommand.commandLine()

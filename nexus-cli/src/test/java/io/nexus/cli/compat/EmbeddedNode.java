@@ -7,19 +7,21 @@ import io.nexus.api.node.NexusNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** A single node in this JVM, started through the stable embedding API. */
+/** A node in this JVM, started through the stable embedding API. */
 final class EmbeddedNode implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private final CompletableFuture<Boolean> failed = new CompletableFuture<>();
     private final NexusNode node;
     private final Caller caller;
 
-    /** Starts the node on free ports and waits until it is ready. */
-    EmbeddedNode(Path data) throws IOException {
-        NodePorts ports = NodePorts.free();
-        ConfigLoader.Loaded loaded = ConfigLoader.load(null, ports.environment(data), "127.0.0.1");
-        CompletableFuture<Boolean> failed = new CompletableFuture<>();
+    /** Starts a node without waiting for it. The configuration file may be null. */
+    EmbeddedNode(Path file, Map<String, String> environment, NodePorts ports) throws IOException {
+        ConfigLoader.Loaded loaded = ConfigLoader.load(file, environment, "127.0.0.1");
         node = new NexusNode(
                 Objects.requireNonNull(loaded.config(), loaded.errors()::toString),
                 "test",
@@ -28,16 +30,33 @@ final class EmbeddedNode implements AutoCloseable {
         caller = new Caller(ports);
         try {
             node.start();
-            await().atMost(Duration.ofSeconds(60)).until(() -> failed.getNow(false) || node.ready());
-            // A ready node may still be replaying the log of a single-replica pool. This read waits for every leader.
-            await().atMost(Duration.ofSeconds(60))
-                    .until(() -> caller.send("GET /lookup?subscriber_id=nobody&owner=true")
-                                    .status()
-                            == 200);
         } catch (IOException | RuntimeException e) {
             node.close();
             throw e;
         }
+    }
+
+    /** Starts a single node in plaintext on free ports, and waits until it is ready. */
+    static EmbeddedNode single(Path data) throws IOException {
+        NodePorts ports = NodePorts.free();
+        EmbeddedNode node = new EmbeddedNode(null, ports.environment(data), ports);
+        try {
+            node.awaitReady();
+            // A ready node may still be replaying the log of a single-replica pool. This read waits for every leader.
+            await().atMost(TIMEOUT)
+                    .until(() -> node.caller
+                                    .send("GET /lookup?subscriber_id=nobody&owner=true")
+                                    .status()
+                            == 200);
+        } catch (RuntimeException e) {
+            node.close();
+            throw e;
+        }
+        return node;
+    }
+
+    void awaitReady() {
+        await().atMost(TIMEOUT).until(() -> failed.getNow(false) || node.ready());
     }
 
     Caller caller() {

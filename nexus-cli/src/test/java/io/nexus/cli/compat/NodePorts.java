@@ -19,6 +19,15 @@ record NodePorts(int first) {
         return address(1);
     }
 
+    String peer() {
+        return address(2);
+    }
+
+    /** Returns the ports of a second node, which are free if these came from {@link #free}. */
+    NodePorts next() {
+        return new NodePorts(first + 10);
+    }
+
     /** Returns the configuration of a node that listens on these ports. Every fixture has two segments. */
     Map<String, String> environment(Path data) {
         return Map.of(
@@ -27,7 +36,7 @@ record NodePorts(int first) {
                 "NEXUS_DATA_DIR", data.toString(),
                 "NEXUS_GRPC_ADDR", grpc(),
                 "NEXUS_HTTP_ADDR", http(),
-                "NEXUS_PEER_ADDR", address(2),
+                "NEXUS_PEER_ADDR", peer(),
                 "NEXUS_RAFT_ADDR", address(3));
     }
 

@@ -2,19 +2,24 @@ package io.nexus.cli.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The current code opens what a release stored, and answers as that release did. */
+@Timeout(value = 5, unit = TimeUnit.MINUTES) // a recorded watch would wait forever for a missing change
 class ReleasedDataTest {
     @TempDir
     Path work;
 
-    static List<Fixtures> releases() throws IOException {
+    static List<Fixtures> releases() {
         return Fixtures.all();
     }
 
@@ -24,13 +29,20 @@ class ReleasedDataTest {
         Path data = work.resolve("data");
         Path backup = work.resolve("backup");
         Archive.unpack(release.dataArchive(), data);
-        try (EmbeddedNode node = new EmbeddedNode(data)) {
+        JsonNode releasedIdentity = read(data.resolve("node.json"));
+        try (EmbeddedNode node = EmbeddedNode.single(data)) {
             assertSameAnswers(node, release.answers("data"));
             node.caller().requireCommand("nexus backup", backup);
         }
         // The release refuses a field that it does not know, and the operator may still roll back to it.
         assertSameFields(data.resolve("node.json"), release.surface("node-json"));
         assertSameFields(backup.resolve("manifest.json"), release.surface("backup-manifest"));
+        assertSameValues(read(data.resolve("node.json")), releasedIdentity, "/format", "/plan/formatVersion");
+        assertSameValues(
+                read(backup.resolve("manifest.json")),
+                read(release.backup("full").resolve("manifest.json")),
+                "/format",
+                "/featureLevel");
     }
 
     @ParameterizedTest
@@ -48,14 +60,14 @@ class ReleasedDataTest {
     @ParameterizedTest
     @MethodSource("releases")
     void export_isImported(Fixtures release) throws Exception {
-        try (EmbeddedNode node = new EmbeddedNode(work.resolve("data"))) {
+        try (EmbeddedNode node = EmbeddedNode.single(work.resolve("data"))) {
             node.caller().requireCommand("nexus import --apply", release.export());
             assertSameAnswers(node, release.answers("export"));
         }
     }
 
     private void restore(Fixtures release, String backup) throws Exception {
-        try (EmbeddedNode node = new EmbeddedNode(work.resolve("data"))) {
+        try (EmbeddedNode node = EmbeddedNode.single(work.resolve("data"))) {
             node.caller()
                     .requireCommand("nexus restore --conflicts", work.resolve("conflicts.csv"), release.backup(backup));
             assertSameAnswers(node, release.answers(backup));
@@ -65,6 +77,18 @@ class ReleasedDataTest {
     private static void assertSameAnswers(EmbeddedNode node, Path answers) throws Exception {
         assertThat(Answers.differences(node.caller(), answers)).isEmpty();
         node.caller().require("nexus verify");
+    }
+
+    private static JsonNode read(Path file) throws IOException {
+        return new ObjectMapper().readTree(file.toFile());
+    }
+
+    private static void assertSameValues(JsonNode current, JsonNode released, String... pointers) {
+        for (String pointer : pointers) {
+            assertThat(current.at(pointer).asText())
+                    .as(pointer)
+                    .isEqualTo(released.at(pointer).asText());
+        }
     }
 
     private static void assertSameFields(Path file, Path released) throws IOException {

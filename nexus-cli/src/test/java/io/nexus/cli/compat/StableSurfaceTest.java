@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
@@ -17,14 +16,17 @@ import org.junit.jupiter.api.io.TempDir;
 class StableSurfaceTest {
     @TestFactory
     List<DynamicTest> everyPart_keepsWhatTheReleaseHad(@TempDir Path work) throws Exception {
-        Map<String, Surface> current = new TreeMap<>(SurfaceProbe.describe(Path.of("..", "scripts", "nexus"), work));
+        Map<String, Surface> current = SurfaceProbe.describe(Path.of("..", "scripts", "nexus"), work);
         List<DynamicTest> tests = new ArrayList<>();
         for (Fixtures release : Fixtures.all()) {
-            current.forEach((name, surface) -> tests.add(dynamicTest(name + " of " + release, () -> {
-                Surface released = Surface.read(release.surface(name));
-                assertThat(released.lines()).isNotEmpty();
-                assertThat(surface.breaksSince(released)).isEmpty();
-            })));
+            for (String name : release.surfaces()) {
+                tests.add(dynamicTest(name + " of " + release, () -> {
+                    Surface released = Surface.read(release.surface(name));
+                    assertThat(released.lines()).isNotEmpty();
+                    assertThat(current).containsKey(name);
+                    assertThat(current.get(name).breaksSince(released)).isEmpty();
+                }));
+            }
         }
         assertThat(tests).isNotEmpty();
         return tests;

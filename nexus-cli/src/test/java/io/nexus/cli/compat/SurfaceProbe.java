@@ -11,23 +11,24 @@ final class SurfaceProbe {
     static Map<String, Surface> describe(Path launcher, Path work) throws Exception {
         Path data = work.resolve("data");
         Path backup = work.resolve("backup");
-        try (EmbeddedNode node = new EmbeddedNode(data)) {
+        try (EmbeddedNode node = EmbeddedNode.single(data)) {
             Caller caller = node.caller();
             Workload.writeFirstPart(caller);
             Workload.writeSecondPart(caller);
             caller.send("POST /allocate {\"subscriber_id\":\"ann\",\"pool_id\":\"unknown\"}");
             caller.requireCommand("nexus backup", backup);
-            return Map.of(
-                    "protobuf", ProtobufSurface.publicApi(),
-                    "peer-protocol", ProtobufSurface.peerProtocol(),
-                    "http", HttpSurface.of(caller.require("GET /openapi.json")),
-                    "cli", CliSurface.commands(),
-                    "configuration", CliSurface.configuration(launcher),
-                    "metrics", MetricSurface.of(caller.require("GET /metrics")),
-                    "errors", EnumSurface.errorReasons(),
-                    "enums", EnumSurface.storedEnums(),
-                    "node-json", JsonFileSurface.of(data.resolve("node.json")),
-                    "backup-manifest", JsonFileSurface.of(backup.resolve("manifest.json")));
+            return Map.ofEntries(
+                    Map.entry("protobuf", ProtobufSurface.publicApi()),
+                    Map.entry("peer-protocol", ProtobufSurface.peerProtocol()),
+                    Map.entry("http", HttpSurface.of(caller.require("GET /openapi.json"))),
+                    Map.entry("cli", CliSurface.commands()),
+                    Map.entry("configuration", CliSurface.configuration(launcher)),
+                    Map.entry("metrics", MetricSurface.of(caller.require("GET /metrics"))),
+                    Map.entry("errors", EnumSurface.errorReasons()),
+                    Map.entry("enums", EnumSurface.storedEnums()),
+                    Map.entry("radius", RadiusSurface.describe()),
+                    Map.entry("node-json", JsonFileSurface.of(data.resolve("node.json"))),
+                    Map.entry("backup-manifest", JsonFileSurface.of(backup.resolve("manifest.json"))));
         }
     }
 }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -146,14 +147,18 @@ final class SystemdSystemTest {
         assertThat(property("nexus", "Result")).isEqualTo("success");
         sandbox.write("/etc/nexus/config.yaml", configuration(1) + "node:\n  data_dir: /srv/nexus\n");
 
-        installUnit("nexus-cli/src/test/fixtures/526263c2/nexus.service");
+        installUnit(unitOf(Release.first()));
         sandbox.run("systemctl start nexus");
         await().atMost(TIMEOUT).until(() -> journal("nexus").contains("overrides node.data_dir, which is /srv/nexus"));
         sandbox.run("nexus status --wait 60 --server 127.0.0.1:9010");
 
-        installUnit("scripts/nexus.service");
-        sandbox.run("systemctl restart nexus");
-        assertThat(property("nexus", "StatusText")).isEqualTo("Ready");
+        Stream<String> laterUnits = Release.all().stream().skip(1).map(SystemdSystemTest::unitOf);
+        for (String unit :
+                Stream.concat(laterUnits, Stream.of("scripts/nexus.service")).toList()) {
+            installUnit(unit);
+            sandbox.run("systemctl restart nexus");
+            assertThat(property("nexus", "StatusText")).as(unit).isEqualTo("Ready");
+        }
         assertThat(journal("nexus")).contains("keeps using its data in /var/lib/nexus");
     }
 
@@ -198,6 +203,10 @@ final class SystemdSystemTest {
                   grpc_addr: 127.0.0.1:90%1$d0
                   http_addr: 127.0.0.1:90%1$d1
                 """.formatted(number);
+    }
+
+    private static String unitOf(Release release) {
+        return "nexus-cli/src/test/fixtures/" + release.commit() + "/nexus.service";
     }
 
     private void installUnit(String file) throws IOException {
