@@ -13,6 +13,7 @@ import io.nexus.api.transport.radius.packet.Subscriber;
 import io.nexus.statemachine.allocator.ImportedLeases;
 import io.nexus.statemachine.allocator.LineOccupancy;
 import io.nexus.statemachine.command.SessionCommand.RollBackLogin;
+import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Ids;
@@ -209,9 +210,14 @@ final class LineLogin implements LoginTransaction {
     private long loginNumber() {
         String request =
                 identity.sessionId().isEmpty() ? packet.text("Packet-Authentication-Vector") : identity.sessionId();
-        return request.isEmpty()
-                ? 0
-                : identity.hashAtBng(subscriber.id(), request, identity.line().toString());
+        return request.isEmpty() ? 0 : identity.hashAtBng(subscriber.id(), request, hashedText(identity.line()));
+    }
+
+    /** This text never changes, because nodes of different releases must derive the same login number. */
+    private static String hashedText(AccessLine line) {
+        return "AccessLine[mac=" + line.mac() + ", agentCircuit=" + line.agentCircuit() + ", agentRemote="
+                + line.agentRemote() + ", caller=" + line.caller() + ", portId=" + line.portId() + ", nasPort="
+                + line.nasPort() + "]";
     }
 
     private LoginAttempt attempt(long leaseSeconds) {
