@@ -88,7 +88,7 @@ public final class BootstrapProtocol implements AutoCloseable {
     private @Nullable HeadlessService service;
 
     /** The reasons of the latest rounds. A node that asks several members in turn logs each one's refusal once. */
-    private final Deque<List<String>> recentReasons = new ArrayDeque<>();
+    private final Deque<String> recentReasons = new ArrayDeque<>();
 
     private @Nullable JoinClient joinClient;
     private @Nullable DiskRollbackCheck rollbackCheck;
@@ -430,12 +430,14 @@ public final class BootstrapProtocol implements AutoCloseable {
     }
 
     private void retryLater(List<String> newReasons) {
-        unchangedRounds = recentReasons.contains(newReasons) ? unchangedRounds + 1 : 0;
+        // A member without a quorum says for how many seconds it has had none, which is no news.
+        String gist = newReasons.toString().replaceAll("\\d+ s\\b", "");
+        unchangedRounds = recentReasons.contains(gist) ? unchangedRounds + 1 : 0;
         if (unchangedRounds == 0) {
             if (recentReasons.size() == PeerAddresses.MOST) {
                 recentReasons.removeFirst();
             }
-            recentReasons.addLast(List.copyOf(newReasons));
+            recentReasons.addLast(gist);
             log.atInfo().addKeyValue("reasons", newReasons).log("This node is not in a cluster yet");
         }
         reasons = List.copyOf(newReasons);
