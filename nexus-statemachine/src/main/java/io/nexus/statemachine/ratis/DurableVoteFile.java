@@ -1,12 +1,12 @@
 package io.nexus.statemachine.ratis;
 
-import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.lang.reflect.Field;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Properties;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -24,38 +24,46 @@ import org.apache.ratis.server.storage.RaftStorageMetadataFile;
  *   <li>After a failed write, the replica goes on in a term that is not on disk.
  * </ul>
  *
+ * <p>This class replaces the file once, at startup, with one of exactly one sector, and afterwards overwrites that sector.
+ * A disk writes a sector atomically, and the directory entry is already durable. A vote thus costs one sync, where a
+ * durable rename would cost two and make elections time out on a slow disk.
+ *
  * <p>Thread-safe. {@link #getMetadata} never blocks, and returns only what is durable. This class can be removed when
  * Ratis has fixed all three defects.
  */
 final class DurableVoteFile implements RaftStorageMetadataFile {
-    private final Path directory;
+    private static final int SECTOR_BYTES = 512;
+
+    private final Path file;
     private final Consumer<IOException> onFailure;
     private volatile RaftStorageMetadata durable;
 
-    private DurableVoteFile(Path directory, RaftStorageMetadata durable, Consumer<IOException> onFailure) {
-        this.directory = directory;
+    private DurableVoteFile(Path file, RaftStorageMetadata durable, Consumer<IOException> onFailure) {
+        this.file = file;
         this.durable = durable;
         this.onFailure = onFailure;
     }
 
     /**
      * Makes the storage use this writer. The caller must do so before the replica starts. This method also syncs the
-     * group's directories, because Ratis may have just created them, or an earlier process may have ended between a
-     * rename and its sync.
+     * group's directories, which Ratis may have just created.
      *
      * @param onFailure called if a term or vote cannot be written; the replica must not go on
      */
     static void install(RaftStorage storage, Consumer<IOException> onFailure) throws IOException {
         Path current = storage.getStorageDir().getCurrentDir().toPath();
+        Path file = current.resolve("raft-meta");
+        Path temporary = current.resolve("raft-meta.tmp"); // Ratis deletes a leftover file of this name at startup.
+        RaftStorageMetadata vote = storage.getMetadataFile().getMetadata();
+        write(temporary, vote);
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
         FileSync.sync(current);
         FileSync.sync(current.resolve(".."));
         FileSync.sync(current.resolve("../.."));
-        DurableVoteFile file =
-                new DurableVoteFile(current, storage.getMetadataFile().getMetadata(), onFailure);
         try {
             @SuppressWarnings("unchecked") // Ratis reads the reference only as a RaftStorageMetadataFile.
             AtomicReference<Object> writer = (AtomicReference<Object>) field(field(storage, "metaFile"), "ref");
-            writer.set(file);
+            writer.set(new DurableVoteFile(file, vote, onFailure));
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("This version of Ratis keeps its term and vote in another way", e);
         }
@@ -78,25 +86,21 @@ final class DurableVoteFile implements RaftStorageMetadataFile {
             return;
         }
         try {
-            write(vote);
+            write(file, vote);
         } catch (IOException e) {
-            IOException failure = new IOException("cannot write the term and vote in " + directory + ": " + e, e);
+            IOException failure = new IOException("cannot write the term and vote to " + file + ": " + e, e);
             onFailure.accept(failure);
             throw failure;
         }
         durable = vote;
     }
 
-    private void write(RaftStorageMetadata vote) throws IOException {
-        Properties properties = new Properties();
-        properties.setProperty("term", Long.toString(vote.getTerm()));
-        properties.setProperty("votedFor", vote.getVotedFor().toString());
-        Path temporary = directory.resolve("raft-meta.tmp"); // Ratis deletes a leftover file of this name at startup.
-        try (FileOutputStream out = new FileOutputStream(temporary.toFile())) {
-            properties.store(out, null);
-            out.getFD().sync();
+    /** Writes Java properties, padded with empty lines. The id in a vote is a UUID, which needs no escaping. */
+    private static void write(Path file, RaftStorageMetadata vote) throws IOException {
+        String text = "term=" + vote.getTerm() + "\nvotedFor=" + vote.getVotedFor() + "\n";
+        try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
+            out.write((text + "\n".repeat(SECTOR_BYTES - text.length())).getBytes(StandardCharsets.US_ASCII));
         }
-        Files.move(temporary, directory.resolve("raft-meta"), StandardCopyOption.ATOMIC_MOVE);
-        FileSync.sync(directory);
+        FileSync.syncContent(file);
     }
 }

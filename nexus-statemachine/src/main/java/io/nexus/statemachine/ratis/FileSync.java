@@ -15,11 +15,20 @@ final class FileSync {
      * changes its role, which must not look like a failed disk, so this method defers an interrupt until it returns.
      */
     static void sync(Path path) throws IOException {
+        force(path, true);
+    }
+
+    /** Like {@link #sync}, but leaves out the file's timestamps, which would cost a commit of the journal. */
+    static void syncContent(Path file) throws IOException {
+        force(file, false);
+    }
+
+    private static void force(Path path, boolean metadata) throws IOException {
         boolean interrupted = false;
         try {
             while (true) {
                 try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-                    channel.force(true);
+                    channel.force(metadata);
                     return;
                 } catch (ClosedByInterruptException e) {
                     interrupted |= Thread.interrupted();
