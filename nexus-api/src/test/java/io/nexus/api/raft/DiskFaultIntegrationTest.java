@@ -5,21 +5,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.nexus.api.cluster.TestCluster;
+import io.nexus.api.raft.election.LeaderBalancer;
 import io.nexus.api.raft.log.LogFileScan;
 import io.nexus.api.raft.log.RaftMeta;
+import io.nexus.api.raft.metrics.ConsensusMetrics;
+import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.ratis.StoreAheadFlag;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import jdk.jfr.Recording;
-import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -147,8 +149,41 @@ class DiskFaultIntegrationTest {
     }
 
     @Test
-    void votesAndNewLogFiles_haveTheirDirectoryEntriesSynced() throws Exception {
+    void preferredLeaderWithASlowDisk_getsTheLeadershipOnlyOnceItKeepsUp() throws Exception {
+        TestNode slow = cluster.others(leader).get(0);
+        List<String> preference =
+                List.of(slow.id(), leader.id(), cluster.others(leader).get(1).id());
+        ClusterPlan topology =
+                new ClusterPlan(1, cluster.id().toString(), cluster.plan().nodes(), 0, 7, 1, 150, List.of(preference));
+        LeaderBalancer balancer = new LeaderBalancer(
+                leader.groups(),
+                () -> topology,
+                node -> true,
+                node -> true,
+                LeaderBalancer.Limits.DEFAULT,
+                new ConsensusMetrics(leader.meters()));
+        synchronized (slow.groups().hosted(0).division().getStateMachine().data()) {
+            for (int second = 0; second < 60; second++) {
+                balancer.round(TimeUnit.SECONDS.toNanos(second));
+                leader.decide(0, 6 + second, 6 + second);
+            }
+        }
+        awaitCommands(65);
+        assertThat(leader.scrape()).doesNotContain("nexus_consensus_transfers_total{");
+
+        AtomicLong later = new AtomicLong(60);
+        await().atMost(TestCluster.PATIENCE).until(() -> {
+            balancer.round(TimeUnit.SECONDS.toNanos(later.addAndGet(10)));
+            return slow.leads(0);
+        });
+    }
+
+    @Test
+    void votesAndNewLogFiles_areDurableWithTheirDirectoryEntries() throws Exception {
         TestNode survivor = cluster.others(leader).get(0);
+        Path vote = RaftMeta.pathIn(group(survivor));
+        Object inode = Files.getAttribute(vote, "unix:ino");
+        RaftMeta before = RaftMeta.read(vote);
         Path dump = directory.resolve("syncs.jfr");
         try (Recording recording = new Recording()) {
             recording.enable("jdk.FileForce").withoutThreshold().withStackTrace();
@@ -157,29 +192,35 @@ class DiskFaultIntegrationTest {
             survivor.decide(0, 6, 6);
             recording.dump(dump);
         }
-        List<String> callers = new ArrayList<>();
-        for (RecordedEvent sync : RecordingFile.readAllEvents(dump)) {
-            if (String.valueOf(sync.getString("path")).endsWith("/current")) {
-                sync.getStackTrace()
-                        .getFrames()
-                        .forEach(frame -> callers.add(frame.getMethod().getName()));
-            }
-        }
         // Ratis replies, asks for votes and acknowledges entries only after these methods have returned.
-        assertThat(callers).contains("requestVote", "initElection", "flushIfNecessary");
+        assertThat(callersOfSyncs(dump, "/raft-meta")).contains("requestVote", "initElection");
+        assertThat(callersOfSyncs(dump, "/current")).contains("flushIfNecessary");
+        assertThat(RaftMeta.read(vote).term()).isGreaterThan(before.term());
+        assertThat(Files.getAttribute(vote, "unix:ino"))
+                .as("the vote needs no new directory entry")
+                .isEqualTo(inode);
+    }
+
+    private static List<String> callersOfSyncs(Path dump, String pathSuffix) throws IOException {
+        return RecordingFile.readAllEvents(dump).stream()
+                .filter(sync -> String.valueOf(sync.getString("path")).endsWith(pathSuffix))
+                .flatMap(sync -> sync.getStackTrace().getFrames().stream())
+                .map(frame -> frame.getMethod().getName())
+                .toList();
     }
 
     @Test
-    void voteThatCannotBeWritten_isFatal_andKeepsThePreviousVote() throws Exception {
+    void voteThatCannotBeWritten_isFatal_andIsNotCast() throws Exception {
         TestNode follower = cluster.others(leader).get(0);
         Path file = RaftMeta.pathIn(group(follower));
-        RaftMeta vote = RaftMeta.read(file);
-        Files.createSymbolicLink(file.resolveSibling("raft-meta.tmp"), Path.of("/dev/full"));
+        long term = follower.groups().group(0).term();
+        Files.delete(file);
+        Files.createSymbolicLink(file, Path.of("/dev/full"));
 
         leader.kill();
         await().atMost(TestCluster.PATIENCE).until(() -> !follower.fatal().isEmpty());
         assertThat(follower.fatal()).first().asString().contains("cannot write the term and vote");
-        assertThat(RaftMeta.read(file)).isEqualTo(vote);
+        assertThat(follower.groups().group(0).term()).isEqualTo(term);
     }
 
     private void awaitCommands(int count) {

@@ -49,6 +49,7 @@ public final class LeaderBalancer {
     private final Map<Integer, Long> nextBalanceNanos = new HashMap<>();
     private final Map<Integer, Long> installingSinceNanos = new HashMap<>();
     private final Map<Integer, Long> nextDrainNanos = new HashMap<>();
+    private final Map<Integer, Long> previousLastIndexes = new HashMap<>();
     private long lastTransferNanos;
     private boolean anyTransfer;
     private volatile boolean stopping;
@@ -88,6 +89,7 @@ public final class LeaderBalancer {
         if (!stopping) {
             groups.hosted().forEach(group -> transferIfInstalling(group, nowNanos));
             transferIfDrained(nowNanos);
+            groups.hosted().forEach(group -> postponeIfSlow(group, nowNanos));
         }
         if (stopping
                 || (anyTransfer && nowNanos - lastTransferNanos < limits.transferInterval.toNanos())
@@ -107,6 +109,27 @@ public final class LeaderBalancer {
                 var unused = transfer(group.segment(), preferred);
                 return;
             }
+        }
+    }
+
+    /**
+     * Postpones balancing by the quiet period if a replica has not synced what the leader had appended a round ago. On
+     * a disk that slow, the election would time out, and each attempt would interrupt the segment's writes.
+     */
+    private void postponeIfSlow(HostedGroup group, long nowNanos) {
+        Long previous = previousLastIndexes.remove(group.segment());
+        long[] matched = group.division().getInfo().getFollowerMatchIndices();
+        if (matched == null || !group.isLeaderReady()) {
+            return;
+        }
+        previousLastIndexes.put(group.segment(), group.lastLogIndex());
+        long synced =
+                Arrays.stream(matched).reduce(group.division().getRaftLog().getFlushIndex(), Math::min);
+        if (previous != null && synced < previous) {
+            nextBalanceNanos.merge(
+                    group.segment(),
+                    nowNanos + limits.quietPeriod.toNanos(),
+                    (planned, postponed) -> postponed - planned > 0 ? postponed : planned);
         }
     }
 
