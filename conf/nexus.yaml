@@ -12,6 +12,10 @@ cluster:
   # list every bootstrap node. With TLS, the new node's certificate must also identify a member.
   # (choice of false, true; NEXUS_AUTO_JOIN)
   auto_join: false
+  # Whether a node without data may bootstrap a new cluster. Set it to false once the cluster
+  # exists, so that nodes that lost their disks only ever rejoin it. (choice of false, true;
+  # NEXUS_BOOTSTRAP)
+  bootstrap: true
   # Listen address for cluster and CLSet traffic. (host:port or :port, port from 1; NEXUS_PEER_ADDR)
   peer_addr: :9002
   # Listen address for Raft traffic. (host:port or :port, port from 1; NEXUS_RAFT_ADDR)

@@ -63,6 +63,10 @@ spec:
               value: "nexus-0.nexus:9002,nexus-1.nexus:9002,nexus-2.nexus:9002"
             - name: NEXUS_AUTO_JOIN
               value: "true"
+            # Set this to "false" once the cluster runs, and before you add pods. Blank pods then never bootstrap, even
+            # while the surviving pods have no address.
+            - name: NEXUS_BOOTSTRAP
+              value: "true"
             - name: NEXUS_ADVERTISE_HOST
               value: $(NEXUS_PEER_ID).nexus
             - name: NEXUS_CONFIG

@@ -26,6 +26,12 @@ public enum ConfigKey {
             "false",
             "Admit new nodes without a join token, for nodes that share one configuration. peers must then list"
                     + " every bootstrap node. With TLS, the new node's certificate must also identify a member."),
+    BOOTSTRAP(
+            "cluster.bootstrap",
+            ValueKind.choice("false", "true"),
+            "true",
+            "Whether a node without data may bootstrap a new cluster. Set it to false once the cluster exists, so that"
+                    + " nodes that lost their disks only ever rejoin it."),
     PEER_ADDR("cluster.peer_addr", ValueKind.fixedBind(), ":9002", "Listen address for cluster and CLSet traffic."),
     RAFT_ADDR("cluster.raft_addr", ValueKind.fixedBind(), ":9003", "Listen address for Raft traffic."),
     ADVERTISE_HOST(

@@ -217,7 +217,8 @@ public final class ConfigLoader {
                         get(ConfigKey.RAFT_ADDR),
                         get(ConfigKey.ADVERTISE_HOST),
                         segments.orElse(NodeConfig.Cluster.AUTO_SEGMENTS),
-                        autoJoin()),
+                        autoJoin(),
+                        Boolean.parseBoolean(get(ConfigKey.BOOTSTRAP))),
                 new NodeConfig.Clset(
                         get(ConfigKey.NAMESPACE),
                         get(ConfigKey.SYNC_INTERVAL),

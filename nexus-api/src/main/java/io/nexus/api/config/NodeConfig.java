@@ -31,6 +31,7 @@ public record NodeConfig(
      * @param advertiseHost the host that other nodes dial; if it is empty, see {@link #advertisedHost}
      * @param segments the number of segments, or {@link #AUTO_SEGMENTS}
      * @param autoJoin whether this node admits new nodes without a join token
+     * @param mayBootstrap whether this node, while it has no data, may take part in the bootstrap of a new cluster
      */
     public record Cluster(
             String peerId,
@@ -39,12 +40,25 @@ public record NodeConfig(
             HostPort raftAddr,
             String advertiseHost,
             int segments,
-            boolean autoJoin) {
+            boolean autoJoin,
+            boolean mayBootstrap) {
         /** The value of {@code segments} if the configuration leaves the number to the cluster. */
         public static final int AUTO_SEGMENTS = 0;
 
         public Cluster {
             peers = peers.stream().distinct().toList();
+        }
+
+        /** Creates the settings of a node that may bootstrap a cluster. */
+        public Cluster(
+                String peerId,
+                List<HostPort> peers,
+                HostPort peerAddr,
+                HostPort raftAddr,
+                String advertiseHost,
+                int segments,
+                boolean autoJoin) {
+            this(peerId, peers, peerAddr, raftAddr, advertiseHost, segments, autoJoin, true);
         }
 
         /** Creates the settings of a node that admits other nodes only with a join token. */

@@ -66,7 +66,7 @@ public final class SharedSettings {
             // Names and addresses. A node that joined later has other peers than the initial nodes.
             case PEER_ID, PEERS, PEER_ADDR, RAFT_ADDR, ADVERTISE_HOST, GRPC_ADDR, HTTP_ADDR, ALLOWED_HOSTS -> null;
             // Matters only to a node without data
-            case AUTO_JOIN -> null;
+            case AUTO_JOIN, BOOTSTRAP -> null;
             // Files
             case DATA_DIR, TLS_CERT, TLS_KEY, TLS_CA, TLS_CRL, API_TLS_CERT, API_TLS_KEY, CLIENT_CA, AUDIT_LOG -> null;
             // Sizes that depend on the machine

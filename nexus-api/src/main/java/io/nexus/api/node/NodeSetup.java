@@ -82,7 +82,8 @@ record NodeSetup(NodeConfig config, String machineName) {
                 immutableSettings(),
                 members,
                 config.clset().namespace(),
-                config.cluster().autoJoin());
+                config.cluster().autoJoin(),
+                config.cluster().mayBootstrap());
     }
 
     NodeEntry self(String nodeId) {

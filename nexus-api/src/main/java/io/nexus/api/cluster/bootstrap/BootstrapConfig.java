@@ -16,6 +16,7 @@ import java.util.List;
  * @param replicationFactor the replication factor; a smaller cluster has one voting replica per node
  * @param namespace must be equal on nodes that bootstrap together; see {@link NamespaceCheck}
  * @param autoJoin whether nodes that the peer list omits may join without a token
+ * @param mayBootstrap false if this node may only join a cluster that exists
  */
 public record BootstrapConfig(
         NodeAddresses self,
@@ -23,7 +24,8 @@ public record BootstrapConfig(
         ImmutableSettings settings,
         int replicationFactor,
         String namespace,
-        boolean autoJoin) {
+        boolean autoJoin,
+        boolean mayBootstrap) {
     public BootstrapConfig {
         if (!self.peerAddr().equals(peers.self())) {
             throw new IllegalArgumentException("advertised peer address " + self.peerAddr()
@@ -37,12 +39,12 @@ public record BootstrapConfig(
             ImmutableSettings settings,
             int replicationFactor,
             String namespace) {
-        this(self, peers, settings, replicationFactor, namespace, false);
+        this(self, peers, settings, replicationFactor, namespace, false, true);
     }
 
     BootstrapConfig withSegmentCount(int count) {
         return new BootstrapConfig(
-                self, peers, settings.withSegmentCount(count), replicationFactor, namespace, autoJoin);
+                self, peers, settings.withSegmentCount(count), replicationFactor, namespace, autoJoin, mayBootstrap);
     }
 
     FoundingSettings toMessage() {

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * methods are pure. {@link BootstrapProtocol} describes the protocol and its safety argument.
  */
 final class BootstrapPolicy {
+    private static final String BOOTSTRAP_DISABLED = "no peer belongs to a cluster, and cluster.bootstrap is false:"
+            + " start a node that has the cluster's data, or set it to true to bootstrap an empty cluster";
     private static final String RESTART_ADVICE =
             " The cluster has not served any request yet: stop all nodes, empty their data directories"
                     + " and start them again.";
@@ -75,7 +77,7 @@ final class BootstrapPolicy {
             }
         });
         if (reasons.isEmpty()) {
-            reasons.addAll(segmentCountConflicts(results));
+            reasons.addAll(config.mayBootstrap() ? segmentCountConflicts(results) : List.of(BOOTSTRAP_DISABLED));
         }
         if (!reasons.isEmpty()) {
             return new Decision(Action.WAIT, reasons, List.of());
@@ -252,6 +254,9 @@ final class BootstrapPolicy {
             return known.clusterId().equals(proposed.clusterId())
                     ? null
                     : "this node has already accepted the topology of cluster " + known.clusterId();
+        }
+        if (!config.mayBootstrap()) {
+            return BOOTSTRAP_DISABLED;
         }
         if (!config.peers().all().equals(proposerPeers)) {
             return "the proposer was started with another peer list than this node, "

@@ -50,13 +50,17 @@ final class BlankPodTest implements BootstrapTransport {
 
     @BeforeEach
     void createPodZero(@TempDir Path dir) {
-        BootstrapConfig config = config(address(0));
-        identity = new DataDirectory(dir).open(TestTerms.SETTINGS, config.self());
+        identity = new DataDirectory(dir)
+                .open(TestTerms.SETTINGS, config(address(0)).self());
+        createProtocol(config(address(0)));
+        published.addAll(List.of(0, 1, 2, 3, 4));
+    }
+
+    private void createProtocol(BootstrapConfig config) {
         protocol = new BootstrapProtocol(identity, config, this, threads.disk(), Duration.ofMillis(5));
         protocol.surveyPodsOf(
                 HeadlessService.of(config.peers(), this::resolve, (ip, certified) -> reply(ip.charAt(8) - '0'))
                         .orElseThrow());
-        published.addAll(List.of(0, 1, 2, 3, 4));
     }
 
     @AfterEach
@@ -107,6 +111,19 @@ final class BlankPodTest implements BootstrapTransport {
     }
 
     @Test
+    void withBootstrapDisabledThePodWaitsForSurvivorsThatHaveNoAddressYet() {
+        BootstrapConfig config = config(address(0));
+        createProtocol(new BootstrapConfig(config.self(), config.peers(), TestTerms.SETTINGS, 3, "nexus", true, false));
+        published.removeAll(List.of(3, 4));
+        protocol.start();
+        awaitWaiting("cluster.bootstrap is false");
+        clusters.put(3, "old");
+        published.add(3);
+        await().untilAsserted(() -> assertThat(askedToAdmit).containsOnly(address(3)));
+        assertThat(identity.plan()).isNull();
+    }
+
+    @Test
     void onlyPodNamesImplyAService() {
         assertThat(hasService("nexus-0.nexus", "nexus-1.nexus")).isTrue();
         assertThat(hasService("db-0.pods.ipam.svc.cluster.local", "db-1.pods.ipam.svc.cluster.local"))
@@ -133,7 +150,8 @@ final class BlankPodTest implements BootstrapTransport {
 
     private static BootstrapConfig config(String self) {
         NodeAddresses addresses = new NodeAddresses(self.split("\\.", -1)[0], self, "r" + self, "g" + self, "h" + self);
-        return new BootstrapConfig(addresses, PeerAddresses.of(LISTED, self), TestTerms.SETTINGS, 3, "nexus", true);
+        return new BootstrapConfig(
+                addresses, PeerAddresses.of(LISTED, self), TestTerms.SETTINGS, 3, "nexus", true, true);
     }
 
     private InetAddress[] resolve(String host) throws UnknownHostException {

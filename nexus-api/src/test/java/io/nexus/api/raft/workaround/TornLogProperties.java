@@ -47,6 +47,7 @@ class TornLogProperties {
      * @param ends the offset behind each entry
      * @param synced the number of entries before the last append
      */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Log(byte[] before, byte[] after, List<LogEntryProto> entries, List<Integer> ends, int synced) {
         int appendStart() {
             return ends.get(synced - 1);
