@@ -206,7 +206,10 @@ public final class AccessControl {
             return identity.credential();
         }
 
-        /** Returns the error that must end a long-lived response because its credential has lapsed or the node is out of service, or null. */
+        /**
+         * Returns the error that must end a long-lived response because its credential has lapsed or the node is out of
+         * service, or null.
+         */
         public @Nullable Problem recheck() {
             Problem outOfService = rule.permission() == Permission.PUBLIC ? null : shutoff.refusal(operation);
             return outOfService != null ? outOfService : authenticator.recheck(identity);

@@ -266,6 +266,7 @@ public final class MembershipSubsystem implements AutoCloseable {
     public List<String> warnings() {
         List<String> all = new ArrayList<>(reconciler.warnings());
         addresses.warning().ifPresent(all::add);
+        all.addAll(failureDetector.stalledDisks());
         if (hasCaughtUp()) {
             all.addAll(failureDetector.tlsFailures());
         }

@@ -17,7 +17,8 @@ import java.util.stream.IntStream;
 
 /**
  * Decides whether the node is ready. A ready node has joined a cluster, is not shutting down, and has no stopped Raft
- * group and no stalled disk. Each segment must have caught up with its leader once since the start, and the records with another node.
+ * group and no stalled disk. Each segment must have caught up with its leader once since the start, and the records
+ * with another node.
  *
  * <p>Catching up once is enough, so a node that is partitioned later stays ready and keeps serving lookups.
  * Single-replica segments are ignored, because their node may be down for a long time and other nodes must not wait for

@@ -143,6 +143,15 @@ public final class FailureDetector implements PeerReports {
                 .toList();
     }
 
+    /** Describes each peer that refused its latest heartbeat because its disk is stalled. */
+    public List<String> stalledDisks() {
+        return peers.entrySet().stream()
+                .filter(peer -> peer.getValue().failure.endsWith(HeartbeatResponder.DISK_STALLED))
+                .map(peer -> "the disk of node " + names.apply(peer.getKey()) + " is stalled")
+                .sorted()
+                .toList();
+    }
+
     private Liveness liveness(PeerState peer) {
         long age = nanos.getAsLong() - peer.sinceNanos;
         State state = age > settings.ttl().toNanos()

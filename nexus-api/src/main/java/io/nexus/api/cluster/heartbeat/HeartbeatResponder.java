@@ -29,6 +29,9 @@ public final class HeartbeatResponder {
     /** Part of the peer protocol: nodes of every release parse this text in a refusal, so it must not change. */
     private static final String NOT_A_MEMBER = " is not in the roster of plan version ";
 
+    /** Part of the peer protocol as well: the refusal of a node whose disk is stalled. */
+    static final String DISK_STALLED = "its disk is stalled";
+
     private static final Pattern NOT_A_MEMBER_PATTERN = Pattern.compile(NOT_A_MEMBER + "(\\d+)");
 
     private final LocalState self;
@@ -63,7 +66,7 @@ public final class HeartbeatResponder {
         if (!known) {
             return notAMember(request.getFrom(), plan);
         }
-        return self.groups().diskStalled() && !request.getProofOnly() ? "its disk is stalled" : null;
+        return self.groups().diskStalled() && !request.getProofOnly() ? DISK_STALLED : null;
     }
 
     /** Returns the refusal of a node that the topology does not contain. */

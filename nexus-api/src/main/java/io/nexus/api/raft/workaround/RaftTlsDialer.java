@@ -85,8 +85,8 @@ public final class RaftTlsDialer {
     }
 
     /**
-     * Closes the peer's channels if they are {@link ServerVerifier#isOutdated outdated} or its membership has changed. Ratis would let a stream of
-     * log entries run for several more seconds.
+     * Closes the peer's channels if they are {@link ServerVerifier#isOutdated outdated} or its membership has changed.
+     * Ratis would let a stream of log entries run for several more seconds.
      *
      * @return whether the caller must now reset the peer's client
      */

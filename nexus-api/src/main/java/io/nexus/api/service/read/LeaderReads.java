@@ -133,7 +133,8 @@ final class LeaderReads {
             CompletableFuture<List<LeaderResult>> results = sendToNodes(leaders, true, attempt);
             return remaining.isEmpty()
                     ? results
-                    : combine(results, recover(remaining, "the segment has no leader at the moment", attempt));
+                    : combine(
+                            results, retryOrSubstitute(remaining, "the segment has no leader at the moment", attempt));
         }
 
         /**
@@ -175,7 +176,7 @@ final class LeaderReads {
             if (!redirected.isEmpty()) {
                 all = combine(all, sendToNodes(redirected, false, attempt));
             }
-            return remaining.isEmpty() ? all : combine(all, recover(remaining, reply.failureCause, attempt));
+            return remaining.isEmpty() ? all : combine(all, retryOrSubstitute(remaining, reply.failureCause, attempt));
         }
 
         private CompletableFuture<List<LeaderResult>> combine(
@@ -197,7 +198,8 @@ final class LeaderReads {
         }
 
         /** Continues with the segments whose leaders have not confirmed a result. */
-        private CompletableFuture<List<LeaderResult>> recover(Set<Integer> failed, String failureCause, int attempt) {
+        private CompletableFuture<List<LeaderResult>> retryOrSubstitute(
+                Set<Integer> failed, String failureCause, int attempt) {
             Set<Integer> required = new TreeSet<>(failed);
             if (!required.removeIf(segment -> segment != META_SEGMENT && request.isDispensable.test(segment))) {
                 return retryLater(required, failureCause, attempt);
