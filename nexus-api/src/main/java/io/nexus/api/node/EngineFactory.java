@@ -4,7 +4,6 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.raft.StateMachineFactory;
 import io.nexus.api.replication.sink.SegmentPuller;
-import io.nexus.crdt.Position;
 import io.nexus.statemachine.allocator.SegmentEngine;
 import io.nexus.statemachine.catalogue.CatalogueEngine;
 import io.nexus.statemachine.codec.BatchCodec;
@@ -13,17 +12,11 @@ import io.nexus.statemachine.ratis.GroupHooks;
 import io.nexus.statemachine.ratis.StoreStateMachine;
 import io.nexus.statemachine.storage.NodeStore;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the state machines of this node: a catalogue engine for the meta group, and an allocator for each segment.
  */
 record EngineFactory(NodeStore store, String clusterId, Supplier<SegmentPuller> puller) implements StateMachineFactory {
-    @Override
-    public @Nullable Position storedPosition(int segment) {
-        return store.segment(segment).position();
-    }
-
     @Override
     public Machine create(int segment, int incarnation, GroupHooks hooks) {
         Engine engine = segment == META_SEGMENT ? new CatalogueEngine() : new SegmentEngine(segment);

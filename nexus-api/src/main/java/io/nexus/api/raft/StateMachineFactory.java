@@ -1,17 +1,16 @@
 package io.nexus.api.raft;
 
-import io.nexus.crdt.Position;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.ratis.EngineTurns;
 import io.nexus.statemachine.ratis.GroupHooks;
 import io.nexus.statemachine.ratis.Inspection;
 import io.nexus.statemachine.ratis.StoreStateMachine;
+import io.nexus.statemachine.storage.NodeStore;
 import java.util.List;
 import org.apache.ratis.statemachine.StateMachine;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the state machine of a replica when its Raft group starts on this node. Called on Ratis threads. */
-@FunctionalInterface
 public interface StateMachineFactory {
     /**
      * Returns a new state machine. Ratis initializes and closes it.
@@ -21,10 +20,8 @@ public interface StateMachineFactory {
      */
     Machine create(int segment, int incarnation, GroupHooks hooks);
 
-    /** Returns the position of the segment's rows in the store, or null if there are none. Does not block. */
-    default @Nullable Position storedPosition(int segment) {
-        return null;
-    }
+    /** Returns the store that the state machines write to. */
+    NodeStore store();
 
     /**
      * A Ratis state machine, with the extra operations that the node needs. Thread-safe. Only {@link #flush} and

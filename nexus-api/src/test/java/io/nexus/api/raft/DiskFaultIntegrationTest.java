@@ -93,6 +93,33 @@ class DiskFaultIntegrationTest {
         awaitCommands(6);
     }
 
+    /** Otherwise new commands would get indexes that the store has applied, and would be skipped. */
+    @Test
+    void onlyVoterWhoseLogLostAppliedEntries_continuesBehindItsStore() throws Exception {
+        for (TestNode other : cluster.others(leader)) {
+            leader.groups().removeMember(0, other.id()).get(60, TimeUnit.SECONDS);
+            other.close();
+        }
+        for (long command = 6; command <= 30; command++) {
+            leader.decide(0, command, command);
+        }
+        Path file = openFile(group(leader));
+        leader.store().flush();
+        leader.kill();
+        long applied = leader.rows(0).position().index();
+        byte[] log = Files.readAllBytes(file);
+        Files.write(file, Arrays.copyOf(log, LogFileScan.of(log, 1).length()));
+
+        leader.start();
+        assertThat(leader.groups().hosted(0).snapshotIndex()).isEqualTo(applied);
+        leader.decide(0, 31, 31);
+        leader.kill();
+        leader.start();
+        leader.decide(0, 32, 32);
+        assertThat(leader.seen(0)).hasSize(32);
+        assertThat(leader.fatal()).isEmpty();
+    }
+
     /** Without the guard, the two logs without the entry elect a leader, and an acknowledged command is lost. */
     @Test
     void replicaWhoseLogLostAnAppliedEntry_electsNoLeaderWithoutIt() throws Exception {

@@ -20,6 +20,7 @@ import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.ratis.GroupHooks;
 import io.nexus.statemachine.ratis.StoreStateMachine;
 import io.nexus.statemachine.storage.InMemoryNodeStore;
+import io.nexus.statemachine.storage.NodeStore;
 import io.nexus.statemachine.storage.SegmentStore;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -79,8 +80,8 @@ public final class TestNode implements Peers, AutoCloseable {
                     }
 
                     @Override
-                    public @Nullable Position storedPosition(int segment) {
-                        return rows(segment).position();
+                    public NodeStore store() {
+                        return store;
                     }
                 },
                 step -> {},

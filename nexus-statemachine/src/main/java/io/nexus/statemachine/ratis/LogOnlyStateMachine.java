@@ -70,13 +70,23 @@ public abstract class LogOnlyStateMachine implements StateMachine, StateMachine.
      */
     final boolean isDivisionClosing() {
         try {
-            return !Objects.requireNonNull(server)
-                    .getDivision(Objects.requireNonNull(groupId))
-                    .getInfo()
-                    .isAlive();
+            return !division().getInfo().isAlive();
         } catch (IOException e) {
             return true; // the server no longer has this group
         }
+    }
+
+    /** Returns whether the log is on disk up to this index. */
+    final boolean isSynced(long index) {
+        try {
+            return index <= SyncedLog.end(division());
+        } catch (IOException e) {
+            return true; // the server no longer has this group, and closes its log
+        }
+    }
+
+    private RaftServer.Division division() throws IOException {
+        return Objects.requireNonNull(server).getDivision(Objects.requireNonNull(groupId));
     }
 
     /** Resets the tracking of synced entries. Must be called when a snapshot has replaced the log. */

@@ -52,8 +52,11 @@ final class MarkerSnapshots implements StateMachineStorage {
     @Override
     public void init(RaftStorage storage) throws IOException {
         RaftStorageDirectory root = storage.getStorageDir();
-        Path markers = root.getStateMachineDir().toPath();
-        cleanUp(markers, root.getTmpDir().toPath());
+        open(root.getStateMachineDir().toPath(), root.getTmpDir().toPath());
+    }
+
+    void open(Path markers, Path downloadDirectory) throws IOException {
+        cleanUp(markers, downloadDirectory);
         Files.createDirectories(markers);
         directory = markers;
         refresh();

@@ -9,10 +9,10 @@ import java.nio.file.Path;
  * An empty file in a Raft group's directory, which says that the store may be ahead of the group's log. It is internal
  * to Nexus and not part of the stable interface.
  *
- * <p>A replica applies only entries that it has synced. So the store's position normally proves that the log was durable
- * up to there, and that damage below it is not the result of a torn write. That does not hold while the log catches up
- * with rows that came from another node: those of a promoted read replica, or of a pull. The flag is durable before such
- * rows are, and is removed once the log has reached them. Thread-safe.
+ * <p>A replica normally applies only entries that it has synced. The store's position then proves that the log was
+ * durable up to there, and that damage below it is not the result of a torn write. There are two exceptions: rows that
+ * came from another node, through the feed or a pull, and entries that Ratis applies while a truncation is still on its
+ * way to the disk. The flag is durable before such rows are, and is removed once the log has reached them. Thread-safe.
  */
 public final class StoreAheadFlag {
     private static final String NAME = "store-ahead";
@@ -30,12 +30,13 @@ public final class StoreAheadFlag {
         return Files.exists(group.resolve(NAME));
     }
 
-    /** Sets the flag durably. Blocks on disk. */
+    /** Sets the flag durably. Does no I/O if it is set. */
     synchronized void set() {
+        if (set) {
+            return;
+        }
         try {
-            if (!set) {
-                Files.write(group.resolve(NAME), new byte[0]);
-            }
+            Files.write(group.resolve(NAME), new byte[0]);
             FileSync.sync(group);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -8,6 +8,7 @@ import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.storage.NodeStore;
 import io.nexus.statemachine.storage.SegmentStore;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -261,7 +262,11 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
             }
             // After a restart or a pull, the store may be ahead of the index at which Ratis resumes.
             long stored = applier.lastAppliedIndex();
+            boolean synced = isSynced(index);
             if (index > stored) {
+                if (!synced) {
+                    storeAhead().set();
+                }
                 if (!applier.incarnationStarted()) {
                     store.flush(); // the new log cannot recreate the rows that it starts from
                 } else {
@@ -275,7 +280,7 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
                 }
             }
             lastDelivered = TermIndex.valueOf(term, index);
-            if (index >= applier.lastAppliedIndex()) {
+            if (synced && index >= applier.lastAppliedIndex()) {
                 storeAhead().clear();
             }
         } catch (Throwable t) {
@@ -333,6 +338,21 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
         }
         markers.write(TermIndex.valueOf(durable.term(), durable.index()), durable.toString());
         return durable.index();
+    }
+
+    /**
+     * Flushes the store and writes a marker at a segment's position, so that the Raft group needs no earlier log entry.
+     * The group must not be running. Blocks.
+     *
+     * @param group the directory of the Raft group
+     */
+    public static void snapshotBeforeStart(NodeStore store, int segment, Path group) throws IOException {
+        store.flush();
+        Position durable = Objects.requireNonNull(store.segment(segment).flushedPosition());
+        MarkerSnapshots markers = new MarkerSnapshots();
+        markers.open(group.resolve("sm"), group.resolve("tmp"));
+        markers.write(TermIndex.valueOf(durable.term(), durable.index()), durable.toString());
+        markers.sync();
     }
 
     @Override

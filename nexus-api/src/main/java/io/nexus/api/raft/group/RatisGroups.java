@@ -21,6 +21,7 @@ import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.ratis.GroupHooks;
 import io.nexus.statemachine.ratis.GroupIds;
+import io.nexus.statemachine.ratis.StoreStateMachine;
 import io.nexus.statemachine.ratis.SyncedLog;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -128,8 +129,7 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
     public void start() throws IOException {
         RaftProperties properties =
                 RatisSettings.properties(setup.directory(), setup.host(), setup.port(), setup.overrides());
-        directory.prepare(
-                (path, id) -> RaftLogRepair.repair(path, lastApplied(id).getIndex()), setup.incarnations());
+        directory.prepare(this::repairLog, setup.incarnations());
         RaftPort.requireFree(setup.host(), setup.port());
         Parameters parameters = new Parameters();
         transport.customize(parameters);
@@ -355,6 +355,19 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
         return group == null ? -1 : SyncedLog.end(group.division());
     }
 
+    /**
+     * If a log has lost applied entries, the leader sends them again. An only voter has no leader to ask and would reuse
+     * their indexes, so its store replaces its log.
+     */
+    private void repairLog(Path path, RaftGroupId id) throws IOException {
+        int segment = GroupIds.segment(id);
+        boolean complete = RaftLogRepair.repair(path, segment, lastApplied(id).getIndex());
+        if (!complete && directory.isOnlyVoter(id, setup.nodeId())) {
+            StoreStateMachine.snapshotBeforeStart(machines.store(), segment, path);
+            RaftLogRepair.deleteLog(path);
+        }
+    }
+
     private List<LogSync> logSyncsInProgress() {
         return hosted.values().stream()
                 .filter(group -> !group.lifeCycle().isClosingOrClosed())
@@ -365,7 +378,7 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
 
     /** Returns the last entry of the Raft group's log that the store contains; its index is -1 if there is none. */
     private TermIndex lastApplied(RaftGroupId id) {
-        Position position = machines.storedPosition(GroupIds.segment(id));
+        Position position = machines.store().segment(GroupIds.segment(id)).position();
         return position == null || position.incarnation() != GroupIds.incarnation(id)
                 ? TermIndex.INITIAL_VALUE
                 : TermIndex.valueOf(position.term(), position.index());

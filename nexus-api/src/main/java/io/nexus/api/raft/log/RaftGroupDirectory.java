@@ -73,7 +73,7 @@ public record RaftGroupDirectory(Path root, UUID clusterId) {
      * method or Ratis wrote it.
      */
     public void saveInitialConfiguration(RaftGroup group) throws IOException {
-        Path file = RaftMeta.pathIn(of(group.getGroupId())).resolveSibling(CONFIGURATION_FILE);
+        Path file = configurationFile(group.getGroupId());
         if (!Files.exists(file)) {
             RaftConfigurationProto members = RaftConfigurationProto.newBuilder()
                     .addAllPeers(ProtoUtils.toRaftPeerProtos(group.getPeers()))
@@ -84,6 +84,23 @@ public record RaftGroupDirectory(Path root, UUID clusterId) {
                     .build();
             DurableFile.replace(file, first.toByteArray());
         }
+    }
+
+    /** Returns whether the node is the only voter in the last configuration that its replica has applied. */
+    public boolean isOnlyVoter(RaftGroupId group, String nodeId) throws IOException {
+        Path file = configurationFile(group);
+        if (!Files.exists(file)) {
+            return false;
+        }
+        RaftConfigurationProto members =
+                LogEntryProto.parseFrom(Files.readAllBytes(file)).getConfigurationEntry();
+        return members.getOldPeersCount() == 0
+                && members.getPeersCount() == 1
+                && members.getPeers(0).getId().toStringUtf8().equals(nodeId);
+    }
+
+    private Path configurationFile(RaftGroupId group) {
+        return RaftMeta.pathIn(of(group)).resolveSibling(CONFIGURATION_FILE);
     }
 
     /** Fails if the term and vote are lost. The replica could otherwise vote twice in a term and elect two leaders. */

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A replica acknowledges an entry only after its sync, so a torn append was never acknowledged. A disk that later
  * zeroes a synced sector leaves the same pattern. The store tells the two apart, because a replica applies only synced
- * entries. If the end of a log is missing without a trace, {@link ElectionGuard} protects the applied entries until the
+ * entries unless {@link StoreAheadFlag} is set. If the end of a log is missing without a trace, {@link ElectionGuard} protects the applied entries until the
  * leader has sent them again.
  *
  * <p>This class can be removed when Ratis passes {@code TornLogProperties} without it, and {@code PullCrashTest} in the
@@ -46,20 +46,45 @@ public final class RaftLogRepair {
     private static final Pattern CLOSED = Pattern.compile("log_(\\d{1,18})-(\\d{1,18})");
     private static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d{1,18})");
     private static final Pattern MARKER = Pattern.compile("\\d{1,18}_(\\d{1,18})");
+    private static final String WAS_CLOSED = "the file was complete when Ratis closed it";
 
-    private RaftLogRepair() {}
+    private final int segment;
+    /** The store proves that the log was once on disk up to this index. */
+    private final long syncedIndex;
 
-    /** One log file. {@code end} is below {@code start} if an open file has no entry. */
-    private record LogFile(Path path, long start, long end, boolean open) {}
+    private RaftLogRepair(int segment, long syncedIndex) {
+        this.segment = segment;
+        this.syncedIndex = syncedIndex;
+    }
+
+    /**
+     * One log file. {@code end} is below {@code start} if the file has no entry.
+     *
+     * @param shortened whether a closed file ends before the index in its name
+     */
+    private record LogFile(Path path, long start, long end, int length, boolean open, boolean shortened) {}
 
     /**
      * Repairs the log in a Raft group's directory, which contains {@code current} and {@code sm}. Blocks on disk.
      *
      * @param appliedIndex the index of the last entry of this log that the store contains; -1 if there is none
-     * @throws IOException if an entry that this replica may have acknowledged is damaged; nothing is cut then
+     * @return false if the log has lost entries that the store has applied
+     * @throws IOException if an entry that this replica may have acknowledged is damaged; no entry is cut then
      */
-    public static void repair(Path group, long appliedIndex) throws IOException {
-        long syncedIndex = StoreAheadFlag.isSet(group) ? -1 : appliedIndex;
+    public static boolean repair(Path group, int segment, long appliedIndex) throws IOException {
+        return new RaftLogRepair(segment, StoreAheadFlag.isSet(group) ? -1 : appliedIndex).repair(group);
+    }
+
+    /** Deletes all log files of a Raft group. A snapshot marker must cover them. */
+    public static void deleteLog(Path group) throws IOException {
+        for (Path path : children(group.resolve("current"))) {
+            if (path.getFileName().toString().startsWith("log_")) {
+                Files.delete(path);
+            }
+        }
+    }
+
+    private boolean repair(Path group) throws IOException {
         List<LogFile> files = new ArrayList<>();
         for (Path path : children(group.resolve("current"))) {
             Matcher closed = CLOSED.matcher(path.getFileName().toString());
@@ -67,47 +92,51 @@ public final class RaftLogRepair {
             if (closed.matches()) {
                 files.add(checkClosed(path, Long.parseLong(closed.group(1)), Long.parseLong(closed.group(2))));
             } else if (open.matches() && Files.size(path) > 0) { // a full disk leaves an empty file; Ratis deletes it
-                files.add(repairOpen(path, Long.parseLong(open.group(1)), syncedIndex));
+                files.add(repairOpen(path, Long.parseLong(open.group(1))));
             }
         }
         files.sort(Comparator.comparingLong(LogFile::start).reversed());
+        for (int i = 1; i < files.size(); i++) {
+            // A crash between a truncation and its rename also shortens a closed file, but leaves no gap behind it.
+            if (files.get(i).shortened && files.get(i).end + 1 < files.get(i - 1).start) {
+                throw damaged(files.get(i), WAS_CLOSED);
+            }
+        }
         long marker = newestMarker(group.resolve("sm"));
         deletePurgeLeftovers(files, marker);
         long lastIndex = Math.max(marker, files.isEmpty() ? -1 : files.get(0).end);
         if (lastIndex < syncedIndex) {
             LOG.atWarn()
-                    .addKeyValue("group", group)
+                    .addKeyValue("segment", segment)
                     .addKeyValue("lastIndex", lastIndex)
                     .addKeyValue("appliedIndex", syncedIndex)
                     .log("The Raft log lacks entries that the store has applied, so the disk may have lost synced data."
-                            + " The leader sends them again");
+                            + " The store keeps their effects");
         }
+        return lastIndex >= syncedIndex;
     }
 
     /** Ratis syncs a file before it closes it, so a closed file cannot be torn. */
-    private static LogFile checkClosed(Path file, long start, long end) throws IOException {
-        LogFileScan scan = LogFileScan.of(Files.readAllBytes(file), end - start + 1);
+    private LogFile checkClosed(Path path, long start, long end) throws IOException {
+        byte[] bytes = Files.readAllBytes(path);
+        LogFileScan scan = LogFileScan.of(bytes, end - start + 1);
+        long last = bytes.length == 0 ? end : start + scan.entries() - 1; // Ratis deletes an empty file
+        LogFile file = new LogFile(path, start, last, scan.length(), false, last < end);
         if (scan.tail() != Tail.CLEAN) {
-            throw damaged(file, start, scan, "the file was complete when Ratis closed it", "");
+            throw damaged(file, WAS_CLOSED);
         }
-        return new LogFile(file, start, end, false);
+        return file;
     }
 
-    private static LogFile repairOpen(Path file, long start, long syncedIndex) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
+    private LogFile repairOpen(Path path, long start) throws IOException {
+        byte[] bytes = Files.readAllBytes(path);
         LogFileScan scan = LogFileScan.of(bytes, Long.MAX_VALUE);
-        long next = start + scan.entries();
-        boolean applied = next <= syncedIndex;
+        LogFile file = new LogFile(path, start, start + scan.entries() - 1, scan.length(), true, false);
+        boolean applied = file.end < syncedIndex;
         if (scan.tail() == Tail.CORRUPT || (scan.tail() == Tail.TORN && applied)) {
-            throw damaged(
-                    file,
-                    start,
-                    scan,
-                    applied ? "the store has applied it" : "no interrupted write explains the damage",
-                    " If no other replica exists, keep a copy of the data directory and run 'truncate -s "
-                            + scan.length() + " " + file + "', which loses only what the store has not applied.");
+            throw damaged(file, applied ? "the store has applied it" : "no interrupted write explains the damage");
         }
-        try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
+        try (RandomAccessFile out = new RandomAccessFile(path.toFile(), "rw")) {
             // After a failed sync, Linux keeps the pages in its cache and marks them clean. Only a write renews them.
             out.write(bytes, 0, scan.length());
             out.setLength(scan.length());
@@ -115,19 +144,25 @@ public final class RaftLogRepair {
         }
         if (scan.tail() == Tail.TORN) {
             LOG.atWarn()
-                    .addKeyValue("file", file)
-                    .addKeyValue("index", next)
+                    .addKeyValue("file", path)
+                    .addKeyValue("index", file.end + 1)
                     .addKeyValue("offset", scan.length())
                     .log("Removed a torn append from the end of a Raft log");
         }
-        return new LogFile(file, start, next - 1, true);
+        return file;
     }
 
-    private static IOException damaged(Path file, long start, LogFileScan scan, String why, String lastResort) {
-        return new IOException("Raft log entry " + (start + scan.entries()) + " is damaged, at byte " + scan.length()
-                + " of " + file + ". This node may have acknowledged it, because " + why + ". Check the disk. If the"
-                + " other replicas are intact, empty this node's data directory and start it, and it will join the"
-                + " cluster as a new node." + lastResort + " See docs/operations/troubleshooting.md.");
+    private IOException damaged(LogFile file, String why) {
+        String cut = file.open
+                ? "run 'truncate -s " + file.length + " " + file.path + "'"
+                : "delete the files " + file.path.resolveSibling("log_*");
+        return new IOException("Raft log entry " + (file.end + 1) + " of segment " + segment + " is damaged, at byte "
+                + file.length + " of " + file.path + ". This node may have acknowledged it, because " + why
+                + ". Check the disk. If other nodes have intact replicas of all its segments, empty this node's data"
+                + " directory and start it, and it will join the cluster as a new node. If it has the only replica of"
+                + " any segment, copy the data directory, " + cut
+                + " and start the node, which keeps all that its store"
+                + " has applied. See docs/operations/troubleshooting.md.");
     }
 
     /** Deletes only files that the newest snapshot marker covers, which Ratis was about to delete as well. */

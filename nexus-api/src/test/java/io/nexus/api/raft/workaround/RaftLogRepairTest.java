@@ -26,7 +26,7 @@ class RaftLogRepairTest {
         file("log_26-40");
         file("log_78-90");
         marker("3_80");
-        RaftLogRepair.repair(group, -1);
+        RaftLogRepair.repair(group, 1, -1);
         assertThat(names()).containsExactly("log_78-90");
     }
 
@@ -35,7 +35,7 @@ class RaftLogRepairTest {
         file("log_0-25");
         file("log_78-90");
         marker("3_20");
-        RaftLogRepair.repair(group, -1);
+        RaftLogRepair.repair(group, 1, -1);
         assertThat(names()).containsExactly("log_0-25", "log_78-90");
     }
 
@@ -45,7 +45,7 @@ class RaftLogRepairTest {
         file("log_26-40");
         marker("1_30");
         marker("1_12");
-        RaftLogRepair.repair(group, -1);
+        RaftLogRepair.repair(group, 1, -1);
         assertThat(names()).containsExactly("log_0-25", "log_26-40");
     }
 
@@ -55,7 +55,7 @@ class RaftLogRepairTest {
         file("log_0-25");
         file("log_inprogress_26");
         marker("1_12");
-        RaftLogRepair.repair(group, -1);
+        RaftLogRepair.repair(group, 1, -1);
         assertThat(names()).containsExactly("log_0-25", "log_inprogress_26");
     }
 
@@ -63,7 +63,7 @@ class RaftLogRepairTest {
     void withoutMarker_nothingIsTouched() throws IOException {
         file("log_0-25");
         file("log_78-90");
-        RaftLogRepair.repair(group, -1);
+        RaftLogRepair.repair(group, 1, -1);
         assertThat(names()).containsExactly("log_0-25", "log_78-90");
     }
 

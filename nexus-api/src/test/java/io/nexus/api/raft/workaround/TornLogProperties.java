@@ -143,13 +143,29 @@ class TornLogProperties {
         });
     }
 
+    @Test
+    void closedFileThatLostItsLastEntries_stopsTheStart_unlessItIsTheNewest() {
+        forEachLog(5, (log, random) -> {
+            Files.delete(file);
+            long last = FIRST_INDEX + log.entries.size() - 1;
+            Path closed = Files.write(file.resolveSibling("log_" + FIRST_INDEX + "-" + last), log.before);
+            assertThat(RaftLogRepair.repair(group, 1, log.lastSyncedIndex())).isTrue();
+            assertThat(RaftLogRepair.repair(group, 1, last)).isFalse();
+
+            Path next = Files.writeString(file.resolveSibling("log_inprogress_" + (last + 1)), "RaftLog1");
+            assertRefused(closed, log.before, -1);
+            Files.delete(closed);
+            Files.delete(next);
+        });
+    }
+
     /** A new replica has the rows of entries that its log is only just receiving. */
     @Test
     void tornAppendBelowAStoreThatIsAheadOfTheLog_isCut() {
         forEachLog(5, (log, random) -> {
             Files.write(group.resolve("store-ahead"), new byte[0]);
             Files.write(file, mix(log, sector -> sector > log.appendStart()));
-            RaftLogRepair.repair(group, log.lastSyncedIndex() + 50);
+            RaftLogRepair.repair(group, 1, log.lastSyncedIndex() + 50);
             assertThat(readWithRatis()).isEqualTo(log.entries.subList(0, log.synced));
         });
     }
@@ -170,16 +186,16 @@ class TornLogProperties {
                 .filter(end -> firstDifference < 0 || end <= firstDifference)
                 .count();
         Files.write(file, disk);
-        RaftLogRepair.repair(group, log.lastSyncedIndex());
+        RaftLogRepair.repair(group, 1, log.lastSyncedIndex());
         assertThat(whole).isGreaterThanOrEqualTo(log.synced);
         assertThat(readWithRatis()).isEqualTo(log.entries.subList(0, whole));
     }
 
     private void assertRefused(Path damaged, byte[] disk, long appliedIndex) throws IOException {
         Files.write(damaged, disk);
-        assertThatThrownBy(() -> RaftLogRepair.repair(group, appliedIndex))
+        assertThatThrownBy(() -> RaftLogRepair.repair(group, 1, appliedIndex))
                 .isInstanceOf(IOException.class)
-                .hasMessageContainingAll(damaged.toString(), "empty this node's data directory");
+                .hasMessageContainingAll(damaged.toString(), "segment 1", "empty this node's data directory");
         assertThat(damaged).hasBinaryContent(disk);
     }
 
