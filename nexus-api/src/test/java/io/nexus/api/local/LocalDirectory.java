@@ -5,8 +5,10 @@ import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.ShrinkPool;
+import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.PoolRow;
 import io.nexus.statemachine.rows.RowKeys;
@@ -106,6 +108,31 @@ public final class LocalDirectory implements PoolDirectory {
         }
         CountersRow row = CountersRow.decode(counters);
         return new PoolUsage(row.allocated(), row.size(), pool.sealed(), row.resting(), row.crossed(), row.leaving());
+    }
+
+    @Override
+    public List<BngRow> bngsIn(int instance) {
+        List<BngRow> found = new ArrayList<>();
+        for (int segment = 1; segment <= segments; segment++) {
+            store.segment(segment).scan(RowKeys.allOf(RowKeys.BNG), (key, value) -> {
+                if (RowKeys.instance(key) == instance) {
+                    found.add(BngRow.decode(value));
+                }
+            });
+        }
+        return found;
+    }
+
+    @Override
+    public Map<Integer, BngRow> poolsOf(Bng bng) {
+        Map<Integer, BngRow> found = new TreeMap<>();
+        for (PoolEntry pool : all()) {
+            byte[] row = store.segment(pool.segment()).get(BngRow.key(pool.instance(), bng));
+            if (row != null) {
+                found.put(pool.instance(), BngRow.decode(row));
+            }
+        }
+        return found;
     }
 
     private PoolRow poolRow(int instance) {

@@ -139,11 +139,11 @@ public final class LeaseUsageCodec {
         return new AccessLine(components[0], components[1], components[2], components[3], components[4], components[5]);
     }
 
-    static void writeBng(ByteWriter writer, Bng bng) {
+    public static void writeBng(ByteWriter writer, Bng bng) {
         writer.string(bng.name()).string(bng.ipv4()).string(bng.ipv6()).string(bng.source());
     }
 
-    static Bng readBng(ByteReader reader) {
+    public static Bng readBng(ByteReader reader) {
         return new Bng(reader.string(), reader.string(), reader.string(), reader.string());
     }
 }

@@ -18,6 +18,10 @@ public final class RowKeys {
     public static final byte PAST_RESERVATION = 0x16;
     public static final byte CUTOFFS = 0x14;
     public static final byte RESTORATION = 0x1A;
+    /** See {@link BngRow#key}. */
+    public static final byte BNG = 0x17;
+
+    public static final byte EXPIRY_GUARD = 0x18;
     /** Pool group bindings, see {@link SeatKeys}. */
     public static final byte SEAT = 0x13;
 
@@ -67,6 +71,10 @@ public final class RowKeys {
 
     public static byte[] branches() {
         return new byte[] {BRANCHES};
+    }
+
+    public static byte[] expiryGuard() {
+        return new byte[] {EXPIRY_GUARD};
     }
 
     public static byte[] recovery() {

@@ -25,6 +25,10 @@
  * +------+
  * | 0x14 | instance u32  |                CUTOFFS     {@link io.nexus.statemachine.rows.CutoffsRow}
  * +------+---------------+
+ * | 0x17 | instance u32  | digest 16 B |  BNG         {@link io.nexus.statemachine.rows.BngRow}
+ * +------+---------------+-------------+
+ * | 0x18 |                                EXPIRY_GUARD {@link io.nexus.statemachine.rows.ExpiryGuardRow}
+ * +------+---------------+
  * | 0x1A | instance u32  |                RESTORATION {@link io.nexus.statemachine.rows.RestorationRow}
  * +------+---------------+
  * | 0x13 | group u32     |                REVISION    of a pool group, in its home segment, u32

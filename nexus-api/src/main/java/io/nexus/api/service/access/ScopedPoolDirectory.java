@@ -3,9 +3,13 @@ package io.nexus.api.service.access;
 import io.nexus.api.service.directory.AllocationRateTracker;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolForecast;
+import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.rows.BngRow;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A view of the pool directory in which the pools outside a scope do not exist. Thread-safe; never blocks. */
@@ -55,6 +59,18 @@ record ScopedPoolDirectory(PoolDirectory directory, Scope scope) implements Pool
     @Override
     public PoolForecast forecast(int instance) {
         return directory.forecast(instance);
+    }
+
+    @Override
+    public List<BngRow> bngsIn(int instance) {
+        return byInstance(instance) == null ? List.of() : directory.bngsIn(instance);
+    }
+
+    @Override
+    public Map<Integer, BngRow> poolsOf(Bng bng) {
+        Map<Integer, BngRow> rows = new TreeMap<>(directory.poolsOf(bng));
+        rows.keySet().removeIf(instance -> byInstance(instance) == null);
+        return rows;
     }
 
     @Override

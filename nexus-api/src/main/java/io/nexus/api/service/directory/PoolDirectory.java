@@ -2,9 +2,12 @@ package io.nexus.api.service.directory;
 
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
+import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.rows.BngRow;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +75,16 @@ public interface PoolDirectory {
     /** Returns how fast the pool fills, based on this node's observations. */
     default PoolForecast forecast(int instance) {
         return PoolForecast.UNKNOWN;
+    }
+
+    /** Returns the BNGs that have RADIUS sessions in the pool, in no particular order. Empty below feature level 2. */
+    default List<BngRow> bngsIn(int instance) {
+        return List.of();
+    }
+
+    /** Returns the rows of exactly this BNG by pool instance. The call may visit every pool that has RADIUS sessions. */
+    default Map<Integer, BngRow> poolsOf(Bng bng) {
+        return Map.of();
     }
 
     /** Returns the tracker of allocation rates. */

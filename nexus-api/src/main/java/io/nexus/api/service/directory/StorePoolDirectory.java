@@ -7,9 +7,11 @@ import io.nexus.crdt.RowChange;
 import io.nexus.crdt.Step;
 import io.nexus.statemachine.codec.PoolEntryCodec;
 import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Restoration;
+import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.CutoffsRow;
 import io.nexus.statemachine.rows.PoolRow;
@@ -40,7 +42,7 @@ import org.slf4j.LoggerFactory;
 public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     private static final Logger LOG = LoggerFactory.getLogger(StorePoolDirectory.class);
     private static final List<Byte> POOL_ROW_KINDS =
-            List.of(RowKeys.POOL, RowKeys.COUNTERS, RowKeys.CUTOFFS, RowKeys.RESTORATION);
+            List.of(RowKeys.POOL, RowKeys.COUNTERS, RowKeys.CUTOFFS, RowKeys.RESTORATION, RowKeys.BNG);
 
     private final NodeStore store;
     private final int segments;
@@ -60,6 +62,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     private final Map<Integer, PoolEntry> indexed = new ConcurrentHashMap<>();
     private final PoolAddressIndex addressIndex = new PoolAddressIndex();
     private final CatalogueDirectory catalogueDirectory = new CatalogueDirectory();
+    private final BngDirectory bngs = new BngDirectory();
     private final PoolFillRates fillRates = new PoolFillRates();
     private final AllocationRateTracker allocationRates = new AllocationRateTracker(System::nanoTime);
     private volatile CrossingListener crossingListener = (pool, from, to, usage) -> {};
@@ -190,6 +193,16 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     }
 
     @Override
+    public List<BngRow> bngsIn(int instance) {
+        return bngs.ofPool(instance);
+    }
+
+    @Override
+    public Map<Integer, BngRow> poolsOf(Bng bng) {
+        return bngs.ofBng(bng);
+    }
+
+    @Override
     public AllocationRateTracker allocationRates() {
         return allocationRates;
     }
@@ -203,7 +216,10 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
         }
         for (RowChange change : changeSet.changes()) {
             byte kind = RowKeys.kind(change.key());
-            if (kind == RowKeys.COUNTERS || kind == RowKeys.CUTOFFS || kind == RowKeys.RESTORATION) {
+            if (kind == RowKeys.COUNTERS
+                    || kind == RowKeys.CUTOFFS
+                    || kind == RowKeys.RESTORATION
+                    || kind == RowKeys.BNG) {
                 apply(changeSet.stream(), change.key(), change.value()); // the common case, which needs no lock
             } else if (kind == RowKeys.POOL || kind == RowKeys.ENTRY) {
                 synchronized (writeLock) {
@@ -255,6 +271,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
             pendingReleases.remove(pool.instance());
             allocationRates.forget(pool.instance());
             restoring.remove(pool.instance());
+            bngs.forget(pool.instance());
         }
         pools.forEach(pool -> reindex(pool.instance()));
     }
@@ -272,6 +289,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
                 case RowKeys.COUNTERS -> applyCounters(instance, value);
                 case RowKeys.CUTOFFS -> applyCutoffs(instance, value);
                 case RowKeys.RESTORATION -> applyRestoration(instance, value);
+                case RowKeys.BNG -> bngs.apply(key, value);
                 default -> throw new IllegalArgumentException("The key does not belong to a pool row.");
             }
         } catch (RuntimeException e) {

@@ -1,0 +1,111 @@
+package io.nexus.statemachine.rows;
+
+import io.nexus.crdt.Digest;
+import io.nexus.statemachine.codec.ByteReader;
+import io.nexus.statemachine.codec.ByteWriter;
+import io.nexus.statemachine.codec.LeaseUsageCodec;
+import io.nexus.statemachine.model.Bng;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Value of a BNG row: what one pool knows about the accounting of one BNG. The row exists while a lease of the pool lists a
+ * session or a login at that BNG, and needs feature level 2. While reports arrive, its times lag by up to
+ * {@link #PRECISION_MILLIS}.
+ *
+ * <pre>
+ * | version | bng | has alias: bool | [alias] | leases | conflicts | reported at | requested interval | observed interval |
+ * | heard since | heard until | longest wait | longest wait at |          numbers are vints, times in ms
+ * </pre>
+ *
+ * @param bng exactly as the sessions store it, so a BNG behind two proxies has two rows
+ * @param alias how a later packet of one of these sessions identified the BNG, if that differs; null otherwise
+ * @param leases the leases with a session or a login at the BNG
+ * @param conflicts the reports from the BNG that showed two sessions on one address
+ * @param reportedAtMillis when the BNG's latest report arrived; 0 if none has arrived since the row was created
+ * @param requestedMillis the Acct-Interim-Interval that fits the pool's lease time
+ * @param observedMillis the latest regular time between two reports of one session; 0 if unknown
+ */
+public record BngRow(
+        Bng bng,
+        @Nullable Bng alias,
+        long leases,
+        long conflicts,
+        long reportedAtMillis,
+        long requestedMillis,
+        long observedMillis,
+        Heard heard) {
+    public static final long PRECISION_MILLIS = 5_000;
+
+    private static final int VERSION = 1;
+
+    /**
+     * The latest period in which Interim-Updates of the BNG arrived without an outage. A new row starts a period.
+     *
+     * @param longestWaitMillis the longest that a live session has recently had to wait for its turn to report, because the
+     *     BNG uses an interval of its own or because nothing arrived; 0 if unknown
+     * @param longestWaitAtMillis when a wait of about that length was last seen
+     */
+    public record Heard(long sinceMillis, long untilMillis, long longestWaitMillis, long longestWaitAtMillis) {}
+
+    /** The time within which a live session of the pool is expected to report. */
+    public long expectedMillis() {
+        return Math.max(requestedMillis, heard.longestWaitMillis);
+    }
+
+    /** True if the BNG has sent no report for two intervals. */
+    public boolean isSilent(long nowMillis) {
+        return nowMillis - Math.max(reportedAtMillis, heard.untilMillis) > 2 * expectedMillis();
+    }
+
+    /** The row's key: the kind, the pool instance, and a digest of the BNG. */
+    public static byte[] key(int instance, Bng bng) {
+        ByteWriter identity = new ByteWriter();
+        LeaseUsageCodec.writeBng(identity, bng);
+        Digest digest = Digest.of(identity.toByteArray(), new byte[0]);
+        return new ByteWriter()
+                .u8(RowKeys.BNG)
+                .u32(Integer.toUnsignedLong(instance))
+                .u64(digest.hi())
+                .u64(digest.lo())
+                .toByteArray();
+    }
+
+    public byte[] encode() {
+        ByteWriter out = new ByteWriter().u8(VERSION);
+        LeaseUsageCodec.writeBng(out, bng);
+        out.bool(alias != null);
+        if (alias != null) {
+            LeaseUsageCodec.writeBng(out, alias);
+        }
+        return out.vint(leases)
+                .vint(conflicts)
+                .vint(reportedAtMillis)
+                .vint(requestedMillis)
+                .vint(observedMillis)
+                .vint(heard.sinceMillis)
+                .vint(heard.untilMillis)
+                .vint(heard.longestWaitMillis)
+                .vint(heard.longestWaitAtMillis)
+                .toByteArray();
+    }
+
+    /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if the value is invalid. */
+    public static BngRow decode(byte[] value) {
+        ByteReader in = new ByteReader(value);
+        int version = in.u8();
+        if (version != VERSION) {
+            throw in.malformed("BNG row has unknown version " + version);
+        }
+        BngRow row = new BngRow(
+                LeaseUsageCodec.readBng(in),
+                in.bool() ? LeaseUsageCodec.readBng(in) : null,
+                in.vint(),
+                in.vint(),
+                in.vint(),
+                in.vint(),
+                in.vint(),
+                new Heard(in.vint(), in.vint(), in.vint(), in.vint()));
+        in.end();
+        return row;
+    }
+}
