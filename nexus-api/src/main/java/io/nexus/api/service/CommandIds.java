@@ -20,7 +20,12 @@ public final class CommandIds {
     private final String kindPrefix;
 
     public CommandIds() {
-        this(new AtomicLong(new SecureRandom().nextLong()), "");
+        this(new SecureRandom().nextLong());
+    }
+
+    /** Starts the sequence at a given id, so that a simulation can repeat a run. */
+    public CommandIds(long first) {
+        this(new AtomicLong(first), "");
     }
 
     private CommandIds(AtomicLong next, String kindPrefix) {

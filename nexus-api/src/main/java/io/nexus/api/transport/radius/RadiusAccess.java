@@ -1,6 +1,7 @@
 package io.nexus.api.transport.radius;
 
 import io.nexus.api.common.concurrent.Futures;
+import io.nexus.api.common.concurrent.Scheduler;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
 import io.nexus.api.error.StatusTable;
@@ -38,9 +39,21 @@ public final class RadiusAccess implements Scoped<RadiusAccess> {
     private final RadiusSessions sessions;
     private final LeaseSourceSelector selector;
     private final PoolService pools;
+    private final Scheduler scheduler;
 
     public RadiusAccess(
             AllocationService allocations, PoolService pools, CatalogueServices catalogue, RadiusSessions sessions) {
+        this(allocations, pools, catalogue, sessions, Scheduler.SYSTEM);
+    }
+
+    /** @param scheduler ends a response's wait for its rollback */
+    public RadiusAccess(
+            AllocationService allocations,
+            PoolService pools,
+            CatalogueServices catalogue,
+            RadiusSessions sessions,
+            Scheduler scheduler) {
+        this.scheduler = scheduler;
         this.allocations = allocations;
         this.catalogue = catalogue;
         this.sessions = sessions;
@@ -53,7 +66,8 @@ public final class RadiusAccess implements Scoped<RadiusAccess> {
                 base.allocations.within(scope),
                 base.pools.within(scope),
                 base.catalogue.within(scope),
-                base.sessions.within(scope));
+                base.sessions.within(scope),
+                base.scheduler);
         allocations.lineLeases().requireAvailable();
     }
 
@@ -146,7 +160,7 @@ public final class RadiusAccess implements Scoped<RadiusAccess> {
                 .thenCompose(results -> acceptOrRollBack(login, results, admitsPartial, deadlineNanos));
     }
 
-    private static CompletableFuture<List<GrantedLease>> acceptOrRollBack(
+    private CompletableFuture<List<GrantedLease>> acceptOrRollBack(
             LoginTransaction login, List<SourceResult> results, boolean admitsPartial, long deadlineNanos) {
         List<GrantedLease> leases = new ArrayList<>();
         List<SourceResult> failed = new ArrayList<>();
@@ -172,15 +186,18 @@ public final class RadiusAccess implements Scoped<RadiusAccess> {
     }
 
     /** Never fails: a lease that cannot be rolled back expires. */
-    private static CompletableFuture<Boolean> rollBack(LoginTransaction login, List<SourceResult> results) {
+    private CompletableFuture<Boolean> rollBack(LoginTransaction login, List<SourceResult> results) {
         long deadlineNanos = System.nanoTime() + ROLLBACK_TIMEOUT_NANOS;
-        return CompletableFuture.allOf(results.stream()
+        CompletableFuture<Boolean> finished = CompletableFuture.allOf(results.stream()
                         .filter(result -> result.problem == null
                                 || StatusTable.row(result.problem.reason()).retryable()
                                 || result.source.poolIds().size() > 1)
                         .map(result -> login.rollBack(result.source, result.granted, deadlineNanos))
                         .toArray(CompletableFuture[]::new))
-                .handle((done, thrown) -> thrown == null)
-                .completeOnTimeout(false, ROLLBACK_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+                .handle((done, thrown) -> thrown == null);
+        if (!finished.isDone()) {
+            scheduler.schedule(ROLLBACK_WAIT_MILLIS, () -> finished.complete(false));
+        }
+        return finished;
     }
 }

@@ -14,7 +14,7 @@ final class EventLoop {
     private record Event(
             long atMillis, long order, @Nullable Packet cause, Runnable task) {}
 
-    /** Thread-safe, because a wall-clock timeout of the services may schedule a task. */
+    /** Thread-safe, because the writer thread of a record store may schedule a task; see {@link LockstepRecords}. */
     private final Queue<Event> events = new PriorityBlockingQueue<>(
             64, Comparator.comparingLong(Event::atMillis).thenComparingLong(Event::order));
 

@@ -42,7 +42,7 @@ final class RadiusEndpoint {
         this.isp = isp;
         InstantSource clock = () -> Instant.ofEpochMilli(loop.now());
         RadiusSessions sessions = new RadiusSessions(node.records, clock);
-        access = new RadiusAccess(node.allocations, node.pools, node.catalogue, sessions);
+        access = new RadiusAccess(node.allocations, node.pools, node.catalogue, sessions, loop::after);
         accounting = new RadiusAccounting(node.allocations, node.lookups, node.pools, node.gateways, sessions, clock);
     }
 

@@ -24,11 +24,6 @@ class RadiusSimulationProperties {
             int level = FeatureLevel.LEVEL_1 + Math.floorMod(seed, FeatureLevel.HIGHEST); // every level above 0 in turn
             RadiusSimulation.Result result = RadiusSimulation.run(seed, level, Faults::random);
             if (!result.violations().isEmpty()) {
-                // A login waits for its rollback by the wall clock, so a stalled JVM can change one run.
-                // A real fault shows again with the same seed.
-                result = RadiusSimulation.run(seed, level, Faults::random);
-            }
-            if (!result.violations().isEmpty()) {
                 fail(
                         "-Dseed=%d%n%s%n%s",
                         seed, result.setup(), result.violations().get(0).description());

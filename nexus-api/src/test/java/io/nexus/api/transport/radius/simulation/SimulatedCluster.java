@@ -51,7 +51,7 @@ final class SimulatedCluster implements AutoCloseable {
                 records.add(new LockstepRecords(run.loop()));
             }
             RecordService service = records.get(records.size() - 1).service();
-            nodes.add(new SimulatedNode(run, leaders, directory, atLeaders, service));
+            nodes.add(new SimulatedNode(run, node, leaders, directory, atLeaders, service));
         }
         leaders.steps(step -> nodes.forEach(node -> node.replicate(step)));
         Command bootstrap = new Command.FoundCluster(LocalCluster.plan().withFeatureLevel(featureLevel));

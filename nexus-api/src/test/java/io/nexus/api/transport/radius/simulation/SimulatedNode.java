@@ -48,7 +48,13 @@ final class SimulatedNode {
     private final StorePoolDirectory directory = new StorePoolDirectory(replica, LocalCluster.SEGMENTS);
     private final Map<Integer, Queue<Step>> unapplied = new HashMap<>();
 
-    SimulatedNode(Run run, LocalRouter leaders, LocalDirectory allPools, Lookups atLeaders, RecordService records) {
+    SimulatedNode(
+            Run run,
+            int number,
+            LocalRouter leaders,
+            LocalDirectory allPools,
+            Lookups atLeaders,
+            RecordService records) {
         this.run = run;
         this.records = records;
         CommandRouter router = new FaultyRouter(run, leaders);
@@ -58,7 +64,7 @@ final class SimulatedNode {
                 run, new ScanningLookups(replica, allPools, leaders, LocalCluster.SEGMENTS), atLeaders);
         LongSupplier nanoClock = () -> TimeUnit.MILLISECONDS.toNanos(run.loop().now());
         SteadyCluster view = new SteadyCluster(LocalCluster.NODE, LocalCluster.plan());
-        CommandIds ids = new CommandIds();
+        CommandIds ids = new CommandIds((number + 1L) << 48);
         PoolResolver poolResolver = new PoolResolver(directory, directory.catalogueDirectory(), router, ids, nanoClock);
         ReplicaFreshness ages = new ReplicaFreshness(replica, view, new RemoteLeaders(), lagging);
         allocations = new AllocationService(new AllocationService.Dependencies(
