@@ -1230,7 +1230,9 @@ paths:
               description: RADIUS attributes by name. Each is a value or an object with a `value` list.
       responses:
         '200':
-          description: The reply attributes.
+          description: >-
+            The reply attributes, under `reply:` and their names. With the header X-FreeRADIUS-Section, Acct-Interim-Interval
+            and Session-Timeout each come as three entries, which together keep the shorter of two values.
           content:
             application/json:
               schema:
@@ -1240,7 +1242,7 @@ paths:
                   required: [value, op, do_xlat]
                   properties:
                     value: {type: array, items: {type: string}}
-                    op: {type: string, enum: [':=', '+=']}
+                    op: {type: string, enum: [':=', '+=', '=', '<=', '-=']}
                     do_xlat: {type: boolean}
         '204':
           description: The user has no pools and `unmanaged=accept` is set, so Nexus adds no attributes.

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.nexus.statemachine.model.RadiusAttribute;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,11 +13,21 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Reads and writes RADIUS attributes in the JSON format of the FreeRADIUS module rlm_rest. */
 public final class RadiusJson {
     private static final Pattern HEX_OCTETS = Pattern.compile("(?:\\p{XDigit}{2})++");
     private static final Pattern PREFIXED_HEX_OCTETS = Pattern.compile("0x(?:\\p{XDigit}{2})*+");
+
+    private static final String AT_MOST = "<=";
+    private static final List<String> ADDRESSES =
+            Stream.of(RadiusAttribute.values()).map(RadiusAttribute::text).toList();
+    private static final Pattern TIME_LIMITS =
+            Pattern.compile("Acct-Interim-Interval|Session-Timeout", Pattern.CASE_INSENSITIVE);
+    /** Attributes whose instances are independent of each other, so that the user's and the ISP's are both sent. */
+    private static final Pattern LISTS =
+            Pattern.compile("Class|Framed-(IPv6-)?Route|.*-AV-?Pair", Pattern.CASE_INSENSITIVE);
 
     private RadiusJson() {}
 
@@ -67,18 +78,53 @@ public final class RadiusJson {
                 : "0x" + HexFormat.of().formatHex(octets.getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    /** Returns the response body that makes rlm_rest put the attributes into its reply list. */
-    public static ObjectNode reply(Map<String, List<String>> attributes) {
+    /**
+     * Returns the response body that makes rlm_rest merge the attributes into its reply list. The user's own attributes,
+     * which are in that list already, stay. Only an address is replaced, and of two time limits the shorter counts.
+     *
+     * @param isForFreeRadius adds the entries that FreeRADIUS needs to choose the shorter time limit
+     */
+    public static ObjectNode reply(Map<String, List<String>> attributes, boolean isForFreeRadius) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         attributes.forEach((name, values) -> {
-            ObjectNode attribute = json.putObject("reply:" + name);
-            // Class is always appended, because the RADIUS server may send a Class of its own.
-            boolean replaces = values.size() == 1 && !name.equals("Class");
-            // Without do_xlat=false, FreeRADIUS would evaluate %{...} expressions inside a value.
-            attribute.put("do_xlat", false).put("op", replaces ? ":=" : "+=");
-            ArrayNode list = attribute.putArray("value");
-            values.forEach(list::add);
+            String operator = operator(name);
+            if (isForFreeRadius && operator.equals(AT_MOST)) {
+                putTimeLimit(json, name, values.get(0));
+            } else {
+                put(json, "reply:" + name, operator, values);
+            }
         });
         return json;
+    }
+
+    private static String operator(String name) {
+        if (ADDRESSES.contains(name)) {
+            return ":=";
+        }
+        if (TIME_LIMITS.matcher(name).matches()) {
+            return AT_MOST;
+        }
+        return LISTS.matcher(name).matches() ? "+=" : "=";
+    }
+
+    /**
+     * In a response to rlm_rest, {@code <=} replaces a larger value, but otherwise appends a second attribute. Two more
+     * entries remove ours and add it again if no other is left. With our 1200, the user's 300 becomes [300, 1200], [300] and
+     * [300]; the user's 7200 becomes [1200], [] and [1200]. The user's 0, which means no limit, is removed too. JSON keys
+     * must differ, so the entries spell the same attribute in three ways.
+     */
+    private static void putTimeLimit(ObjectNode json, String name, String seconds) {
+        if (!seconds.equals("0")) {
+            put(json, name, AT_MOST, List.of(seconds));
+            put(json, "current.reply:" + name, "-=", List.of(seconds, "0"));
+        }
+        put(json, "reply:" + name, "=", List.of(seconds));
+    }
+
+    private static void put(ObjectNode json, String key, String operator, List<String> values) {
+        // Without do_xlat=false, FreeRADIUS would evaluate %{...} expressions inside a value.
+        ArrayNode list =
+                json.putObject(key).put("do_xlat", false).put("op", operator).putArray("value");
+        values.forEach(list::add);
     }
 }

@@ -56,13 +56,14 @@ public final class RadiusRoutes {
                 !Boolean.FALSE.equals(choice(exchange, "class", "true", "false")),
                 choice(exchange, "second_line", "reject", "allow"),
                 choice(exchange, "partial_login", "admit", "reject"));
+        boolean isFreeRadius = !exchange.requestHeaders(SECTION_HEADER).isEmpty();
         exchange.respond(
                 access.within(exchange.scope()).accept(packet(exchange, 0), options, exchange.deadlineNanos()),
                 attributes -> {
                     if (attributes.isEmpty() && options.acceptsUnmanaged()) {
                         exchange.empty(204);
                     } else {
-                        exchange.json(200, RadiusJson.reply(attributes));
+                        exchange.json(200, RadiusJson.reply(attributes, isFreeRadius));
                     }
                 });
     }
