@@ -28,12 +28,14 @@ final class LeaseSourceSelector {
     private final CatalogueServices catalogue;
     private final LineLeaseService leases;
     private final StaticAddresses statics;
+    private final RoutedBlocks routes;
 
     LeaseSourceSelector(PoolService pools, CatalogueServices catalogue, LineLeaseService leases) {
         this.pools = pools;
         this.catalogue = catalogue;
         this.leases = leases;
         this.statics = new StaticAddresses(pools, leases);
+        this.routes = new RoutedBlocks(statics);
     }
 
     /** @param poolIds empty for a user whom Nexus does not serve: only static addresses in its pools are registered then */
@@ -81,7 +83,7 @@ final class LeaseSourceSelector {
             }
             staticValues.forEach(text -> statics.source(attribute, text, space).ifPresent(selected::add));
         }
-        return selected;
+        return routes.addTo(selected, packet, space);
     }
 
     /** RFC 2869, section 5.18; RFC 3162, section 2.6; RFC 6911, sections 3.4 and 3.5. */

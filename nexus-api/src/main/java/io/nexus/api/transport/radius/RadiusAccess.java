@@ -119,8 +119,8 @@ public final class RadiusAccess implements Scoped<RadiusAccess> {
         return begin(packet, linePolicy, deadlineNanos)
                 .thenCompose(login -> allocateAll(login, sources, policy.admitPartial(), deadlineNanos)
                         .thenCompose(leases -> login.commit(leases, deadlineNanos)
-                                .thenApply(classValue ->
-                                        RadiusReply.attributes(leases, isp, options.sendsClass() ? classValue : ""))));
+                                .thenApply(classValue -> RadiusReply.attributes(
+                                        packet, leases, isp, options.sendsClass() ? classValue : ""))));
     }
 
     private CompletableFuture<LoginTransaction> begin(

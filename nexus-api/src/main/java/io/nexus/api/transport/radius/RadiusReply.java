@@ -2,6 +2,7 @@ package io.nexus.api.transport.radius;
 
 import io.nexus.api.service.AllocationView;
 import io.nexus.api.transport.radius.packet.ClassAttribute;
+import io.nexus.api.transport.radius.packet.RadiusPacket;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.PoolEntry;
@@ -25,6 +26,9 @@ final class RadiusReply {
 
     static final String INTERIM_INTERVAL = "Acct-Interim-Interval";
 
+    private static final List<String> IPV4_DNS = List.of("MS-Primary-DNS-Server", "MS-Secondary-DNS-Server");
+    private static final List<String> IPV6_DNS = List.of("DNS-Server-IPv6-Address");
+
     private RadiusReply() {}
 
     /** A lease of the login and its source. */
@@ -32,10 +36,12 @@ final class RadiusReply {
 
     /**
      * Values by attribute name. The ISP's own attributes override the others, except that its Class is sent beside ours.
+     * A user who has a DNS server of an address family gets no further one of that family.
      *
      * @param classValue empty for none
      */
-    static Map<String, List<String>> attributes(List<GrantedLease> leases, @Nullable IspSpec isp, String classValue) {
+    static Map<String, List<String>> attributes(
+            RadiusPacket packet, List<GrantedLease> leases, @Nullable IspSpec isp, String classValue) {
         Map<String, List<String>> reply = new TreeMap<>();
         List<Prefix> dnsServers = new ArrayList<>();
         long shortestLeaseSeconds = Long.MAX_VALUE;
@@ -65,6 +71,11 @@ final class RadiusReply {
         if (isp != null) {
             isp.attributes().forEach((name, value) -> reply.put(name, List.of(value)));
         }
+        for (List<String> family : List.of(IPV4_DNS, IPV6_DNS)) {
+            if (family.stream().anyMatch(name -> !packet.text("reply:" + name).isEmpty())) {
+                family.forEach(reply::remove);
+            }
+        }
         if (!classValue.isEmpty()) {
             reply.merge(ClassAttribute.NAME, List.of(classValue), (own, ours) -> List.of(own.get(0), classValue));
         }
@@ -74,14 +85,11 @@ final class RadiusReply {
     private static void putDnsServers(Map<String, List<String>> reply, List<Prefix> dnsServers) {
         List<String> ipv4 = addressesOf(Family.IPV4, dnsServers);
         List<String> ipv6 = addressesOf(Family.IPV6, dnsServers);
-        if (!ipv4.isEmpty()) {
-            reply.put("MS-Primary-DNS-Server", List.of(ipv4.get(0)));
-        }
-        if (ipv4.size() > 1) {
-            reply.put("MS-Secondary-DNS-Server", List.of(ipv4.get(1)));
+        for (int i = 0; i < Math.min(ipv4.size(), IPV4_DNS.size()); i++) {
+            reply.put(IPV4_DNS.get(i), List.of(ipv4.get(i)));
         }
         if (!ipv6.isEmpty()) {
-            reply.put("DNS-Server-IPv6-Address", ipv6);
+            reply.put(IPV6_DNS.get(0), ipv6);
         }
     }
 

@@ -16,6 +16,7 @@ import io.nexus.statemachine.model.UnitRange;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /** Checks the addresses that the RADIUS server assigns itself against the pools. Thread-safe, never blocks. */
 record StaticAddresses(PoolService pools, LineLeaseService leases) {
@@ -31,7 +32,16 @@ record StaticAddresses(PoolService pools, LineLeaseService leases) {
         if (problem != null) {
             throw Problem.field("reply:" + attribute.text(), "%s", problem).exception();
         }
-        Prefix prefix = parsed.get();
+        return source(attribute, parsed.get(), space);
+    }
+
+    /** Like {@link #source}, for a block that the reply routes to the subscriber. */
+    Optional<LeaseSource> routedSource(Prefix block, String space) {
+        return source(null, block, space);
+    }
+
+    /** @param attribute null for that of the pool */
+    private Optional<LeaseSource> source(@Nullable RadiusAttribute attribute, Prefix prefix, String space) {
         PoolEntry pool = pools.containing(space, prefix).orElse(null);
         OptionalLong unit = pool == null ? OptionalLong.empty() : AddressPlan.unitContaining(pool.spec(), prefix);
         if (pool == null || unit.isEmpty()) {
@@ -50,7 +60,7 @@ record StaticAddresses(PoolService pools, LineLeaseService leases) {
                         spec.id(),
                         List.of(spec.id()),
                         spec.space(),
-                        attribute,
+                        attribute == null ? RadiusAttribute.of(spec) : attribute,
                         RadiusLease.seconds(spec),
                         plan.prefix(unit.getAsLong())));
     }
@@ -61,7 +71,7 @@ record StaticAddresses(PoolService pools, LineLeaseService leases) {
             if (spec.space().equals(space) && spec.cidr().overlaps(prefix) && handsOutPartOf(spec, prefix)) {
                 throw Problem.of(
                                 Reason.NOT_ALLOCATABLE,
-                                "The static prefix %s covers several prefixes that pool %s hands out. Exclude it from the pool.",
+                                "The static or routed prefix %s covers several prefixes that pool %s hands out. Exclude it from the pool.",
                                 prefix,
                                 spec.id())
                         .exception();
