@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -22,8 +23,14 @@ import org.awaitility.Awaitility;
 
 /** FreeRADIUS as it is installed here, on loopback, with the configuration that comes with Nexus. One thread. */
 final class RadiusServer implements AutoCloseable {
-    static final Path SHIPPED =
-            Path.of("").toAbsolutePath().getParent().resolve("conf").resolve("freeradius");
+    /** The property selects another configuration, to show which tests a release fails. */
+    static final Path SHIPPED = Path.of(System.getProperty("nexus.radius.configuration", "../conf/freeradius"))
+            .toAbsolutePath()
+            .normalize();
+
+    /** The server takes this attribute for the name that an EAP tunnel has authenticated. */
+    static final String INNER_NAME = "Login-LAT-Node";
+
     private static final String SECRET = "testing123";
     private static final int ANSWER_SECONDS = 20;
     private static final int SILENCE_SECONDS = 1;
@@ -33,11 +40,13 @@ final class RadiusServer implements AutoCloseable {
     private static final List<String> CLIENT_DICTIONARIES = List.of(
             "rfc2865",
             "rfc2866",
+            "rfc2868",
             "rfc2869",
             "rfc3162",
             "rfc4679",
             "rfc4818",
             "rfc6911",
+            "3gpp",
             "alcatel.sr",
             "cisco",
             "erx",
@@ -52,14 +61,26 @@ final class RadiusServer implements AutoCloseable {
      * Starts it and waits until it takes requests.
      *
      * @param shipped the directory {@code conf/freeradius} of this build or of a release
-     * @param nodes HTTP addresses of three nodes
+     * @param nodes HTTP addresses of up to three nodes; the other module instances are removed
      * @param users entries of the users file; every user has the same password
      * @param security the settings to change in {@code mods-config/nexus/security}, by name
      */
     RadiusServer(Path dir, Path shipped, List<String> nodes, String users, Map<String, String> security)
             throws IOException {
+        this(dir, shipped, nodes, users, security, text -> text);
+    }
+
+    /** @param edit changes the text of each file of the configuration */
+    RadiusServer(
+            Path dir,
+            Path shipped,
+            List<String> nodes,
+            String users,
+            Map<String, String> security,
+            UnaryOperator<String> edit)
+            throws IOException {
         this.dir = dir;
-        copyConfiguration(shipped, nodes);
+        copyConfiguration(shipped, nodes, edit);
         for (Map.Entry<String, String> setting : security.entrySet()) {
             set(setting.getKey(), setting.getValue());
         }
@@ -143,8 +164,20 @@ final class RadiusServer implements AutoCloseable {
 
     /** Sends an Access-Request with the right password. A Called-Station-Id becomes the user's Pool-Name. */
     RadiusAnswer access(Map<String, String> attributes) {
-        return send("auth", authPort, "User-Password = \"secret\"\n", attributes, ANSWER_SECONDS)
-                .orElseThrow(this::noAnswer);
+        return login(attributes, ANSWER_SECONDS).orElseThrow(this::noAnswer);
+    }
+
+    /** Sends an Access-Request, and requires that FreeRADIUS finishes it without an answer. */
+    void assertIgnoresLogin(Map<String, String> attributes) throws IOException {
+        int logged = log().length();
+        assertThat(login(attributes, SILENCE_SECONDS))
+                .as("the answer to %s", attributes)
+                .isEmpty();
+        awaitLog(logged, "not answered, because no Nexus node is available");
+    }
+
+    private Optional<RadiusAnswer> login(Map<String, String> attributes, int timeoutSeconds) {
+        return send("auth", authPort, "User-Password = \"secret\"\n", attributes, timeoutSeconds);
     }
 
     RadiusAnswer accounting(String type, Map<String, String> attributes) {
@@ -157,9 +190,13 @@ final class RadiusServer implements AutoCloseable {
         assertThat(report("Interim-Update", attributes, SILENCE_SECONDS))
                 .as("the answer to the report")
                 .isEmpty();
+        awaitLog(logged, cause);
+    }
+
+    private void awaitLog(int offset, String text) {
         Awaitility.await()
                 .atMost(ANSWER_SECONDS, TimeUnit.SECONDS)
-                .untilAsserted(() -> assertThat(log().substring(logged)).contains(cause));
+                .untilAsserted(() -> assertThat(log().substring(offset)).contains(text));
     }
 
     private Optional<RadiusAnswer> report(String type, Map<String, String> attributes, int timeoutSeconds) {
@@ -208,13 +245,14 @@ final class RadiusServer implements AutoCloseable {
         }
     }
 
-    private void copyConfiguration(Path shipped, List<String> nodes) throws IOException {
+    private void copyConfiguration(Path shipped, List<String> nodes, UnaryOperator<String> edit) throws IOException {
         try (Stream<Path> files = Files.walk(shipped)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                String text = Files.readString(file);
+                String text = edit.apply(Files.readString(file));
                 for (int i = 0; i < nodes.size(); i++) {
                     text = text.replace("n" + (i + 1) + ".example.net:9001", nodes.get(i));
                 }
+                text = text.replaceAll("(?m)^rest nexus\\d \\{\n(\t.*\n)*?.*example\\.net.*\n(\t.*\n)*}\n", "");
                 assertThat(text).as("%s names only loopback nodes", file).doesNotContain("example.net");
                 Path copy = dir.resolve(shipped.relativize(file).toString());
                 Files.createDirectories(copy.getParent());
@@ -240,11 +278,14 @@ final class RadiusServer implements AutoCloseable {
                 run_dir = %1$s
                 libdir = /usr/lib/freeradius
                 proxy_requests = no
+                log {
+                  auth = yes
+                }
                 thread pool {
-                  start_servers = 2
+                  start_servers = 4
                   max_servers = 4
                   min_spare_servers = 1
-                  max_spare_servers = 3
+                  max_spare_servers = 4
                 }
                 client loopback {
                   ipaddr = 127.0.0.1
@@ -256,6 +297,15 @@ final class RadiusServer implements AutoCloseable {
                   }
                   always fail {
                     rcode = fail
+                  }
+                  always noop {
+                    rcode = noop
+                  }
+                  always reject {
+                    rcode = reject
+                  }
+                  always handled {
+                    rcode = handled
                   }
                   pap {
                   }
@@ -284,6 +334,9 @@ final class RadiusServer implements AutoCloseable {
                     update control {
                       &Pool-Name := &Called-Station-Id
                     }
+                    update session-state {
+                      &Inner-Tunnel-User-Name := &%5$s
+                    }
                     files
                     pap
                   }
@@ -302,7 +355,7 @@ final class RadiusServer implements AutoCloseable {
                     nexus
                   }
                 }
-                """.formatted(dir, SECRET, authPort, accountingPort);
+                """.formatted(dir, SECRET, authPort, accountingPort, INNER_NAME);
     }
 
     private void awaitReady() throws IOException {

@@ -130,7 +130,7 @@ class RadiusSystemTest extends RadiusSessionCases {
             lab.awaitReplicas();
 
             server.assertIgnoresReport(line.attributes(), "Credential revoked was revoked.");
-            assertRejectedBare(line.redial());
+            server.assertIgnoresLogin(line.redial().attributes());
             String basic =
                     Base64.getEncoder().encodeToString(("freeradius:" + revoked).getBytes(StandardCharsets.UTF_8));
             assertThat(server.log()).doesNotContain(revoked, basic);
@@ -152,7 +152,7 @@ class RadiusSystemTest extends RadiusSessionCases {
                 RadiusServer wrongName =
                         otherServer("wrong-name", otherNames, RadiusServer.withKey(security.caFile(), key))) {
             for (RadiusServer server : List.of(wrongCa, wrongName)) {
-                assertRejectedBare(line.via(server));
+                server.assertIgnoresLogin(line.attributes());
                 server.assertIgnoresReport(line.attributes(), "Server returned no data");
                 assertThat(server.log()).as("the nodes are reachable").doesNotContain("Connection failed");
             }
@@ -457,14 +457,14 @@ class RadiusSystemTest extends RadiusSessionCases {
 
     @Test
     @Order(Integer.MAX_VALUE)
-    void withoutAnyNode_administratorsLogIn_andSubscribersAreRejected() {
+    void withoutAnyNode_administratorsLogIn_andSubscribersGetNoAnswer() throws IOException {
         cluster.nodes().forEach(NodeProcess::kill);
 
         assertAcceptedWith("operator", Map.of());
         assertAcceptedWith("admin@named.example", Map.of("Service-Type", "Administrative-User"));
         assertAcceptedWith("local", Map.of("Framed-Pool", "on-the-bng"));
-        assertRejectedBare(lab.line("jane@acme.example"));
-        assertRejectedBare(lab.line("registered"));
+        lab.server().assertIgnoresLogin(lab.line("jane@acme.example").attributes());
+        lab.server().assertIgnoresLogin(lab.line("registered").attributes());
     }
 
     private RadiusServer otherServer(String name, List<String> nodes, Map<String, String> settings) throws IOException {

@@ -49,6 +49,15 @@ public final class FreeRadius implements AutoCloseable {
               always fail {
                 rcode = fail
               }
+              always noop {
+                rcode = noop
+              }
+              always reject {
+                rcode = reject
+              }
+              always handled {
+                rcode = handled
+              }
               pap {
               }
               preprocess {
