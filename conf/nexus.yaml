@@ -103,6 +103,14 @@ limits:
   # (size from 1MiB to 1GiB; NEXUS_WATCH_WINDOW)
   watch_window: 32MiB
 
+leases:
+  # How long RADIUS leases outlast their expiry time while their BNG sends no Interim-Updates.
+  # (duration from 0s to 8760h; NEXUS_SILENT_BNG_MAX)
+  silent_bng_max: 168h
+  # How long after an outage of the cluster an API lease that ran out meanwhile can still be
+  # renewed. (duration from 0s to 24h; NEXUS_OUTAGE_GRACE)
+  outage_grace: 5m
+
 snapshots:
   # Raft log growth that triggers a segment snapshot and allows log compaction. (size from 1MiB to
   # 10GiB; NEXUS_SNAPSHOT_LOG_BYTES)

@@ -12,6 +12,7 @@ import io.nexus.api.transport.radius.packet.ReportedAddresses;
 import io.nexus.api.transport.radius.packet.RestartTime;
 import io.nexus.statemachine.codec.CommandCodec;
 import io.nexus.statemachine.command.SessionCommand;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -47,7 +48,8 @@ final class RadiusJsonFuzzer {
         } catch (ProblemException refused) {
             return;
         }
-        PacketIdentity identity = PacketIdentity.of(packet);
+        PacketIdentity identity = PacketIdentity.of(packet, FeatureLevel.HIGHEST);
+        packet.timing(System.currentTimeMillis());
         assertThat(identity.attachment().isPossible()).isTrue();
         Codec.framed(CommandCodec::decode, CommandCodec::encode)
                 .check(CommandCodec.encode(new SessionCommand.FindBngs(1, identity.bng())));

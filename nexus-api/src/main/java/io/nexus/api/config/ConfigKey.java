@@ -147,6 +147,16 @@ public enum ConfigKey {
             ValueKind.bytes("1MiB", "1GiB"),
             "32MiB",
             "Heap for recent changes of all segments. A watcher that falls further behind must" + " resynchronize."),
+    SILENT_BNG_MAX(
+            "leases.silent_bng_max",
+            ValueKind.duration("0s", "8760h"),
+            "168h",
+            "How long RADIUS leases outlast their expiry time while their BNG sends no Interim-Updates."),
+    OUTAGE_GRACE(
+            "leases.outage_grace",
+            ValueKind.duration("0s", "24h"),
+            "5m",
+            "How long after an outage of the cluster an API lease that ran out meanwhile can still be renewed."),
     SNAPSHOT_LOG_BYTES(
             "snapshots.snapshot_log_bytes",
             ValueKind.bytes("1MiB", "10GiB"),

@@ -1,6 +1,7 @@
 package io.nexus.api.config;
 
 import io.nexus.api.cluster.PeerAddresses;
+import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.Parsed;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -244,7 +245,10 @@ public final class ConfigLoader {
                         get(ConfigKey.WATCHERS),
                         get(ConfigKey.WATCH_WINDOW)),
                 new NodeConfig.Snapshots(get(ConfigKey.SNAPSHOT_LOG_BYTES), get(ConfigKey.SNAPSHOT_INTERVAL)),
-                new SecuritySection(values).config());
+                new SecuritySection(values).config(),
+                new ExpiryLimits(
+                        this.<Duration>get(ConfigKey.SILENT_BNG_MAX).toMillis(),
+                        this.<Duration>get(ConfigKey.OUTAGE_GRACE).toMillis()));
     }
 
     /**

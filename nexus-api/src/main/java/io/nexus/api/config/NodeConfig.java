@@ -1,6 +1,7 @@
 package io.nexus.api.config;
 
 import io.nexus.api.cluster.PeerAddresses;
+import io.nexus.statemachine.model.ExpiryLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +16,20 @@ public record NodeConfig(
         Node node,
         Limits limits,
         Snapshots snapshots,
-        SecurityConfig security) {
+        SecurityConfig security,
+        ExpiryLimits leases) {
+    /** Creates a configuration with the default limits for overdue leases. */
+    public NodeConfig(
+            Cluster cluster,
+            Clset clset,
+            Hashring hashring,
+            Api api,
+            Node node,
+            Limits limits,
+            Snapshots snapshots,
+            SecurityConfig security) {
+        this(cluster, clset, hashring, api, node, limits, snapshots, security, ExpiryLimits.DEFAULT);
+    }
 
     /** Creates a configuration without TLS or authentication. */
     public NodeConfig(

@@ -2,6 +2,7 @@ package io.nexus.api.config;
 
 import io.nexus.api.common.ApiKeys;
 import io.nexus.api.tls.TlsSettings;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -56,6 +57,8 @@ public final class SharedSettings {
             case GRPC_CALLS -> config.limits().grpcCalls();
             case CLOCK_OFFSET_WARN -> config.limits().clockOffsetWarn();
             case CLOCK_OFFSET_MAX -> config.limits().clockOffsetMax();
+            case SILENT_BNG_MAX -> Duration.ofMillis(config.leases().silenceMillis());
+            case OUTAGE_GRACE -> Duration.ofMillis(config.leases().graceMillis());
             case SNAPSHOT_LOG_BYTES -> config.snapshots().logBytes();
             case SNAPSHOT_INTERVAL -> config.snapshots().interval();
             case PEER_TLS -> tls == null ? "off" : tls.peerMode();

@@ -155,7 +155,8 @@ record NodeSetup(NodeConfig config, String machineName) {
         return new RaftSubsystem.Limits(
                 config.limits().queueCommands(),
                 config.snapshots().logBytes(),
-                config.snapshots().interval());
+                config.snapshots().interval(),
+                config.leases());
     }
 
     ClockGuard.Settings clock() {

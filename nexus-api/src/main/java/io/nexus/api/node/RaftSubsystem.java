@@ -31,6 +31,7 @@ import io.nexus.api.raft.routing.ForwardLinks;
 import io.nexus.api.raft.routing.LeaderCommandRouter;
 import io.nexus.api.raft.routing.RoutingProblems;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.ratis.Inspection;
@@ -123,13 +124,17 @@ public final class RaftSubsystem implements AutoCloseable {
      * @param snapshotLogBytes the log growth after which a Raft group takes a snapshot
      * @param snapshotInterval the time after which a Raft group with any new entries takes a snapshot
      */
-    public record Limits(int queueCommands, long snapshotLogBytes, Duration snapshotInterval) {}
+    public record Limits(int queueCommands, long snapshotLogBytes, Duration snapshotInterval, ExpiryLimits expiry) {}
 
     public RaftSubsystem(RaftSetup setup, Dependencies dependencies, Limits limits) {
-        this(setup, dependencies, RaftTuning.withLimits(limits));
+        this(setup, dependencies, RaftTuning.withLimits(limits), limits.expiry);
     }
 
     public RaftSubsystem(RaftSetup setup, Dependencies dependencies, RaftTuning tuning) {
+        this(setup, dependencies, tuning, ExpiryLimits.DEFAULT);
+    }
+
+    private RaftSubsystem(RaftSetup setup, Dependencies dependencies, RaftTuning tuning, ExpiryLimits expiryLimits) {
         this.tuning = tuning;
         this.topologySource = dependencies.topology;
         ConsensusMetrics metrics = new ConsensusMetrics(dependencies.meters);
@@ -174,7 +179,13 @@ public final class RaftSubsystem implements AutoCloseable {
         balancer = new LeaderBalancer(
                 groups, dependencies.topology, dependencies.alive, dependencies.mayLead, tuning.leadership(), metrics);
         expiry = new ExpiryScheduler(
-                groups, batchers, dependencies.timestamps, dependencies.random, tuning.expiry(), metrics);
+                groups,
+                batchers,
+                dependencies.timestamps,
+                dependencies.random,
+                tuning.expiry(),
+                () -> featureLevel() < FeatureLevel.LEVEL_2 ? null : expiryLimits,
+                metrics);
         snapshots = new SnapshotScheduler(groups, tuning.snapshots(), metrics);
         supervisor = new GroupSupervisor(groups, dependencies.topology, fatal, metrics);
         metrics.gauge(ConsensusMetrics.DISK_STALLED, () -> groups.diskStalled() ? 1 : 0);

@@ -1,6 +1,7 @@
 package io.nexus.api.raft;
 
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.ratis.EngineTurns;
 import io.nexus.statemachine.ratis.GroupHooks;
 import io.nexus.statemachine.ratis.Inspection;
@@ -37,6 +38,11 @@ public interface StateMachineFactory {
 
         /** See {@link io.nexus.statemachine.engine.Engine#due}. */
         List<Command> dueCommands(long nowMillis, int limit);
+
+        /** The same for a cluster at feature level 2 or higher. */
+        default List<Command> dueCommands(long nowMillis, int limit, ExpiryLimits limits) {
+            return dueCommands(nowMillis, limit);
+        }
 
         /** See {@link io.nexus.statemachine.engine.Engine#dedupWindowMillis}. */
         default long dedupWindowMillis(long nowMillis) {

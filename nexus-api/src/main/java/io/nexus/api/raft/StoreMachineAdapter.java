@@ -1,6 +1,7 @@
 package io.nexus.api.raft;
 
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.ratis.Inspection;
 import io.nexus.statemachine.ratis.StoreStateMachine;
 import java.util.List;
@@ -22,6 +23,11 @@ record StoreMachineAdapter(StoreStateMachine machine) implements StateMachineFac
     @Override
     public List<Command> dueCommands(long nowMillis, int limit) {
         return machine.engine().due(nowMillis, limit);
+    }
+
+    @Override
+    public List<Command> dueCommands(long nowMillis, int limit, ExpiryLimits limits) {
+        return machine.engine().due(nowMillis, limit, limits);
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.engine.Applied;
 import io.nexus.statemachine.engine.Engine;
+import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.ratis.StepListener;
@@ -29,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -53,6 +55,8 @@ public final class LocalRouter implements CommandRouter {
     private volatile BiConsumer<Command, Outcome> listener = (command, outcome) -> {};
 
     private volatile Consumer<LogEntry> log = entry -> {};
+    private final AtomicInteger undecided = new AtomicInteger();
+    private volatile ExpiryLimits expiryLimits;
     private volatile int featureLevel = FeatureLevel.HIGHEST;
 
     public LocalRouter(NodeStore store, int segments, LongSupplier clockMillis, Executor executor) {
@@ -135,6 +139,11 @@ public final class LocalRouter implements CommandRouter {
         unheard = which;
     }
 
+    /** True if every submitted command has been applied. */
+    public boolean isIdle() {
+        return undecided.get() == 0;
+    }
+
     /** What was asked of the groups since the last call. */
     public List<Command> drainSubmitted() {
         synchronized (submitted) {
@@ -144,10 +153,18 @@ public final class LocalRouter implements CommandRouter {
         }
     }
 
+    /** From now on {@link #expire} sets these limits, as a leader at feature level 2 does. */
+    public void expiryLimits(ExpiryLimits limits) {
+        expiryLimits = limits;
+    }
+
     /** Ends the leases that are over, as an owner would. */
     public void expire() {
         for (int segment = 1; segment < engines.size(); segment++) {
-            for (Command command : engines.get(segment).due(clockMillis.getAsLong(), 1_000)) {
+            Engine engine = engines.get(segment);
+            long now = clockMillis.getAsLong();
+            for (Command command :
+                    expiryLimits == null ? engine.due(now, 1_000) : engine.due(now, 1_000, expiryLimits)) {
                 decide(segment, 0, command);
             }
         }
@@ -168,11 +185,13 @@ public final class LocalRouter implements CommandRouter {
                     .exception());
         }
         CountDownLatch until = held;
+        undecided.incrementAndGet();
         return CompletableFuture.supplyAsync(
                 () -> {
                     awaitOpen(until);
 
                     CommandResult decided = decide(segment, commandId, proposed);
+                    undecided.decrementAndGet();
                     if (unheard.test(command)) {
                         throw Problem.of(Reason.OUTCOME_UNKNOWN, "segment %d did not answer", segment)
                                 .exception();

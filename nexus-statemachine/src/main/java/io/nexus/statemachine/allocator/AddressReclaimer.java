@@ -3,14 +3,23 @@ package io.nexus.statemachine.allocator;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Rejected;
+import io.nexus.statemachine.model.AccessLine;
+import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.rows.FormerRow;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Allocates an address that accounting shows in use although it has no lease. Lives for one batch. */
@@ -48,6 +57,54 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
         return transaction.unit(pool, unit.unit()).isAllocated()
                 ? null
                 : Rejected.because(Reason.NO_SUCH_ALLOCATION, "The lease that this report created earlier has ended.");
+    }
+
+    /**
+     * Leases a disputed address to the other line's session when the holder's lease has ended. A quarantine would not do,
+     * because it ends by the clock, even during an outage.
+     */
+    void handOver(BatchTransaction.DisputedUnit disputed) {
+        List<AccountingSession> sessions = new ArrayList<>(disputed.sessions());
+        AccountingSession heir = sessions.remove(sessions.size() - 1);
+        Bng bng = heir.bng();
+        String label = Stream.of(bng.name(), bng.ipv4(), bng.ipv6())
+                .filter(part -> !part.isEmpty())
+                .findFirst()
+                .orElse("");
+        Attachment attachment = new Attachment(label, "");
+        SessionReport report = new SessionReport(
+                Set.of(),
+                heir.related(),
+                bng,
+                AccessLine.UNKNOWN,
+                attachment.isPossible() ? attachment : Attachment.NONE,
+                heir.id(),
+                "",
+                0,
+                0,
+                0,
+                0);
+        UnitState unit = transaction.unit(disputed.pool(), disputed.unit());
+        long leaseSeconds = Math.max(1, TimeUnit.MILLISECONDS.toSeconds(heir.expiresAtMillis() - heir.seenAtMillis()));
+        if (unit.isAllocated() || reclaim(~disputed.ended().commandId(), unit, report, leaseSeconds) != null) {
+            return;
+        }
+        sessions.add(new AccountingSession(
+                AccountingSession.State.OPEN,
+                bng,
+                heir.id(),
+                "",
+                0,
+                0,
+                0,
+                heir.seenAtMillis(),
+                heir.expiresAtMillis()));
+        UnitState lease = transaction.unit(disputed.pool(), disputed.unit());
+        LeaseUsage.Binding binding = new LeaseUsage.Binding(AccessLine.UNKNOWN, 1, false, 0, 0)
+                .at(report.attachment().gateway());
+        transaction.replace(
+                lease,
+                lease.row().withUsage(new LeaseUsage(binding, sessions), transaction.incarnation(), transaction.seq()));
     }
 
     /** The last holder if the report may be its own; otherwise the first identity of the user name without a lease. */

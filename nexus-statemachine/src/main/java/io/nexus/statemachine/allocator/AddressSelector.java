@@ -152,7 +152,7 @@ final class AddressSelector {
             boolean isUnrestricted =
                     !pool.plan().isWithheld(unit) && pool.reservations().claimantOf(unit) == null;
             FormerRow former = Remains.released(lease, transaction.clockMillis(), transaction);
-            if (isOnlyExpired && isUnrestricted && rejection(pool, unit, former, holder) == null) {
+            if (isOnlyExpired && isUnrestricted && !isKept(lease) && rejection(pool, unit, former, holder) == null) {
                 return unit;
             }
         }
@@ -184,7 +184,14 @@ final class AddressSelector {
      */
     private boolean isExpired(UnitState unitState) {
         long clockMillis = transaction.clockMillis();
-        return unitState.row().endedBy(clockMillis - clockMillis % ExpiryIndex.BUCKET_MILLIS);
+        return unitState.row().endedBy(clockMillis - clockMillis % ExpiryIndex.BUCKET_MILLIS) && !isKept(unitState);
+    }
+
+    /** Returns true if the address of a lease that has passed its deadline may still be in use. */
+    private boolean isKept(UnitState lease) {
+        ExpiryGuard guard = transaction.guard();
+        return guard.keeps(lease.pool(), lease.row())
+                || !guard.foreignSessions(lease.pool(), lease.row()).isEmpty();
     }
 
     /**

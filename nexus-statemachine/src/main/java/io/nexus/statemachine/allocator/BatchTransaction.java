@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator;
 
+import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Invariant;
@@ -31,6 +32,7 @@ final class BatchTransaction implements AutoCloseable {
     private final Rows rows;
     private final Rows.Holders holders;
     private final ExpiryIndex expiry;
+    private final ExpiryGuard guard;
     private final long clockMillis;
     private final int incarnation;
     private final long seq;
@@ -41,11 +43,16 @@ final class BatchTransaction implements AutoCloseable {
             new HashMap<>(); // by subscriber hash; never iterated
     private final PoolUpdates pools;
     private final HistoryUpdates history;
+    private final List<DisputedUnit> disputed = new ArrayList<>();
 
-    BatchTransaction(Rows rows, ExpiryIndex expiry, long clockMillis, int incarnation, long seq) {
+    /** A unit whose lease has ended while live sessions of other lines report its address. */
+    record DisputedUnit(PoolState pool, long unit, AllocationRow ended, List<AccountingSession> sessions) {}
+
+    BatchTransaction(Rows rows, ExpiryIndex expiry, ExpiryGuard guard, long clockMillis, int incarnation, long seq) {
         this.rows = rows;
         this.holders = rows.holders();
         this.expiry = expiry;
+        this.guard = guard;
         this.clockMillis = clockMillis;
         this.incarnation = incarnation;
         this.seq = seq;
@@ -56,6 +63,10 @@ final class BatchTransaction implements AutoCloseable {
     /** Returns the state machine's clock, which is constant during a batch. */
     long clockMillis() {
         return clockMillis;
+    }
+
+    ExpiryGuard guard() {
+        return guard;
     }
 
     int incarnation() {
@@ -269,10 +280,21 @@ final class BatchTransaction implements AutoCloseable {
      * @param endedAtMillis now, or the earlier time of the BNG release that ended it
      */
     void end(UnitState unitState, @Nullable FormerRow former, EndReason reason, long endedAtMillis) {
+        List<AccountingSession> foreign = guard.foreignSessions(unitState.pool(), unitState.row());
+        if (!foreign.isEmpty()) {
+            disputed.add(new DisputedUnit(unitState.pool(), unitState.unit(), unitState.row(), foreign));
+        }
         history.add(unitState, reason, endedAtMillis);
         unschedule(unitState);
         unitState.pool().end(unitState.unit(), unitState.row().causalLength(), former);
         setFormer(unitState, former);
+    }
+
+    /** Returns the disputed units that have lost their lease since the last call. */
+    List<DisputedUnit> takeDisputed() {
+        List<DisputedUnit> taken = List.copyOf(disputed);
+        disputed.clear();
+        return taken;
     }
 
     /** Puts a unit that has no row on hold or in quarantine. */
@@ -334,7 +356,10 @@ final class BatchTransaction implements AutoCloseable {
 
     private void change(UnitState unitState, @Nullable UnitRow row) {
         unitState.pool().gatewayIds().changed(unitState.unit(), unitState.currentRow(), row);
-        unitState.pool().bngs().changed(unitState.unit(), unitState.currentRow(), row);
+        if (unitState.pool().bngs().changed(unitState.unit(), unitState.currentRow(), row)) {
+            guard.touchBngs(unitState.pool(), unitState.currentRow());
+            guard.touchBngs(unitState.pool(), row);
+        }
         if (changed.putIfAbsent(id(unitState.pool(), unitState.unit()), unitState) == null) {
             changedInOrder.add(unitState);
         }

@@ -20,11 +20,12 @@ final class BngIndex {
 
     private final Map<Bng, RoaringBitmap> units = new HashMap<>();
 
-    void changed(long unit, @Nullable UnitRow before, @Nullable UnitRow after) {
+    /** Returns true if the unit has joined or left a BNG. */
+    boolean changed(long unit, @Nullable UnitRow before, @Nullable UnitRow after) {
         List<Bng> was = bngsOf(before);
         List<Bng> is = bngsOf(after);
         if (was.equals(is)) {
-            return;
+            return false;
         }
         for (Bng bng : was) {
             units.computeIfPresent(bng, (key, ofBng) -> {
@@ -33,6 +34,21 @@ final class BngIndex {
             });
         }
         is.forEach(bng -> units.computeIfAbsent(bng, key -> new RoaringBitmap()).add((int) unit));
+        return true;
+    }
+
+    /** Returns the units with a session at the BNG. The caller must not modify them. */
+    RoaringBitmap unitsOf(Bng bng) {
+        RoaringBitmap ofBng = units.get(bng);
+        return ofBng == null ? new RoaringBitmap() : ofBng;
+    }
+
+    /** Returns the lowest unit of each BNG, in ascending order. */
+    List<Long> firstUnits() {
+        return units.values().stream()
+                .map(ofBng -> Integer.toUnsignedLong(ofBng.first()))
+                .sorted()
+                .toList();
     }
 
     /** Returns the BNGs that share an attribute with this one, closest match first, so the limit drops the weakest. */

@@ -3,9 +3,11 @@ package io.nexus.statemachine.allocator;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.SessionCommand.EndBngSessions;
 import io.nexus.statemachine.command.SessionCommand.FindBngs;
+import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.EndReason;
+import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.rows.AllocationRow;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +18,9 @@ final class BngRestartHandler {
     private static final int UNITS_PER_BATCH = 1_024;
 
     private static final int BNGS_MAX = 256;
+
+    /** A younger Event-Timestamp adds nothing to the restart time that the node has derived from the packet. */
+    private static final long EVENT_AGE_MILLIS_MIN = 10_000;
 
     private final BatchTransaction transaction;
     private final BngReleaseHandler bngReleases;
@@ -57,7 +62,7 @@ final class BngRestartHandler {
         AllocationRow row = lease.row();
         boolean ends = row.usage().binding() == null
                 && row.type() != AllocType.PERMANENT
-                && row.renewedAtMillis() < command.restartedAtMillis();
+                && isBeforeRestart(row.renewedAtMillis(), 0, command);
         if (ends) {
             writer.end(lease, EndReason.GATEWAY_RELEASED);
         }
@@ -65,19 +70,35 @@ final class BngRestartHandler {
     }
 
     private boolean endSessions(UnitState lease, EndBngSessions command) {
-        SessionList sessions = new SessionList(lease.row(), transaction.clockMillis());
+        SessionList sessions = new SessionList(lease, transaction);
         boolean endsOwnSession = sessions
                 .take(session -> BngIndex.isIndexed(session)
                         && session.bng().equals(command.bng())
-                        && session.seenAtMillis() < command.restartedAtMillis())
+                        && isBeforeRestart(session, command))
                 .stream()
                 .anyMatch(session -> session.state() != State.FOREIGN);
         if (endsOwnSession) { // the ended session confirms at which BNG the unrecorded ones were
             sessions.take(session -> session.state() == State.INHERITED
                     && session.isAt(command.bng())
-                    && session.seenAtMillis() < command.restartedAtMillis());
+                    && isBeforeRestart(session, command));
         }
         writer.write(lease, sessions.toUsage(lease.row().usage().binding()));
         return endsOwnSession && writer.endIfUnused(lease, EndReason.GATEWAY_RELEASED);
+    }
+
+    private boolean isBeforeRestart(AccountingSession session, EndBngSessions command) {
+        return isBeforeRestart(session.seenAtMillis(), session.timing().clockOffsetMillis(), command);
+    }
+
+    /**
+     * Compares a time with the restart. An Event-Timestamp of 15 minutes ago spares a session whose BNG had the right
+     * time, but not one whose BNG was 15 minutes slow.
+     */
+    private boolean isBeforeRestart(long millis, long clockOffsetMillis, EndBngSessions command) {
+        long now = transaction.clockMillis();
+        long byTimestamp = new ReportTiming(0, command.eventMillis(), false).latestMillis(now, clockOffsetMillis);
+        boolean isOld = now - byTimestamp >= EVENT_AGE_MILLIS_MIN;
+        return millis < command.restartedAtMillis()
+                && (!isOld || millis < byTimestamp - SessionTracker.CLOCK_SLACK_MILLIS);
     }
 }

@@ -4,15 +4,21 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.Invariant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import org.roaringbitmap.PeekableIntIterator;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
  * Indexes the deadlines of leases, offers and holds, at about two bytes each. A unit is in exactly one bucket, which
  * covers the second of its current deadline, so it is reported as due up to a second late and never early.
+ *
+ * <p>A lease that has passed its deadline and must stay can be set aside, so that it is not reported as due. That only
+ * affects what a leader proposes, so replicas need not agree on it.
  *
  * <p>Thread-safe. No method blocks for longer than it takes to collect one slice of due units.
  */
@@ -29,6 +35,7 @@ final class ExpiryIndex {
 
     private final Object lock = new Object();
     private final NavigableMap<Long, Bucket> buckets = new TreeMap<>();
+    private final Map<Integer, RoaringBitmap> setAside = new HashMap<>();
     private long size;
 
     /** Returns the number of units in the index. */
@@ -41,6 +48,7 @@ final class ExpiryIndex {
     void clear() {
         synchronized (lock) {
             buckets.clear();
+            setAside.clear();
             size = 0;
         }
     }
@@ -66,6 +74,10 @@ final class ExpiryIndex {
                     unit,
                     instance);
             size--;
+            RoaringBitmap aside = setAside.get(instance);
+            if (aside != null && aside.checkedRemove((int) unit) && aside.isEmpty()) {
+                setAside.remove(instance);
+            }
             if (bucket != null && units != null && units.isEmpty()) {
                 bucket.units.remove(instance);
                 if (bucket.units.isEmpty()) {
@@ -125,6 +137,38 @@ final class ExpiryIndex {
         }
     }
 
+    /** Stops reporting a unit as due until it is resumed or gets another deadline. */
+    void setAside(int instance, long unit) {
+        synchronized (lock) {
+            setAside.computeIfAbsent(instance, i -> new RoaringBitmap()).add((int) unit);
+        }
+    }
+
+    void resume(int instance, RoaringBitmap units) {
+        synchronized (lock) {
+            setAside.computeIfPresent(instance, (i, aside) -> {
+                aside.andNot(units);
+                return aside.isEmpty() ? null : aside;
+            });
+        }
+    }
+
+    void resumeAll() {
+        synchronized (lock) {
+            setAside.clear();
+        }
+    }
+
+    /** Tests each pool's units whose deadlines lie in the whole seconds between two times. */
+    boolean anyBetween(long afterMillis, long beforeMillis, BiPredicate<Integer, RoaringBitmap> test) {
+        synchronized (lock) {
+            return buckets.tailMap(bucketOf(afterMillis), false).entrySet().stream()
+                    .takeWhile(bucket -> bucket.getKey() < bucketOf(beforeMillis))
+                    .flatMap(bucket -> bucket.getValue().units.entrySet().stream())
+                    .anyMatch(pool -> test.test(pool.getKey(), pool.getValue()));
+        }
+    }
+
     boolean contains(int instance, long unit, long deadlineMillis) {
         synchronized (lock) {
             Bucket bucket = buckets.get(bucketOf(deadlineMillis));
@@ -138,14 +182,21 @@ final class ExpiryIndex {
      * stopped. A unit that is still indexed {@link #REPORT_AGAIN_MILLIS} later is reported again.
      */
     List<Command> due(long nowMillis, int limit) {
+        return due(nowMillis, limit, 0);
+    }
+
+    /** @param asideMillisMax a unit whose deadline is longer ago is reported even if it is set aside */
+    List<Command> due(long nowMillis, int limit, long asideMillisMax) {
         List<Command> commands = new ArrayList<>();
         synchronized (lock) {
             int remaining = limit;
-            for (Bucket bucket : buckets.headMap(bucketOf(nowMillis), false).values()) {
+            for (var bucket : buckets.headMap(bucketOf(nowMillis), false).entrySet()) {
                 if (remaining <= 0) {
                     break;
                 }
-                remaining -= bucket.collectDue(nowMillis, remaining, commands);
+                boolean isTooOld = bucket.getKey() < bucketOf(nowMillis - asideMillisMax);
+                remaining -=
+                        bucket.getValue().collectDue(nowMillis, remaining, isTooOld ? Map.of() : setAside, commands);
             }
         }
         return commands;
@@ -191,7 +242,7 @@ final class ExpiryIndex {
         private boolean exhausted;
         private long reportedAtMillis;
 
-        int collectDue(long nowMillis, int limit, List<Command> to) {
+        int collectDue(long nowMillis, int limit, Map<Integer, RoaringBitmap> setAside, List<Command> to) {
             long waited = nowMillis - reportedAtMillis;
             if (exhausted && waited >= 0 && waited < REPORT_AGAIN_MILLIS) { // negative: the clock was set back
                 return 0;
@@ -201,7 +252,12 @@ final class ExpiryIndex {
             }
             int reported = 0;
             for (var pool : units.tailMap(nextInstance, true).entrySet()) {
-                long[] slice = slice(pool.getKey(), pool.getValue(), limit - reported);
+                RoaringBitmap aside = setAside.get(pool.getKey());
+                RoaringBitmap due = aside == null ? pool.getValue() : RoaringBitmap.andNot(pool.getValue(), aside);
+                if (aside != null && due.isEmpty()) {
+                    reportedAtMillis = nowMillis; // the next look at this bucket can wait
+                }
+                long[] slice = slice(pool.getKey(), due, limit - reported);
                 if (slice.length > 0) {
                     to.add(new Command.Expire(pool.getKey(), slice));
                     reportedAtMillis = nowMillis;

@@ -17,7 +17,7 @@ record LeaseUsageWriter(BatchTransaction transaction, CommandDeduplicator dedupl
 
     /** Returns true if the lease ended. */
     boolean endIfUnused(UnitState lease, EndReason reason) {
-        if (!mayEnd(lease.row())) {
+        if (!mayEnd(lease)) {
             return false;
         }
         end(lease, reason);
@@ -33,7 +33,7 @@ record LeaseUsageWriter(BatchTransaction transaction, CommandDeduplicator dedupl
     void discardIfUnused(UnitState lease) {
         if (lease.row().usage().foreignUseUntilMillis() != 0) {
             endIfUnused(lease, EndReason.UNCONFIRMED);
-        } else if (mayEnd(lease.row())) {
+        } else if (mayEnd(lease)) {
             deduplicator.rememberEnd(lease, transaction.clockMillis());
             transaction.end(lease, null, EndReason.UNCONFIRMED);
         }
@@ -43,12 +43,13 @@ record LeaseUsageWriter(BatchTransaction transaction, CommandDeduplicator dedupl
      * A permanent allocation stays, and so does a lease that an API call has moved to another gateway. A lease with an
      * imported identity stays until it expires, so that its line gets it back.
      */
-    private boolean mayEnd(AllocationRow row) {
+    private boolean mayEnd(UnitState lease) {
+        AllocationRow row = lease.row();
         LeaseUsage.Binding binding = row.usage().binding();
         return binding != null
                 && binding.isAt(row.attachment().gateway())
                 && row.type() != AllocType.PERMANENT
                 && !ImportedLeases.hasImportedIdentity(row)
-                && !row.usage().isInUse(transaction.clockMillis());
+                && !transaction.guard().liveness(lease.pool()).isInUse(row);
     }
 }

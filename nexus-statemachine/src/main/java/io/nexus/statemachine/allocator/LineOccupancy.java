@@ -20,12 +20,22 @@ public enum LineOccupancy {
     OTHER_LINE;
 
     /**
-     * Compares the lease with a login and its attachment.
+     * Compares the lease with a login and its attachment by the rules of feature level 1. {@link LineMatcher} has those of
+     * level 2.
      *
      * @param isNameShared the user name has further leases in the pool
      */
     public static LineOccupancy of(
             AllocationRow lease, LoginAttempt login, Attachment attachment, boolean isNameShared, long nowMillis) {
+        return of(lease, login, attachment, isNameShared, SessionLiveness.byClock(nowMillis));
+    }
+
+    static LineOccupancy of(
+            AllocationRow lease,
+            LoginAttempt login,
+            Attachment attachment,
+            boolean isNameShared,
+            SessionLiveness liveness) {
         LeaseUsage usage = lease.usage();
         LeaseUsage.Binding binding = usage.binding();
         if (binding == null) {
@@ -34,11 +44,11 @@ public enum LineOccupancy {
             }
             return isUnboundLine(lease, login, attachment, isNameShared) ? SAME_LINE : OTHER_LINE;
         }
-        if (!usage.isInUse(nowMillis)) {
+        if (!liveness.isInUse(lease)) {
             return VACANT;
         }
         List<AccountingSession> users = usage.sessions().stream()
-                .filter(session -> session.state() != State.FOREIGN && !session.hasLapsed(nowMillis))
+                .filter(session -> session.state() != State.FOREIGN && liveness.isLive(session))
                 .toList();
         boolean isSameBng = users.stream()
                 .anyMatch(session -> session.state() == State.INHERITED

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Lives for one batch.
  */
 final class LoginHandler {
-    /** Every login reads all rows of its user name, so their number in one pool is limited. */
+    /** The lines of one user name in one pool at feature level 1, where every login reads them all. */
     static final int LINES_MAX = 4_096;
 
     private static final long MILLIS_PER_SECOND = 1_000;
@@ -118,12 +118,18 @@ final class LoginHandler {
         List<UnitState> leases =
                 rows.stream().filter(ReportHandler::isLineLease).toList();
         for (UnitState unitState : leases) {
-            LineOccupancy occupancy = LineOccupancy.of(
-                    unitState.row(), command.attempt(), attachment, leases.size() > 1, transaction.clockMillis());
+            LineMatcher matcher = new LineMatcher(
+                    command.attempt(),
+                    attachment,
+                    leases.size() > 1,
+                    transaction.guard().liveness(unitState.pool()));
+            LineOccupancy occupancy = matcher.occupancy(unitState.row(), requested != null || isFixed(unitState));
             boolean isWanted = requested == null
-                    ? !isDisputed(unitState.row())
+                    ? !isDisputed(unitState)
                     : requested.equals(unitState.pool().plan().prefix(unitState.unit()));
-            otherLines += occupancy == LineOccupancy.OTHER_LINE ? 1 : 0;
+            otherLines += occupancy == LineOccupancy.OTHER_LINE && matcher.occupancy(unitState.row(), true) == occupancy
+                    ? 1
+                    : 0;
             if (unitState.row().owner().equals(holder)) {
                 holdsLease = true;
                 isOwnUnusable |= occupancy == LineOccupancy.OTHER_LINE || !isWanted;
@@ -158,8 +164,19 @@ final class LoginHandler {
     }
 
     /** Another line reports the address, so a login that can take any address must not take this one. */
-    private boolean isDisputed(AllocationRow lease) {
-        return lease.type() != AllocType.PERMANENT && lease.usage().foreignUseUntilMillis() > transaction.clockMillis();
+    private boolean isDisputed(UnitState lease) {
+        return lease.row().type() != AllocType.PERMANENT
+                && !transaction
+                        .guard()
+                        .liveness(lease.pool())
+                        .foreignSessions(lease.row())
+                        .isEmpty();
+    }
+
+    /** True for a permanent or reserved address, which another address cannot replace. */
+    private static boolean isFixed(UnitState lease) {
+        return lease.row().type() == AllocType.PERMANENT
+                || lease.pool().reservations().claimantOf(lease.unit()) != null;
     }
 
     private static Attachment attachmentOf(Command step) {
@@ -180,7 +197,7 @@ final class LoginHandler {
      */
     private void record(UnitState lease, @Nullable UnitRow before, LoginAttempt attempt) {
         long now = transaction.clockMillis();
-        SessionList sessions = new SessionList(lease.row(), now);
+        SessionList sessions = new SessionList(lease, transaction);
         if (sessions.has(session -> session.isPending() && session.attempt() == attempt.attempt())) {
             return; // an earlier step of the same login in a pool group
         }
@@ -191,7 +208,7 @@ final class LoginHandler {
             if (existingBinding == null) {
                 sessions.inherit(existing);
                 state = State.PENDING_ADOPTER;
-            } else if (attempt.line().isUnknown() && existing.usage().isInUse(now)) {
+            } else if (attempt.line().isUnknown() && existing.usage().isInUse(sessions::isLive)) {
                 binding = existingBinding;
             }
         }
@@ -219,7 +236,7 @@ final class LoginHandler {
             if (!lease.isAllocated() || bngReleases.applyCutoff(lease)) {
                 continue;
             }
-            SessionList sessions = new SessionList(lease.row(), transaction.clockMillis());
+            SessionList sessions = new SessionList(lease, transaction);
             AccountingSession login =
                     sessions.takeOldest(session -> session.isPending() && session.attempt() == command.attempt());
             if (login == null) {

@@ -40,6 +40,7 @@ final class PoolState {
     private final RoaringBitmap reserved = new RoaringBitmap();
     private final GatewayIdIndex gatewayIds = new GatewayIdIndex();
     private final BngIndex bngs = new BngIndex();
+    private final BngTable bngTable = new BngTable();
     private long allocated;
     private boolean sealed;
     private int floor;
@@ -128,6 +129,10 @@ final class PoolState {
 
     BngIndex bngs() {
         return bngs;
+    }
+
+    BngTable bngTable() {
+        return bngTable;
     }
 
     boolean isAllocated(long unit) {

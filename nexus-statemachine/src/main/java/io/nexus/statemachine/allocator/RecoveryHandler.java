@@ -198,7 +198,8 @@ final class RecoveryHandler {
         }
         UnitState ofHolder = transaction.findIncludingHold(pool, imported.owner());
         UnitState otherAllocation = ofHolder != null && ofHolder.isAllocated() ? ofHolder : null;
-        boolean isExpired = imported.endedBy(transaction.clockMillis());
+        boolean isExpired = imported.endedBy(transaction.clockMillis())
+                && !transaction.guard().keeps(pool, imported);
         if (isExpired || transaction.history().isReleasedSince(pool, orphan.unit(), imported)) {
             new UnitRestorer(transaction, restoreProgress).addToHistory(pool, orphan.unit(), imported);
             return isExpired || unitState.former() == null ? null : otherAllocation;
@@ -310,6 +311,9 @@ final class RecoveryHandler {
         long now = transaction.clockMillis();
         long inUseMillis =
                 allocated.type() == AllocType.PERMANENT ? QUARANTINE_MILLIS_MAX : allocated.expiresAtMillis() - now;
+        if (transaction.guard().row() != null && !allocated.usage().sessions().isEmpty()) {
+            inUseMillis = Math.max(inUseMillis, allocated.leaseMillis()); // an overdue session needs time to report
+        }
         long quarantineMillis = before == null ? inUseMillis : Math.max(inUseMillis, before.restedAtMillis() - now);
         return new FormerRow(
                 FormerRow.Kind.DECLINED,

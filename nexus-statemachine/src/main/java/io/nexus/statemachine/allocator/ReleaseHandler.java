@@ -195,9 +195,13 @@ final class ReleaseHandler {
             if (former != null) {
                 changed |= expireHold(unitState, former);
             } else if (unitState.isAllocated() && unitState.row().endedBy(transaction.clockMillis())) {
-                ended.add(unitState.allocation());
-                expire(unitState);
-                changed = true;
+                if (transaction.guard().keeps(pool, unitState.row())) {
+                    transaction.guard().setAside(unitState);
+                } else {
+                    ended.add(unitState.allocation());
+                    expire(unitState);
+                    changed = true;
+                }
             }
         }
         return changed ? new Accepted(true, ended, null) : Accepted.UNCHANGED;

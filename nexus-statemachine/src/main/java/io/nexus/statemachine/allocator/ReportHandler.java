@@ -16,15 +16,18 @@ import io.nexus.statemachine.model.LeaseMatch;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.RecentRow;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Applies one accounting report to the leases of one pool. Lives for one command. */
@@ -32,6 +35,9 @@ final class ReportHandler {
     private static final long MILLIS_PER_SECOND = 1_000;
     /** Spreads the pool instance over the key under which a Stop is remembered. */
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
+
+    private static final Comparator<AccountingSession> LOGIN_ORDER =
+            Comparator.comparingLong(AccountingSession::loginAtMillis).thenComparing(AccountingSession::id);
 
     private final Context context;
     private final BatchTransaction transaction;
@@ -43,6 +49,9 @@ final class ReportHandler {
     private final boolean hasStopped;
     /** The session began after the remembered Stop of its id, as far as its packet shows. */
     private final boolean beganAfterStop;
+
+    /** Null for a report of feature level 1. */
+    private final @Nullable ReportTimer timer;
 
     private final List<LeaseMatch> matches = new ArrayList<>();
     private final List<AddressConflict> conflicts = new ArrayList<>();
@@ -65,6 +74,8 @@ final class ReportHandler {
         this.report = command.report();
         this.matcher = new ReportMatcher(report);
         this.pool = pool;
+        ReportTiming timing = report.timing();
+        this.timer = timing == null ? null : new ReportTimer(transaction, pool, command, timing);
         this.stopKey = report.sessionKey() + pool.instance() * GOLDEN_RATIO;
         RecentRow.Entry stop = report.sessionKey() == 0 ? null : context.deduplicator.find(stopKey);
         this.hasStopped = stop != null;
@@ -96,7 +107,12 @@ final class ReportHandler {
         if (report.is(Flag.STOP) && report.sessionKey() != 0 && !hasStopped) {
             context.deduplicator.remember(new RecentRow.Refused(stopKey, seconds(transaction.clockMillis())));
         }
-        return new Outcome.Reported(matches, conflicts, hasStopped && matches.isEmpty(), rejection);
+        return new Outcome.Reported(
+                matches,
+                conflicts,
+                hasStopped && matches.isEmpty(),
+                rejection,
+                timer == null ? null : timer.finish(conflicts.size()));
     }
 
     /** Returns the units that the report may concern, in ascending order. */
@@ -134,7 +150,7 @@ final class ReportHandler {
     private void apply(long commandId, UnitState unitState, Reference reference) {
         if (isOfSession(unitState, reference)) {
             if (reference != Reference.REPLACED || report.is(Flag.STOP)) {
-                track(unitState, new SessionList(unitState.row(), transaction.clockMillis()));
+                track(unitState, new SessionList(unitState, transaction), reference);
             }
         } else if (reference != Reference.NAMED) {
             return;
@@ -148,7 +164,7 @@ final class ReportHandler {
 
     /* --------------- a lease of the session's line --------------- */
 
-    private void track(UnitState lease, SessionList sessions) {
+    private void track(UnitState lease, SessionList sessions, Reference reference) {
         AllocationRow row = lease.row();
         long now = transaction.clockMillis();
         Binding binding = row.usage().binding();
@@ -158,7 +174,7 @@ final class ReportHandler {
                     .at(row.attachment().gateway());
         }
         boolean wasInUse =
-                sessions.has(AccountingSession::isUser) || row.usage().isInUse(now);
+                sessions.has(AccountingSession::isUser) || row.usage().isInUse(sessions::isLive);
         SessionTracker tracker = new SessionTracker(report, sessions, binding, command.leaseSeconds(), now);
         boolean isStop = report.is(Flag.STOP);
         if (isStop && tracker.isOfEarlierLogin()) {
@@ -170,20 +186,30 @@ final class ReportHandler {
         if (isStoppedId && (isStop || !(beganAfterStop || tracker.hasAnonymousLogin()))) {
             return;
         }
-        SessionTracker.Result result = tracker.open(!isStoppedId);
+        SessionTracker.Result result =
+                tracker.open(!isStoppedId && (timer == null || matcher.singlesOut(binding.line(), reference)));
         String subscriber = row.owner().subscriber();
-        if (isStop) {
+        if (isStop && timer != null && timer.isOlderThanLogin(result)) {
+            matches.add(new LeaseMatch(subscriber, binding, result.session().login(), false, true));
+        } else if (isStop) {
             tracker.close(result.session());
             context.writer.write(lease, sessions.toUsage(binding));
-            boolean isInUse = lease.row().usage().isInUse(now);
+            boolean isInUse = lease.row().usage().isInUse(sessions::isLive);
             if (wasInUse) {
                 context.writer.endIfUnused(lease, EndReason.RELEASED);
             }
             matches.add(
                     new LeaseMatch(subscriber, binding, result.session().login(), result.previous() == null, isInUse));
         } else {
-            detectSecondBng(lease, sessions, result);
-            extend(lease, sessions, binding, result.session().expiresAtMillis());
+            AccountingSession session = result.session();
+            if (timer != null) {
+                session = timer.time(result, reference == Reference.NAMED, tracker.requestedMillis());
+                sessions.replace(result.session(), session);
+            }
+            if (!detectSecondBng(lease, sessions, result.previous())) {
+                detectTwin(lease, sessions, session, result.previous());
+            }
+            extend(lease, sessions, binding, session.expiresAtMillis());
             matches.add(new LeaseMatch(subscriber, binding, result.session().login(), result.previous() == null, true));
         }
     }
@@ -195,7 +221,7 @@ final class ReportHandler {
         // The lease follows the session once no session is left at the BNG of the latest login.
         boolean moves = isOwnAttachment
                 && !sessions.has(session -> session.isUser()
-                        && !session.hasLapsed(now)
+                        && sessions.isLive(session)
                         && session.bng().hasLabel(attached.gateway()));
         RequestedLease requestedLease = new RequestedLease(AllocType.SESSION, deadlineMillis - now, false);
         context.renewHandler.extend(lease, requestedLease, Stage.ACTIVE, moves ? report.attachment() : Attachment.NONE);
@@ -204,10 +230,9 @@ final class ReportHandler {
     }
 
     /** Two BNGs take turns reporting the address: the device is online at both, or two devices look alike. */
-    private void detectSecondBng(UnitState lease, SessionList sessions, SessionTracker.Result result) {
-        AccountingSession previous = result.previous();
+    private boolean detectSecondBng(UnitState lease, SessionList sessions, @Nullable AccountingSession previous) {
         if (previous == null) {
-            return;
+            return false;
         }
         List<AccountingSession> atOtherBngs = sessions.matching(other -> other.state() == State.OPEN
                 && !other.hasLapsed(transaction.clockMillis())
@@ -217,13 +242,42 @@ final class ReportHandler {
         if (!atOtherBngs.isEmpty()) {
             conflicts.add(conflict(lease, atOtherBngs.get(0)));
         }
+        return !atOtherBngs.isEmpty();
+    }
+
+    /**
+     * A session reports again after the session of a later login has sent an Interim-Update for the same address, so that
+     * login was no redial. Both are marked, so that the next login of either device gets another address.
+     */
+    private void detectTwin(
+            UnitState lease, SessionList sessions, AccountingSession session, @Nullable AccountingSession previous) {
+        if (previous == null || !isOfOwnLogin(session)) {
+            return;
+        }
+        List<AccountingSession> twins = sessions.matching(other -> isOfOwnLogin(other)
+                && other.timing().hasUpdated()
+                && LOGIN_ORDER.compare(other, session) > 0
+                && other.seenAtMillis() >= previous.seenAtMillis());
+        if (!twins.isEmpty()) {
+            conflicts.add(conflict(lease, twins.get(0)));
+            Stream.of(session, twins.get(0))
+                    .forEach(twin ->
+                            sessions.replace(twin, twin.withTiming(twin.timing().withTwin())));
+        }
+    }
+
+    /** False for a service, a link of a bundle, and the session of another address family. */
+    private static boolean isOfOwnLogin(AccountingSession session) {
+        return session.timing().loginAtMillis() != 0
+                && session.timing().namesAddress()
+                && session.related().isEmpty();
     }
 
     /* --------------- an address that is not the line's --------------- */
 
     /** Allocates the reported address, whose lease ended during the session or never existed. */
     private void reclaim(long commandId, UnitState unit) {
-        if (report.is(Flag.STOP) || command.isOutdated() || hasStopped) {
+        if (report.is(Flag.STOP) || command.isOutdated() || isLate()) {
             return;
         }
         Prefix prefix = pool.plan().prefix(unit.unit());
@@ -236,7 +290,7 @@ final class ReportHandler {
             return;
         }
         UnitState lease = transaction.unit(pool, unit.unit());
-        SessionList sessions = new SessionList(lease.row(), transaction.clockMillis());
+        SessionList sessions = new SessionList(lease, transaction);
         if (!LineOccupancy.mayHaveUnrecordedSession(lease.row())) {
             sessions.add(AccountingSession.placeholder(
                     State.INHERITED,
@@ -244,17 +298,17 @@ final class ReportHandler {
                     transaction.clockMillis(),
                     lease.row().expiresAtMillis()));
         }
-        track(lease, sessions);
+        track(lease, sessions, Reference.NAMED);
     }
 
     /** Lists the other line's session, so that the address is given to no third line when its lease ends. */
     private void trackForeign(UnitState lease) {
-        if (hasStopped || (command.isOutdated() && !report.is(Flag.STOP))) {
+        if (isLate() || (command.isOutdated() && !report.is(Flag.STOP))) {
             return;
         }
         long now = transaction.clockMillis();
         LeaseUsage usage = lease.row().usage();
-        SessionList sessions = new SessionList(lease.row(), now);
+        SessionList sessions = new SessionList(lease, transaction);
         sessions.take(session -> session.state() == State.FOREIGN
                 && session.id().equals(report.sessionId())
                 && session.isAt(report.bng()));
@@ -268,6 +322,11 @@ final class ReportHandler {
             rejection = Rejections.taken(pool, lease.unit());
         }
         context.writer.write(lease, sessions.toUsage(usage.binding()));
+    }
+
+    /** True if the session has stopped. From feature level 2 on, a later session with the same id does not count. */
+    private boolean isLate() {
+        return hasStopped && (timer == null || !beganAfterStop);
     }
 
     private AddressConflict conflict(UnitState lease, @Nullable AccountingSession holder) {

@@ -77,6 +77,27 @@ record ReportMatcher(SessionReport report) {
                                 && own.stream().anyMatch(session -> session.id().equals(report.sessionId()))));
     }
 
+    /**
+     * True if the packet cannot just as well be about another line of the user name. Otherwise it keeps the lease alive, but
+     * must not claim a login, because its Stop would then free the address of that other line.
+     */
+    boolean singlesOut(AccessLine line, Reference reference) {
+        AccessLine other = report.line();
+        if ((reference != Reference.UNNAMED && reference != Reference.ONLY_LEASE)
+                || line.hasSameDevice(other)
+                || AccessLine.agree(line.agentCircuit(), other.agentCircuit())
+                || report.login() != 0) {
+            return true;
+        }
+        boolean differs = AccessLine.differ(line.nasPort(), other.nasPort())
+                || AccessLine.differ(line.endpoint(), other.endpoint())
+                || AccessLine.differ(line.bearer(), other.bearer());
+        return !differs
+                && (reference == Reference.ONLY_LEASE
+                        || AccessLine.agree(line.nasPort(), other.nasPort())
+                        || AccessLine.agree(line.bearer(), other.bearer()));
+    }
+
     /** True if the entry is the reporting session itself, or its login under the same id. */
     boolean isSameSession(AccountingSession session) {
         if (!session.id().equals(report.sessionId()) || !session.bng().mayBe(report.bng())) {

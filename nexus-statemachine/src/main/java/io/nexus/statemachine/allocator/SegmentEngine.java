@@ -5,6 +5,7 @@ import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.Envelope;
+import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.command.Outcome.Rejected;
@@ -15,13 +16,17 @@ import io.nexus.statemachine.command.ShrinkPool;
 import io.nexus.statemachine.engine.Applied;
 import io.nexus.statemachine.engine.Engine;
 import io.nexus.statemachine.model.AllocPolicy;
+import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.BranchesRow;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.CutoffsRow;
+import io.nexus.statemachine.rows.ExpiryGuardRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.PoolRow;
 import io.nexus.statemachine.rows.RecentRow;
@@ -52,6 +57,7 @@ public final class SegmentEngine implements Engine {
     private final int segment;
     private final NavigableMap<Integer, PoolState> pools = new TreeMap<>();
     private final ExpiryIndex expiry = new ExpiryIndex();
+    private final ExpiryGuard guard = new ExpiryGuard(pools, expiry);
     private final RecentCommands recent = new RecentCommands();
 
     private final HistorySweeper sweeper = new HistorySweeper();
@@ -61,6 +67,7 @@ public final class SegmentEngine implements Engine {
     private final int releasedPerBatch;
 
     private volatile @Nullable Rows rows;
+    private volatile boolean hasPools;
     private long clockMillis;
 
     /**
@@ -90,6 +97,7 @@ public final class SegmentEngine implements Engine {
                 position == null || position.stream() == segment, "the rows do not belong to segment %d", segment);
         pools.clear();
         expiry.clear();
+        guard.load(null);
         recent.clear();
         sweeper.clear();
         recovery.clear();
@@ -99,6 +107,7 @@ public final class SegmentEngine implements Engine {
         // The scan is in key order: pools, then their counters, then their allocations, then the recent commands.
         stored.scan(EVERYTHING, this::loadRow);
         pools.values().forEach(PoolState::checkLoaded);
+        hasPools = !pools.isEmpty();
     }
 
     private void loadRow(byte[] key, byte[] value) {
@@ -118,6 +127,8 @@ public final class SegmentEngine implements Engine {
             }
             case RowKeys.HISTORY, RowKeys.PAST_RESERVATION, RowKeys.SEAT -> {} // no derived state
             case RowKeys.RECENT -> recent.add(RowKeys.seq(key), RecentRow.decode(value));
+            case RowKeys.BNG -> poolOf(key).bngTable().load(BngRow.decode(value));
+            case RowKeys.EXPIRY_GUARD -> guard.load(value);
             case RowKeys.RECOVERY -> recovery.load(value);
             case RowKeys.RESTORATION -> recovery.restoreProgress().load(poolOf(key), value);
             case RowKeys.BRANCHES -> BranchesRow.decode(value); // only validated; readers use this row
@@ -176,12 +187,16 @@ public final class SegmentEngine implements Engine {
     @Override
     public Applied apply(Batch batch, int incarnation, long seq) {
         Rows stored = Invariant.present(rows, "segment %d is not loaded", segment);
+        long previousMillis = clockMillis;
         clockMillis = Math.max(clockMillis, batch.stampMillis());
-        try (BatchTransaction transaction = new BatchTransaction(stored, expiry, clockMillis, incarnation, seq)) {
+        guard.advance(previousMillis, clockMillis);
+        try (BatchTransaction transaction =
+                new BatchTransaction(stored, expiry, guard, clockMillis, incarnation, seq)) {
             BatchDispatcher dispatcher = new BatchDispatcher(stored, transaction);
             List<Outcome> outcomes = new ArrayList<>(batch.commands().size());
             for (Envelope envelope : batch.commands()) {
                 outcomes.add(dispatcher.apply(envelope.commandId(), envelope.command()));
+                dispatcher.handOverDisputed();
             }
             return new Applied(clockMillis, outcomes, dispatcher.updates());
         }
@@ -193,7 +208,8 @@ public final class SegmentEngine implements Engine {
      */
     public List<RowUpdate> hold(List<LeaseHold> leases, int incarnation, long seq) {
         Rows stored = Invariant.present(rows, "segment %d is not loaded", segment);
-        try (BatchTransaction transaction = new BatchTransaction(stored, expiry, clockMillis, incarnation, seq)) {
+        try (BatchTransaction transaction =
+                new BatchTransaction(stored, expiry, guard, clockMillis, incarnation, seq)) {
             for (LeaseHold lease : leases) {
                 PoolState pool = pools.get(lease.instance());
                 if (pool != null) {
@@ -206,10 +222,22 @@ public final class SegmentEngine implements Engine {
 
     @Override
     public List<Command> due(long nowMillis, int limit) {
-        List<Command> due = new ArrayList<>(expiry.due(nowMillis, limit));
+        ExpiryGuardRow guarded = guard.row();
+        List<Command> due = new ArrayList<>(expiry.due(
+                nowMillis, limit, guarded == null ? 0 : guarded.limits().silenceMillis()));
+        if (guarded != null && guarded.graceEndsMillis() != 0 && guarded.graceEndsMillis() <= nowMillis) {
+            due.add(new Command.Tick()); // any entry ends the grace period
+        }
         due.addAll(sweeper.due(rows, nowMillis));
         poolsWithCutoffs.forEach(instance -> due.add(new Command.FinishRelease(instance)));
         return due;
+    }
+
+    @Override
+    public List<Command> due(long nowMillis, int limit, ExpiryLimits limits) {
+        ExpiryGuardRow guarded = guard.row();
+        boolean isOutdated = hasPools && (guarded == null || !guarded.limits().equals(limits));
+        return isOutdated ? List.of(new ExpiryCommand.SetLimits(limits)) : due(nowMillis, limit);
     }
 
     @Override
@@ -265,10 +293,14 @@ public final class SegmentEngine implements Engine {
         Outcome apply(long commandId, Command proposed) {
             Command command = DedupCommand.unwrap(proposed);
             Command step = SessionCommand.Login.unwrap(command);
+            if (command.requiredFeatureLevel() >= FeatureLevel.LEVEL_2) {
+                guard.activate(transaction);
+            }
             if (!poolsWithCutoffs.isEmpty()) { // first, so that no command sees a released allocation as live
                 for (CommandScope scope : CommandScope.allOf(step)) {
                     bngReleases.applyCutoff(scope, pools.get(scope.instance()));
                 }
+                handOverDisputed();
             }
             Command checked = command instanceof Command.Foresee foresee ? foresee.wish() : step;
             Rejected recovering = recovery.rejection(checked, transaction, pools);
@@ -278,6 +310,10 @@ public final class SegmentEngine implements Engine {
             return proposed instanceof DedupCommand
                     ? retryHandler.apply(commandId, proposed, inner -> dispatch(commandId, inner))
                     : dispatch(commandId, command);
+        }
+
+        void handOverDisputed() {
+            transaction.takeDisputed().forEach(reports.reclaimer()::handOver);
         }
 
         private Outcome dispatch(long commandId, Command command) {
@@ -312,6 +348,8 @@ public final class SegmentEngine implements Engine {
                 return bindingHandler.apply(commandId, seat);
             } else if (command instanceof SessionCommand session) {
                 return dispatchSession(commandId, session);
+            } else if (command instanceof ExpiryCommand expiryCommand) {
+                return guard.apply(expiryCommand);
             } else if (command instanceof DedupCommand.Pin pin) {
                 return new Outcome.Pinned(pin.targets());
             } else if (command instanceof Command.Tick) {
@@ -383,6 +421,7 @@ public final class SegmentEngine implements Engine {
                 return Rejections.invalid("cidr", String.valueOf(e.getMessage()));
             }
             pools.put(entry.instance(), pool);
+            hasPools = true;
             setHistoryRetention(entry);
             transaction.pools().put(pool, false, clockMillis);
             recovery.restoreProgress().onPoolOpened(pool);
@@ -427,6 +466,7 @@ public final class SegmentEngine implements Engine {
             bngReleases.removeCompletedPools(pools);
             List<RowUpdate> updates = transaction.updates();
             recovery.write(updates);
+            guard.write(updates);
             updates.addAll(bindings.updates());
             if (!updates.isEmpty() || deduplicator.hasNewEntries()) {
                 deduplicator.write(clockMillis, transaction.seq(), updates);

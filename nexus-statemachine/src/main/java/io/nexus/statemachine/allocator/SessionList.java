@@ -13,11 +13,19 @@ import org.jspecify.annotations.Nullable;
 /** The sessions of one lease while a command changes them. */
 final class SessionList {
     private final List<AccountingSession> sessions;
-    private final long nowMillis;
+    private final SessionLiveness liveness;
 
-    SessionList(AllocationRow lease, long nowMillis) {
-        this.sessions = new ArrayList<>(lease.usage().sessions());
-        this.nowMillis = nowMillis;
+    SessionList(UnitState lease, BatchTransaction transaction) {
+        this.sessions = new ArrayList<>(lease.row().usage().sessions());
+        this.liveness = transaction.guard().liveness(lease.pool());
+    }
+
+    boolean isLive(AccountingSession session) {
+        return liveness.isLive(session);
+    }
+
+    void replace(AccountingSession session, AccountingSession replacement) {
+        sessions.set(sessions.indexOf(session), replacement);
     }
 
     /** Adds a placeholder if the lease, as it was before this command, may have a session that no row records. */
@@ -65,8 +73,8 @@ final class SessionList {
 
     /** Drops the lapsed sessions and fits the rest into a row. */
     LeaseUsage toUsage(LeaseUsage.@Nullable Binding binding) {
-        List<AccountingSession> live = matching(session -> !session.hasLapsed(nowMillis));
-        sessions.removeIf(session -> session.hasLapsed(nowMillis) && !countsForBundle(session, live));
+        List<AccountingSession> live = matching(liveness::isLive);
+        sessions.removeIf(session -> !liveness.isLive(session) && !countsForBundle(session, live));
         while (sessions.size() > LeaseUsage.SESSIONS_MAX) {
             makeRoom();
         }

@@ -22,7 +22,6 @@ final class SessionTracker {
     static final long CLOCK_SLACK_MILLIS = 5_000;
 
     private static final long MILLIS_PER_SECOND = 1_000;
-    private static final int REPORTS_PER_LEASE = 3;
 
     private final SessionReport report;
     private final ReportMatcher matcher;
@@ -35,8 +34,9 @@ final class SessionTracker {
      * The effect of a report on the session list.
      *
      * @param previous the session's entry before the report; null if this is its first report
+     * @param replaced the entries that the session takes the place of: the previous one, and the logins that it claims
      */
-    record Result(AccountingSession session, @Nullable AccountingSession previous) {}
+    record Result(AccountingSession session, @Nullable AccountingSession previous, List<AccountingSession> replaced) {}
 
     SessionTracker(SessionReport report, SessionList sessions, Binding binding, long leaseSeconds, long nowMillis) {
         this.report = report;
@@ -45,6 +45,11 @@ final class SessionTracker {
         this.binding = binding;
         this.nowMillis = nowMillis;
         this.leaseMillis = Math.max(leaseSeconds, binding.leaseSecondsMin()) * MILLIS_PER_SECOND;
+    }
+
+    /** The interval that fits the lease time of the session. */
+    long requestedMillis() {
+        return leaseMillis / SessionLiveness.REPORTS_PER_LEASE;
     }
 
     /** True if the lease lists the reporting session, or its login, as live. */
@@ -89,7 +94,7 @@ final class SessionTracker {
                 .filter(entry -> entry.state() == State.OPEN)
                 .findFirst()
                 .orElse(null);
-        return new Result(session, previous);
+        return new Result(session, previous, replaced);
     }
 
     /** Ends the session that {@link #open} listed. A member of a bundle stays in the list to be counted. */
@@ -211,7 +216,8 @@ final class SessionTracker {
         // Services may have extended a login for a long time, which says nothing about the report interval.
         long since = entry.isPending() ? Math.max(entry.seenAtMillis(), report.beganAtMillis()) : entry.seenAtMillis();
         long sinceReport = nowMillis - since;
-        return Math.max(entry.expiresAtMillis(), nowMillis + 2 * sinceReport + leaseMillis / REPORTS_PER_LEASE);
+        return Math.max(
+                entry.expiresAtMillis(), nowMillis + 2 * sinceReport + leaseMillis / SessionLiveness.REPORTS_PER_LEASE);
     }
 
     /** A service cannot outlive its parent, so its reports show that the parent is alive. */

@@ -59,6 +59,9 @@ final class UnitRestorer {
         FormerRow before = unitState.former();
         UnitState allocated = transaction.allocate(
                 pool, unit, RecoveryHandler.toLocalRow(imported, generation, 0, transaction), false);
+        if (imported.endedBy(transaction.clockMillis())) {
+            transaction.guard().startGrace(imported.expiresAtMillis() - 1); // no cluster could renew it
+        }
         if (mayBeInUse) {
             transaction.end(
                     allocated, RecoveryHandler.quarantine(allocated.row(), before, transaction), EndReason.SUPERSEDED);

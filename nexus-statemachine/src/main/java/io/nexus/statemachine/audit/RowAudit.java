@@ -5,7 +5,9 @@ import io.nexus.statemachine.audit.Violation.Kind;
 import io.nexus.statemachine.codec.MalformedBytes;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.CountersRow;
+import io.nexus.statemachine.rows.ExpiryGuardRow;
 import io.nexus.statemachine.rows.PoolRow;
 import io.nexus.statemachine.rows.RecentRow;
 import io.nexus.statemachine.rows.ReservationRow;
@@ -80,6 +82,8 @@ final class RowAudit {
                         lastRecent);
                 lastRecent = RowKeys.seq(key);
             }
+            case RowKeys.BNG -> BngRow.decode(value);
+            case RowKeys.EXPIRY_GUARD -> ExpiryGuardRow.decode(value);
             case RowKeys.HISTORY -> history.row(poolOf(key), key, value);
             case RowKeys.RESERVATION -> reservation(key, ReservationRow.decode(value));
             case RowKeys.PAST_RESERVATION -> {

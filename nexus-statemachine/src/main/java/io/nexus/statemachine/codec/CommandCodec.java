@@ -25,6 +25,7 @@ import io.nexus.statemachine.command.Command.Unreserve;
 import io.nexus.statemachine.command.Command.UpdatePool;
 import io.nexus.statemachine.command.CredentialCommand;
 import io.nexus.statemachine.command.DedupCommand;
+import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Claimant;
@@ -84,6 +85,8 @@ public final class CommandCodec {
             DedupCodec.write(writer, dedup);
         } else if (command instanceof SessionCommand session) {
             SessionCommandCodec.write(writer, session);
+        } else if (command instanceof ExpiryCommand expiry) {
+            ExpiryCommandCodec.write(writer, expiry);
         } else if (RecoveryCodec.handles(command)) {
             RecoveryCodec.write(writer, command);
         } else if (isOfferOrReservationCommand(command)) {
@@ -185,7 +188,12 @@ public final class CommandCodec {
                     SessionCommandCodec.ROLL_BACK_LOGIN,
                     SessionCommandCodec.REPORT,
                     SessionCommandCodec.FIND_BNGS,
-                    SessionCommandCodec.END_BNG_SESSIONS -> SessionCommandCodec.read(type, reader);
+                    SessionCommandCodec.END_BNG_SESSIONS,
+                    SessionCommandCodec.LOGIN_2,
+                    SessionCommandCodec.REPORT_2,
+                    SessionCommandCodec.END_BNG_SESSIONS_2 -> SessionCommandCodec.read(type, reader);
+            case ExpiryCommandCodec.SET_LIMITS, ExpiryCommandCodec.RELAY_HEARTBEAT ->
+                ExpiryCommandCodec.read(type, reader);
             case OPEN_POOL -> new OpenPool(PoolEntryCodec.read(reader));
             case SEAL_POOL -> new SealPool(reader.vint31());
             case ALLOCATE -> readAllocate(reader);

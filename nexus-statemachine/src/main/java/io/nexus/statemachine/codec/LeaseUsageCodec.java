@@ -6,6 +6,7 @@ import io.nexus.statemachine.model.AccountingSession.State;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
+import io.nexus.statemachine.model.SessionTiming;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,9 +17,11 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * usage    | has binding: bool | [binding] | count: vint | sessions... |
  * binding  | line | leases: vint | has IPv4: bool | shortest lease: vint | gateway hash: u32 |
- * line     | mask of known components: u8 | each known component: u64 |
- * session  | flags: u8 | [bng] | id | related | [login: u64] | [attempt: u64] | links | seen at | expires - seen |
- *          flags: bits 0-3 state, bit 4 same BNG as the previous session, bit 5 has login, bit 6 has attempt
+ * line     | mask of known components: vint | each known component: u64 |
+ * session  | flags: u8 | [bng] | id | related | [login: u64] | [attempt: u64] | links | seen at | expires - seen | [timing] |
+ *          flags: bits 0-3 state, bit 4 same BNG as the previous session, bit 5 has login, bit 6 has attempt, bit 7 has timing
+ * timing   | flags: u8 | login at | clock offset: svint | seen at - measured at: svint | interval |
+ *          flags: bit 0 names the address, bit 1 has updated, bit 2 has a twin
  * bng      | name | IPv4 | IPv6 | source |
  * </pre>
  */
@@ -28,8 +31,11 @@ public final class LeaseUsageCodec {
     private static final int SAME_BNG = 0x10;
     private static final int HAS_LOGIN = 0x20;
     private static final int HAS_ATTEMPT = 0x40;
-    private static final int UNUSED_FLAG = 0x80;
-    private static final int LINE_COMPONENTS = 6;
+    private static final int HAS_TIMING = 0x80;
+    private static final int NAMES_ADDRESS = 0x01;
+    private static final int HAS_UPDATED = 0x02;
+    private static final int HAS_TWIN = 0x04;
+    private static final int LINE_COMPONENTS = 9;
     private static final State[] STATES = State.values();
 
     private LeaseUsageCodec() {}
@@ -61,10 +67,13 @@ public final class LeaseUsageCodec {
 
     private static void writeSession(ByteWriter writer, AccountingSession session, @Nullable Bng previous) {
         boolean isSameBng = session.bng().equals(previous);
+        SessionTiming timing = session.timing();
+        boolean hasTiming = !timing.equals(SessionTiming.NONE);
         writer.u8(session.state().ordinal()
                 | (isSameBng ? SAME_BNG : 0)
                 | (session.login() != 0 ? HAS_LOGIN : 0)
-                | (session.attempt() != 0 ? HAS_ATTEMPT : 0));
+                | (session.attempt() != 0 ? HAS_ATTEMPT : 0)
+                | (hasTiming ? HAS_TIMING : 0));
         if (!isSameBng) {
             writeBng(writer, session.bng());
         }
@@ -78,11 +87,32 @@ public final class LeaseUsageCodec {
         writer.vint31(session.links())
                 .vint(session.seenAtMillis())
                 .vint(session.expiresAtMillis() - session.seenAtMillis());
+        if (hasTiming) {
+            writer.u8((timing.namesAddress() ? NAMES_ADDRESS : 0)
+                            | (timing.hasUpdated() ? HAS_UPDATED : 0)
+                            | (timing.hasTwin() ? HAS_TWIN : 0))
+                    .vint(timing.loginAtMillis())
+                    .svint(timing.clockOffsetMillis())
+                    .svint(session.seenAtMillis() - timing.measuredAtMillis())
+                    .vint(timing.intervalMillis());
+        }
+    }
+
+    private static SessionTiming readTiming(ByteReader reader, long seenAtMillis) {
+        int flags = reader.vint(NAMES_ADDRESS | HAS_UPDATED | HAS_TWIN);
+        return new SessionTiming(
+                reader.vint(),
+                reader.svint(),
+                seenAtMillis - reader.svint(),
+                reader.vint(),
+                (flags & NAMES_ADDRESS) != 0,
+                (flags & HAS_UPDATED) != 0,
+                (flags & HAS_TWIN) != 0);
     }
 
     private static AccountingSession readSession(ByteReader reader, @Nullable Bng previous) {
         int flags = reader.u8();
-        if ((flags & STATE_MASK) >= STATES.length || (flags & UNUSED_FLAG) != 0) {
+        if ((flags & STATE_MASK) >= STATES.length) {
             throw reader.malformed("Unknown accounting session flags " + flags);
         }
         Bng bng = (flags & SAME_BNG) != 0 ? previous : readBng(reader);
@@ -96,7 +126,16 @@ public final class LeaseUsageCodec {
         int links = reader.vint31();
         long seenAt = reader.vint();
         return new AccountingSession(
-                STATES[flags & STATE_MASK], bng, id, related, login, attempt, links, seenAt, seenAt + reader.vint());
+                STATES[flags & STATE_MASK],
+                bng,
+                id,
+                related,
+                login,
+                attempt,
+                links,
+                seenAt,
+                seenAt + reader.vint(),
+                (flags & HAS_TIMING) != 0 ? readTiming(reader, seenAt) : SessionTiming.NONE);
     }
 
     static void writeBinding(ByteWriter writer, Binding binding) {
@@ -113,13 +152,21 @@ public final class LeaseUsageCodec {
 
     static void writeLine(ByteWriter writer, AccessLine line) {
         long[] components = {
-            line.mac(), line.agentCircuit(), line.agentRemote(), line.caller(), line.portId(), line.nasPort()
+            line.mac(),
+            line.agentCircuit(),
+            line.agentRemote(),
+            line.caller(),
+            line.portId(),
+            line.nasPort(),
+            line.imsi(),
+            line.bearer(),
+            line.endpoint()
         };
         int mask = 0;
         for (int i = 0; i < components.length; i++) {
             mask |= components[i] != 0 ? 1 << i : 0;
         }
-        writer.u8(mask);
+        writer.vint31(mask);
         for (long component : components) {
             if (component != 0) {
                 writer.u64(component);
@@ -128,7 +175,7 @@ public final class LeaseUsageCodec {
     }
 
     static AccessLine readLine(ByteReader reader) {
-        int mask = reader.u8();
+        int mask = reader.vint31();
         if (mask >>> LINE_COMPONENTS != 0) {
             throw reader.malformed("Unknown access line components " + mask);
         }
@@ -136,7 +183,16 @@ public final class LeaseUsageCodec {
         for (int i = 0; i < components.length; i++) {
             components[i] = (mask & 1 << i) != 0 ? reader.u64() : 0;
         }
-        return new AccessLine(components[0], components[1], components[2], components[3], components[4], components[5]);
+        return new AccessLine(
+                components[0],
+                components[1],
+                components[2],
+                components[3],
+                components[4],
+                components[5],
+                components[6],
+                components[7],
+                components[8]);
     }
 
     public static void writeBng(ByteWriter writer, Bng bng) {

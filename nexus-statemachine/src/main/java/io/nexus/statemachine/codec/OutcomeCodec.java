@@ -30,6 +30,7 @@ public final class OutcomeCodec {
     private static final int PINNED = 72;
     private static final int REPORTED = 100;
     private static final int BNGS_FOUND = 101;
+    private static final int REPORTED_HEARTBEAT = 102;
     private static final int CREDENTIAL_ACCEPTED = 110;
 
     private OutcomeCodec() {}
@@ -61,7 +62,8 @@ public final class OutcomeCodec {
         } else if (outcome instanceof Outcome.Pinned pinned) {
             DedupCodec.writeTargets(writer.u8(PINNED), pinned.targets());
         } else if (outcome instanceof Outcome.Reported reported) {
-            SessionOutcomeCodec.write(writer.u8(REPORTED), reported);
+            SessionOutcomeCodec.write(
+                    writer.u8(reported.heartbeat() == null ? REPORTED : REPORTED_HEARTBEAT), reported);
         } else if (outcome instanceof Outcome.BngsFound found) {
             ListCodec.write(writer.u8(BNGS_FOUND), found.bngs(), LeaseUsageCodec::writeBng);
         } else if (outcome instanceof Outcome.Restored restored) {
@@ -79,7 +81,7 @@ public final class OutcomeCodec {
     private static Outcome read(int type, ByteReader reader) {
         return switch (type) {
             case PINNED -> new Outcome.Pinned(DedupCodec.readTargets(reader));
-            case REPORTED -> SessionOutcomeCodec.read(reader);
+            case REPORTED, REPORTED_HEARTBEAT -> SessionOutcomeCodec.read(reader, type == REPORTED_HEARTBEAT);
             case BNGS_FOUND -> new Outcome.BngsFound(ListCodec.read(reader, 1, LeaseUsageCodec::readBng));
             case ACCEPTED -> readAccepted(reader, false);
             case ACCEPTED_COUNT -> readAccepted(reader, true);

@@ -7,7 +7,9 @@ import io.nexus.statemachine.command.SessionCommand.FindBngs;
 import io.nexus.statemachine.command.SessionCommand.Login;
 import io.nexus.statemachine.command.SessionCommand.Report;
 import io.nexus.statemachine.command.SessionCommand.RollBackLogin;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LoginAttempt;
+import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import java.util.EnumSet;
@@ -22,13 +24,19 @@ final class SessionCommandCodec {
     static final int FIND_BNGS = 103;
     static final int END_BNG_SESSIONS = 104;
 
+    // The forms of feature level 2.
+    static final int LOGIN_2 = 105;
+    static final int REPORT_2 = 106;
+    static final int END_BNG_SESSIONS_2 = 107;
+
     private static final Flag[] FLAGS = Flag.values();
 
     private SessionCommandCodec() {}
 
     static void write(ByteWriter writer, SessionCommand command) {
+        boolean isLevel1 = command.requiredFeatureLevel() == FeatureLevel.LEVEL_1;
         if (command instanceof Login login) {
-            writeAttempt(writer.u8(LOGIN), login.attempt());
+            writeAttempt(writer.u8(isLevel1 ? LOGIN : LOGIN_2), login.attempt());
             CommandCodec.write(writer, login.step());
         } else if (command instanceof RollBackLogin rollback) {
             writer.u8(ROLL_BACK_LOGIN)
@@ -36,7 +44,11 @@ final class SessionCommandCodec {
                     .string(rollback.subscriber())
                     .u64(rollback.attempt());
         } else if (command instanceof Report report) {
-            writeReport(writer.u8(REPORT).vint31(report.instance()), report.report());
+            ReportTiming timing = report.report().timing();
+            writeReport(writer.u8(timing == null ? REPORT : REPORT_2).vint31(report.instance()), report.report());
+            if (timing != null) {
+                writer.vint(timing.ageMillis()).vint(timing.eventMillis()).bool(timing.isUpdate());
+            }
             ListCodec.write(writer, report.named(), PrefixCodec::write);
             writer.svint(report.taggedUnit())
                     .bool(report.namesOthers())
@@ -46,19 +58,24 @@ final class SessionCommandCodec {
             LeaseUsageCodec.writeBng(writer.u8(FIND_BNGS).vint31(find.instance()), find.like());
         } else {
             EndBngSessions end = (EndBngSessions) command;
-            LeaseUsageCodec.writeBng(writer.u8(END_BNG_SESSIONS).vint31(end.instance()), end.bng());
+            LeaseUsageCodec.writeBng(
+                    writer.u8(isLevel1 ? END_BNG_SESSIONS : END_BNG_SESSIONS_2).vint31(end.instance()), end.bng());
             writer.bool(end.isUnbound()).vint(end.restartedAtMillis()).vint(end.fromUnit());
+            if (!isLevel1) {
+                writer.vint(end.eventMillis());
+            }
         }
     }
 
     static Command read(int type, ByteReader reader) {
         return switch (type) {
-            case LOGIN -> readLogin(reader);
+            case LOGIN -> readLogin(reader, FeatureLevel.LEVEL_1);
+            case LOGIN_2 -> readLogin(reader, FeatureLevel.LEVEL_2);
             case ROLL_BACK_LOGIN -> new RollBackLogin(reader.vint31(), reader.string(), reader.u64());
-            case REPORT ->
+            case REPORT, REPORT_2 ->
                 new Report(
                         reader.vint31(),
-                        readReport(reader),
+                        readReport(reader, type == REPORT_2),
                         ListCodec.read(reader, PrefixCodec.BYTES_MIN, PrefixCodec::read),
                         reader.svint(),
                         reader.bool(),
@@ -67,7 +84,12 @@ final class SessionCommandCodec {
             case FIND_BNGS -> new FindBngs(reader.vint31(), LeaseUsageCodec.readBng(reader));
             default ->
                 new EndBngSessions(
-                        reader.vint31(), LeaseUsageCodec.readBng(reader), reader.bool(), reader.vint(), reader.vint());
+                        reader.vint31(),
+                        LeaseUsageCodec.readBng(reader),
+                        reader.bool(),
+                        reader.vint(),
+                        reader.vint(),
+                        type == END_BNG_SESSIONS_2 ? reader.vint() : 0);
         };
     }
 
@@ -81,7 +103,7 @@ final class SessionCommandCodec {
                 .bool(attempt.rejectsSecondLine());
     }
 
-    private static Login readLogin(ByteReader reader) {
+    private static Login readLogin(ByteReader reader, int featureLevel) {
         LoginAttempt attempt = new LoginAttempt(
                 LeaseUsageCodec.readBinding(reader),
                 LeaseUsageCodec.readBng(reader),
@@ -89,9 +111,13 @@ final class SessionCommandCodec {
                 reader.u64(),
                 reader.u64(),
                 reader.vint(),
-                reader.bool());
+                reader.bool(),
+                featureLevel);
         int step = reader.u8();
-        if (step == LOGIN || step == DedupCodec.ONCE || step == DedupCodec.RETRY) { // bounds the recursion
+        if (step == LOGIN
+                || step == LOGIN_2
+                || step == DedupCodec.ONCE
+                || step == DedupCodec.RETRY) { // bounds the recursion
             throw reader.malformed("A login cannot wrap command type " + step);
         }
         return new Login(CommandCodec.read(step, reader), attempt);
@@ -114,7 +140,7 @@ final class SessionCommandCodec {
                 .u64(report.sessionKey());
     }
 
-    private static SessionReport readReport(ByteReader reader) {
+    private static SessionReport readReport(ByteReader reader, boolean hasTiming) {
         int bits = reader.vint((1 << FLAGS.length) - 1);
         Set<Flag> flags = EnumSet.noneOf(Flag.class);
         for (Flag flag : FLAGS) {
@@ -133,6 +159,7 @@ final class SessionCommandCodec {
                 reader.u64(),
                 reader.vint31(),
                 reader.vint(),
-                reader.u64());
+                reader.u64(),
+                hasTiming ? new ReportTiming(reader.vint(), reader.vint(), reader.bool()) : null);
     }
 }

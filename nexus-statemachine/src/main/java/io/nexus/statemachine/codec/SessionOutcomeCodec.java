@@ -4,6 +4,7 @@ import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.command.Outcome.Reported;
 import io.nexus.statemachine.model.AddressConflict;
 import io.nexus.statemachine.model.AddressConflict.Party;
+import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.LeaseMatch;
 
 /** Encodes {@link Reported} for {@link OutcomeCodec}. */
@@ -18,14 +19,19 @@ final class SessionOutcomeCodec {
         if (refusal != null) {
             OutcomeCodec.writeRejected(writer, refusal);
         }
+        Heartbeat heartbeat = reported.heartbeat();
+        if (heartbeat != null) {
+            ExpiryCommandCodec.writeHeartbeat(writer, heartbeat);
+        }
     }
 
-    static Reported read(ByteReader reader) {
+    static Reported read(ByteReader reader, boolean hasHeartbeat) {
         return new Reported(
                 ListCodec.read(reader, 1, SessionOutcomeCodec::readMatch),
                 ListCodec.read(reader, 1, SessionOutcomeCodec::readConflict),
                 reader.bool(),
-                reader.bool() ? OutcomeCodec.readRejected(reader) : null);
+                reader.bool() ? OutcomeCodec.readRejected(reader) : null,
+                hasHeartbeat ? ExpiryCommandCodec.readHeartbeat(reader) : null);
     }
 
     private static void writeMatch(ByteWriter writer, LeaseMatch match) {

@@ -5,6 +5,7 @@ import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.GroupEntry;
+import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.LeaseMatch;
 import io.nexus.statemachine.model.LeftOut;
@@ -80,12 +81,20 @@ public sealed interface Outcome {
      *
      * @param isLate the session had stopped before this report
      * @param refusal why an address in the report is not the session's; the rest of the report was applied all the same
+     * @param heartbeat what the report shows to the BNG's other pools; null if it was no Interim-Update on time
      */
     record Reported(
             List<LeaseMatch> matches,
             List<AddressConflict> conflicts,
             boolean isLate,
-            @Nullable Rejected refusal) implements Outcome {
+            @Nullable Rejected refusal,
+            @Nullable Heartbeat heartbeat)
+            implements Outcome {
+        public Reported(
+                List<LeaseMatch> matches, List<AddressConflict> conflicts, boolean isLate, @Nullable Rejected refusal) {
+            this(matches, conflicts, isLate, refusal, null);
+        }
+
         public Reported {
             matches = List.copyOf(matches);
             conflicts = List.copyOf(conflicts);

@@ -54,18 +54,22 @@ public sealed interface RestoreCommand extends Command.Further {
             rows = List.copyOf(rows);
         }
 
-        /** A replica of the first release cannot decode a lease with RADIUS sessions. */
+        /** A replica of an earlier release cannot decode the later forms of a lease with RADIUS sessions. */
         @Override
         public int requiredFeatureLevel() {
+            int version = 0;
             for (RowChange row : rows) {
                 byte[] key = row.key();
                 byte[] value = row.value();
                 boolean isAllocation = key.length == ALLOCATION_KEY_BYTES && key[0] == ALLOCATION_KEY_KIND;
-                if (isAllocation && value != null && value.length > 0 && value[0] >= ROW_VERSION_WITH_SESSIONS) {
-                    return FeatureLevel.LEVEL_1;
+                if (isAllocation && value != null && value.length > 0) {
+                    version = Math.max(version, value[0]);
                 }
             }
-            return FeatureLevel.BASE;
+            if (version > ROW_VERSION_WITH_SESSIONS) {
+                return FeatureLevel.LEVEL_2;
+            }
+            return version == ROW_VERSION_WITH_SESSIONS ? FeatureLevel.LEVEL_1 : FeatureLevel.BASE;
         }
     }
 

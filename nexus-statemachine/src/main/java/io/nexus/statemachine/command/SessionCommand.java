@@ -1,6 +1,7 @@
 package io.nexus.statemachine.command;
 
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Expiry;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.PoolRules;
@@ -43,6 +44,11 @@ public sealed interface SessionCommand extends Command.Further {
             }
         }
 
+        @Override
+        public int requiredFeatureLevel() {
+            return attempt.featureLevel();
+        }
+
         /** The step of a login; any other command as it is. */
         public static Command unwrap(Command command) {
             return command instanceof Login login ? login.step : command;
@@ -77,6 +83,11 @@ public sealed interface SessionCommand extends Command.Further {
                 throw new IllegalArgumentException("lease time or unit of a report out of range");
             }
         }
+
+        @Override
+        public int requiredFeatureLevel() {
+            return report.requiredFeatureLevel();
+        }
     }
 
     /** Returns {@link Outcome.BngsFound}: the BNGs with sessions in the pool that share an attribute with this one. */
@@ -89,10 +100,25 @@ public sealed interface SessionCommand extends Command.Further {
      *
      * @param bng exactly as {@link FindBngs} returned it
      * @param isUnbound instead, ends the leases without a line whose gateway id is the name of {@code bng}
+     * @param eventMillis the packet's Event-Timestamp, which spares the sessions that reported later; 0 for none. It needs
+     *     feature level 2.
      */
-    record EndBngSessions(int instance, Bng bng, boolean isUnbound, long restartedAtMillis, long fromUnit)
+    record EndBngSessions(
+            int instance, Bng bng, boolean isUnbound, long restartedAtMillis, long fromUnit, long eventMillis)
             implements SessionCommand {
+        public EndBngSessions(int instance, Bng bng, boolean isUnbound, long restartedAtMillis, long fromUnit) {
+            this(instance, bng, isUnbound, restartedAtMillis, fromUnit, 0);
+        }
+
+        @Override
+        public int requiredFeatureLevel() {
+            return eventMillis == 0 ? FeatureLevel.LEVEL_1 : FeatureLevel.LEVEL_2;
+        }
+
         public EndBngSessions {
+            if (eventMillis < 0 || eventMillis > Expiry.MILLIS_MAX) {
+                throw new IllegalArgumentException("event time out of range: " + eventMillis);
+            }
             if (fromUnit < 0) {
                 throw new IllegalArgumentException("first unit out of range: " + fromUnit);
             }

@@ -4,6 +4,7 @@ import io.nexus.crdt.Position;
 import io.nexus.statemachine.allocator.Belief;
 import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.storage.Rows;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,11 @@ public interface Engine {
      */
     default List<Command> due(long nowMillis, int limit) {
         return List.of();
+    }
+
+    /** Like {@link #due(long, int)}, for a cluster at feature level 2 or higher with these limits. */
+    default List<Command> due(long nowMillis, int limit, ExpiryLimits limits) {
+        return due(nowMillis, limit);
     }
 
     /**

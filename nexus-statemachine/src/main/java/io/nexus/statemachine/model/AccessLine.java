@@ -10,9 +10,30 @@ package io.nexus.statemachine.model;
  * @param caller a Calling-Station-Id that is no MAC address
  * @param portId the stable part of NAS-Port-Id
  * @param nasPort NAS-Port, which many BNGs change at each redial
+ * @param imsi the SIM behind a mobile gateway; this and the following components need feature level 2
+ * @param bearer the SIM's connection: its NSAPI and access point name
+ * @param endpoint the outer IP address of a VPN or tunnel client, which a whole NAT may share and which may change
  */
-public record AccessLine(long mac, long agentCircuit, long agentRemote, long caller, long portId, long nasPort) {
+public record AccessLine(
+        long mac,
+        long agentCircuit,
+        long agentRemote,
+        long caller,
+        long portId,
+        long nasPort,
+        long imsi,
+        long bearer,
+        long endpoint) {
     public static final AccessLine UNKNOWN = new AccessLine(0, 0, 0, 0, 0, 0);
+
+    /** Creates a line with the components of feature level 1. */
+    public AccessLine(long mac, long agentCircuit, long agentRemote, long caller, long portId, long nasPort) {
+        this(mac, agentCircuit, agentRemote, caller, portId, nasPort, 0, 0, 0);
+    }
+
+    public int requiredFeatureLevel() {
+        return imsi == 0 && bearer == 0 && endpoint == 0 ? FeatureLevel.LEVEL_1 : FeatureLevel.LEVEL_2;
+    }
 
     public boolean isUnknown() {
         return equals(UNKNOWN);
@@ -27,8 +48,7 @@ public record AccessLine(long mac, long agentCircuit, long agentRemote, long cal
     }
 
     /**
-     * True if a login on the other line may take over this line's address. Any doubt gives false, because a second
-     * address costs less than a shared one.
+     * True if a login on the other line may take over this line's address at feature level 1.
      *
      * @param isSameBng without a MAC address, the attributes identify a line only within one BNG
      * @param isNameShared several lines use the user name. Their devices may share a factory MAC address, so at another BNG
@@ -52,6 +72,8 @@ public record AccessLine(long mac, long agentCircuit, long agentRemote, long cal
         return agree(mac, other.mac)
                 || agree(agentCircuit, other.agentCircuit)
                 || agree(caller, other.caller)
+                || agree(imsi, other.imsi)
+                || agree(endpoint, other.endpoint)
                 || (!differ(nasPort, other.nasPort) && (agree(portId, other.portId) || agree(nasPort, other.nasPort)));
     }
 
@@ -80,9 +102,10 @@ public record AccessLine(long mac, long agentCircuit, long agentRemote, long cal
         hash = 31 * hash + agentCircuit;
         hash = 31 * hash + agentRemote;
         hash = 31 * hash + caller;
+        hash += 31 * imsi + bearer;
         boolean isIdentified = hash != 0;
         hash = 31 * hash + (agentCircuit == 0 ? portId : 0);
-        return 31 * hash + (isIdentified ? 0 : nasPort);
+        return 31 * hash + (isIdentified ? 0 : nasPort + endpoint);
     }
 
     /** Devices ship with equal MAC addresses, so another port means another line unless the access node says otherwise. */
@@ -90,6 +113,7 @@ public record AccessLine(long mac, long agentCircuit, long agentRemote, long cal
         return differ(mac, other.mac)
                 || hasOtherAgentIds(other)
                 || differ(caller, other.caller)
+                || differ(imsi, other.imsi)
                 || (differ(portId, other.portId) && !(hasSameDevice(other) && agree(agentCircuit, other.agentCircuit)));
     }
 
@@ -97,11 +121,13 @@ public record AccessLine(long mac, long agentCircuit, long agentRemote, long cal
         return differ(agentCircuit, other.agentCircuit) || differ(agentRemote, other.agentRemote);
     }
 
-    private static boolean agree(long a, long b) {
+    /** True if both components are known and equal. */
+    public static boolean agree(long a, long b) {
         return a != 0 && a == b;
     }
 
-    private static boolean differ(long a, long b) {
+    /** True if both components are known and not equal. */
+    public static boolean differ(long a, long b) {
         return a != 0 && b != 0 && a != b;
     }
 }

@@ -9,7 +9,7 @@ package io.nexus.statemachine.model;
  * @param attempt identifies the Access-Request of a pending login; 0 in every other state
  * @param links the highest Acct-Link-Count that the session reported
  * @param seenAtMillis when its last packet was applied
- * @param expiresAtMillis when it lapses unless another packet arrives
+ * @param expiresAtMillis the earliest time at which it lapses unless another packet arrives
  */
 public record AccountingSession(
         State state,
@@ -20,8 +20,23 @@ public record AccountingSession(
         long attempt,
         int links,
         long seenAtMillis,
-        long expiresAtMillis) {
+        long expiresAtMillis,
+        SessionTiming timing) {
     public static final int ID_BYTES_MAX = 64;
+
+    /** Creates an entry without timing. */
+    public AccountingSession(
+            State state,
+            Bng bng,
+            String id,
+            String related,
+            long login,
+            long attempt,
+            int links,
+            long seenAtMillis,
+            long expiresAtMillis) {
+        this(state, bng, id, related, login, attempt, links, seenAtMillis, expiresAtMillis, SessionTiming.NONE);
+    }
 
     /** The order is part of the durable format. */
     public enum State {
@@ -65,6 +80,7 @@ public record AccountingSession(
         return state != State.STOPPED && state != State.FOREIGN;
     }
 
+    /** True once the deadline has passed. From feature level 2 on, that alone does not end the session. */
     public boolean hasLapsed(long nowMillis) {
         return expiresAtMillis <= nowMillis;
     }
@@ -84,6 +100,17 @@ public record AccountingSession(
                 attempt,
                 links,
                 seenAtMillis,
-                Math.max(expiresAtMillis, deadlineMillis));
+                Math.max(expiresAtMillis, deadlineMillis),
+                timing);
+    }
+
+    public AccountingSession withTiming(SessionTiming next) {
+        return new AccountingSession(
+                state, bng, id, related, login, attempt, links, seenAtMillis, expiresAtMillis, next);
+    }
+
+    /** When the session's latest login was applied; 0 if unknown. */
+    public long loginAtMillis() {
+        return isPending() ? seenAtMillis : timing.loginAtMillis();
     }
 }

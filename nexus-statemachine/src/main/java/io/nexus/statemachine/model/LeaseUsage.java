@@ -2,6 +2,7 @@ package io.nexus.statemachine.model;
 
 import io.nexus.statemachine.model.AccountingSession.State;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,10 +53,23 @@ public record LeaseUsage(@Nullable Binding binding, List<AccountingSession> sess
         return binding == null && sessions.isEmpty();
     }
 
-    /** True if a session of the line may still use the address. */
+    /** The lowest feature level at which a row may store this. */
+    public int requiredFeatureLevel() {
+        if (sessions.stream().anyMatch(session -> !session.timing().equals(SessionTiming.NONE))) {
+            return FeatureLevel.LEVEL_2;
+        }
+        return binding == null ? FeatureLevel.LEVEL_1 : binding.line().requiredFeatureLevel();
+    }
+
+    /** True if a session of the line has not reached its deadline. */
     public boolean isInUse(long nowMillis) {
+        return isInUse(session -> !session.hasLapsed(nowMillis));
+    }
+
+    /** True if a live session of the line may still use the address. */
+    public boolean isInUse(Predicate<AccountingSession> isLive) {
         for (AccountingSession session : sessions) {
-            if (!session.hasLapsed(nowMillis) && (session.isUser() || hasUnseenLinks(session))) {
+            if ((session.isUser() || hasUnseenLinks(session)) && isLive.test(session)) {
                 return true;
             }
         }

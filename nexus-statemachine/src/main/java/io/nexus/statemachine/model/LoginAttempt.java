@@ -8,6 +8,7 @@ package io.nexus.statemachine.model;
  * @param attempt unique to this handling of the request
  * @param leaseSeconds how long the login counts as a session without a report
  * @param rejectsSecondLine the user name may have only one line
+ * @param featureLevel selects the rules that compare lines: 1 or 2
  */
 public record LoginAttempt(
         LeaseUsage.Binding binding,
@@ -16,8 +17,24 @@ public record LoginAttempt(
         long login,
         long attempt,
         long leaseSeconds,
-        boolean rejectsSecondLine) {
+        boolean rejectsSecondLine,
+        int featureLevel) {
+    /** Creates a login of feature level 1. */
+    public LoginAttempt(
+            LeaseUsage.Binding binding,
+            Bng bng,
+            String sessionId,
+            long login,
+            long attempt,
+            long leaseSeconds,
+            boolean rejectsSecondLine) {
+        this(binding, bng, sessionId, login, attempt, leaseSeconds, rejectsSecondLine, FeatureLevel.LEVEL_1);
+    }
+
     public LoginAttempt {
+        if (featureLevel < binding.line().requiredFeatureLevel() || featureLevel > FeatureLevel.LEVEL_2) {
+            throw new IllegalArgumentException("The feature level does not fit the login: " + featureLevel);
+        }
         TextLimit.require("session id", sessionId, AccountingSession.ID_BYTES_MAX);
         if (leaseSeconds < 1 || leaseSeconds > PoolRules.TTL_SECONDS_MAX) {
             throw new IllegalArgumentException("The lease time of a login is out of range: " + leaseSeconds);

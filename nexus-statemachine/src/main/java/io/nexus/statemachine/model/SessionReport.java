@@ -2,6 +2,7 @@ package io.nexus.statemachine.model;
 
 import java.util.EnumSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An accounting Start, Interim-Update or Stop, without its addresses.
@@ -12,6 +13,7 @@ import java.util.Set;
  * @param links Acct-Link-Count; 0 if absent
  * @param beganAtMillis when the session began, by its session time and delay
  * @param sessionKey equal in all reports of the session, and used to remember its Stop; 0 if the session has no id
+ * @param timing null for a report of feature level 1
  */
 public record SessionReport(
         Set<Flag> flags,
@@ -24,7 +26,36 @@ public record SessionReport(
         long login,
         int links,
         long beganAtMillis,
-        long sessionKey) {
+        long sessionKey,
+        @Nullable ReportTiming timing) {
+    /** Creates a report of feature level 1. */
+    public SessionReport(
+            Set<Flag> flags,
+            String subscriber,
+            Bng bng,
+            AccessLine line,
+            Attachment attachment,
+            String sessionId,
+            String parentId,
+            long login,
+            int links,
+            long beganAtMillis,
+            long sessionKey) {
+        this(
+                flags,
+                subscriber,
+                bng,
+                line,
+                attachment,
+                sessionId,
+                parentId,
+                login,
+                links,
+                beganAtMillis,
+                sessionKey,
+                null);
+    }
+
     /** The order is part of the durable format. */
     public enum Flag {
         STOP,
@@ -51,6 +82,10 @@ public record SessionReport(
         }
     }
 
+    public int requiredFeatureLevel() {
+        return timing == null ? line.requiredFeatureLevel() : FeatureLevel.LEVEL_2;
+    }
+
     public boolean is(Flag flag) {
         return flags.contains(flag);
     }
@@ -60,7 +95,18 @@ public record SessionReport(
         Set<Flag> more = EnumSet.of(Flag.CONTINUED);
         more.addAll(flags);
         return new SessionReport(
-                more, subscriber, bng, line, attachment, sessionId, parentId, login, links, beganAtMillis, sessionKey);
+                more,
+                subscriber,
+                bng,
+                line,
+                attachment,
+                sessionId,
+                parentId,
+                login,
+                links,
+                beganAtMillis,
+                sessionKey,
+                timing);
     }
 
     /** The same report for the other leases of the line that it matched. */
@@ -78,6 +124,7 @@ public record SessionReport(
                 login == 0 ? holderLogin : login,
                 links,
                 beganAtMillis,
-                sessionKey);
+                sessionKey,
+                timing);
     }
 }

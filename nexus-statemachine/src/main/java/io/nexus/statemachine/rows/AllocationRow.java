@@ -7,6 +7,7 @@ import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.PoolEntry;
@@ -32,7 +33,8 @@ import io.nexus.statemachine.model.Stage;
  * flags: bits 0-1 {@link AllocType} code, bit 2 has mac, bit 3 has duid, bit 4 has iaid, bits 5-6 {@link Stage}:
  * 0 active, 1 offered, 3 offered to its previous holder, 2 offered from a hold; bit 7 has gateway and circuit.
  * Times in ms. Version 3 is used after a move, version 4 if the last renewal left the deadline
- * unchanged. Version 5 has RADIUS sessions and needs feature level 1.
+ * unchanged. Version 5 has RADIUS sessions and needs feature level 1;
+ * version 6 has the same layout, with the parts of the sessions that need level 2.
  * </pre>
  *
  * @param causalLength always odd, because the allocation exists
@@ -277,7 +279,7 @@ public record AllocationRow(
         if (version >= VERSION_KEPT) {
             out.vint(leaseMillis);
         }
-        if (version == VERSION_SESSIONS) {
+        if (version >= VERSION_SESSIONS) {
             LeaseUsageCodec.write(out, usage);
         }
         return out.toByteArray();
@@ -286,7 +288,7 @@ public record AllocationRow(
     /** Returns the lowest format version that can represent this row. */
     private int version() {
         if (!usage.isNone()) {
-            return VERSION_SESSIONS;
+            return usage.requiredFeatureLevel() == FeatureLevel.LEVEL_1 ? VERSION_SESSIONS : VERSION_TIMING;
         }
         if (leaseMillis != remainingMillis(renewedAtMillis, expiresAtMillis)) {
             return VERSION_KEPT;
@@ -318,7 +320,7 @@ public record AllocationRow(
         long expiresAt = type == AllocType.PERMANENT ? 0 : renewedAt + in.vint();
         long attachedAt = allocatedAt + (version == VERSION ? 0 : in.vint());
         long lease = version >= VERSION_KEPT ? in.vint() : remainingMillis(renewedAt, expiresAt);
-        LeaseUsage usage = version == VERSION_SESSIONS ? LeaseUsageCodec.read(in) : LeaseUsage.NONE;
+        LeaseUsage usage = version >= VERSION_SESSIONS ? LeaseUsageCodec.read(in) : LeaseUsage.NONE;
         in.end();
         return new AllocationRow(
                 type,
@@ -340,7 +342,7 @@ public record AllocationRow(
 
     private static int version(ByteReader in) {
         int version = in.u8();
-        if (version < VERSION || version > VERSION_SESSIONS) {
+        if (version < VERSION || version > VERSION_TIMING) {
             throw in.malformed("allocation row has unknown version " + version);
         }
         return version;

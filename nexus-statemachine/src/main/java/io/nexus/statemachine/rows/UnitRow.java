@@ -26,6 +26,9 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
     /** The format version of a lease with an access line or RADIUS sessions. */
     int VERSION_SESSIONS = 5;
 
+    /** The format version of a lease whose line or sessions need feature level 2. */
+    int VERSION_TIMING = 6;
+
     int TYPE_MASK = 0x03;
     int HAS_ATTACHMENT = 0x80;
 
@@ -49,7 +52,7 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
     static byte[] subscriberBytes(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
-        if (version < VERSION || version > VERSION_SESSIONS) {
+        if (version < VERSION || version > VERSION_TIMING) {
             throw in.malformed("unit row has unknown version " + version);
         }
         in.u8();

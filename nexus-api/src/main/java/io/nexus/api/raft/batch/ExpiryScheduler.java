@@ -11,6 +11,7 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Command.Expire;
 import io.nexus.statemachine.command.Command.Tick;
 import io.nexus.statemachine.command.Envelope;
+import io.nexus.statemachine.model.ExpiryLimits;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -18,7 +19,9 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Proposes the commands that a leader issues by itself: the expiry of leases, and a tick in an idle segment. The tick
@@ -45,6 +48,7 @@ public final class ExpiryScheduler {
     private final TimestampSource timestamps;
     private final RandomGenerator random;
     private final Limits limits;
+    private final Supplier<@Nullable ExpiryLimits> expiryLimits;
     private final ConsensusMetrics metrics;
     private final Map<Integer, SegmentState> states = new HashMap<>();
     private int rotation;
@@ -81,18 +85,21 @@ public final class ExpiryScheduler {
                 Duration.ofSeconds(60));
     }
 
+    /** @param expiryLimits supplies the configured limits, or null while the cluster is below feature level 2 */
     public ExpiryScheduler(
             RatisGroups groups,
             SegmentBatchers batchers,
             TimestampSource timestamps,
             RandomGenerator random,
             Limits limits,
+            Supplier<@Nullable ExpiryLimits> expiryLimits,
             ConsensusMetrics metrics) {
         this.groups = groups;
         this.batchers = batchers;
         this.timestamps = timestamps;
         this.random = random;
         this.limits = limits;
+        this.expiryLimits = expiryLimits;
         this.metrics = metrics;
     }
 
@@ -157,7 +164,10 @@ public final class ExpiryScheduler {
     /** Proposes the segment's due expiries or a tick, and returns the number of leases proposed for expiry. */
     private int proposeDue(
             HostedGroup group, SegmentBatcher batcher, SegmentState state, int limit, long nowNanos, long nowMillis) {
-        List<Command> due = group.machine().dueCommands(nowMillis, limit);
+        ExpiryLimits configured = expiryLimits.get();
+        List<Command> due = configured == null
+                ? group.machine().dueCommands(nowMillis, limit)
+                : group.machine().dueCommands(nowMillis, limit, configured);
         due.forEach(command -> propose(batcher, command, state, nowNanos));
         int leases = due.stream().mapToInt(ExpiryScheduler::leaseCount).sum();
         state.recordScan(nowNanos, leases >= limit);

@@ -73,6 +73,11 @@ public final class LineLeaseService {
         return access.router().featureLevel() >= FeatureLevel.LEVEL_1;
     }
 
+    /** The feature level whose RADIUS rules apply: 1 or 2. */
+    public int featureLevel() {
+        return Math.max(FeatureLevel.LEVEL_1, Math.min(access.router().featureLevel(), FeatureLevel.LEVEL_2));
+    }
+
     public Scope scope() {
         return scope;
     }
@@ -168,10 +173,10 @@ public final class LineLeaseService {
 
     /** Returns the command's outcome, or nothing if the pool has been deleted. */
     public CompletableFuture<Optional<Outcome>> submit(
-            String poolId, Function<PoolEntry, SessionCommand> command, long deadlineNanos) {
+            String poolId, Function<PoolEntry, Command> command, long deadlineNanos) {
         return Futures.either(
                 Futures.guarded(
-                        () -> access.commands().submit(poolId, access.ids().next(), command::apply, deadlineNanos)),
+                        () -> access.commands().submit(poolId, access.ids().next(), command, deadlineNanos)),
                 result -> CompletableFuture.completedFuture(Optional.of(result.rawOutcome())),
                 problem -> problem.reason() == Reason.NO_SUCH_POOL || problem.reason() == Reason.POOL_SEALED
                         ? CompletableFuture.completedFuture(Optional.empty())

@@ -13,6 +13,7 @@ import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.SessionCommand.EndBngSessions;
 import io.nexus.statemachine.command.SessionCommand.FindBngs;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -48,10 +49,10 @@ final class BngRestarts {
     }
 
     /** The result of the first round for one pool. */
-    private record Survey(PoolEntry pool, List<Bng> bngs, long restartedAtMillis) {}
+    private record Survey(PoolEntry pool, List<Bng> bngs, long restartedAtMillis, long eventMillis) {}
 
     CompletableFuture<Void> report(RadiusPacket packet, long deadlineNanos) {
-        PacketIdentity identity = PacketIdentity.of(packet);
+        PacketIdentity identity = PacketIdentity.of(packet, leases.featureLevel());
         if (identity.bng().isAnonymous()) {
             throw Problem.field("gateway_id", "is missing").exception();
         }
@@ -105,7 +106,10 @@ final class BngRestarts {
                                 pool,
                                 outcome.map(found -> ((Outcome.BngsFound) found).bngs())
                                         .orElse(List.of()),
-                                time.isStated() ? time.millis() : Math.min(seen, time.millis())));
+                                time.isStated() ? time.millis() : Math.min(seen, time.millis()),
+                                leases.featureLevel() < FeatureLevel.LEVEL_2
+                                        ? 0
+                                        : packet.timing(clock.millis()).eventMillis()));
     }
 
     private CompletableFuture<Boolean> endSessions(
@@ -127,7 +131,13 @@ final class BngRestarts {
             Survey survey, Bng bng, boolean isUnbound, long fromUnit, long deadlineNanos) {
         return leases.submit(
                         survey.pool.spec().id(),
-                        pool -> new EndBngSessions(pool.instance(), bng, isUnbound, survey.restartedAtMillis, fromUnit),
+                        pool -> new EndBngSessions(
+                                pool.instance(),
+                                bng,
+                                isUnbound,
+                                survey.restartedAtMillis,
+                                fromUnit,
+                                survey.eventMillis),
                         deadlineNanos)
                 .thenCompose(outcome -> {
                     long next = outcome.map(part -> ((Outcome.ReleasedPart) part).nextUnit())

@@ -11,10 +11,14 @@ import io.nexus.api.transport.radius.packet.PacketIdentity;
 import io.nexus.api.transport.radius.packet.RadiusPacket;
 import io.nexus.api.transport.radius.packet.Subscriber;
 import io.nexus.statemachine.allocator.ImportedLeases;
+import io.nexus.statemachine.allocator.LineMatcher;
 import io.nexus.statemachine.allocator.LineOccupancy;
+import io.nexus.statemachine.allocator.SessionLiveness;
 import io.nexus.statemachine.command.SessionCommand.RollBackLogin;
 import io.nexus.statemachine.model.AccessLine;
+import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
@@ -47,6 +51,7 @@ final class LineLogin implements LoginTransaction {
     private final Binding binding;
     private final boolean rejectsSecondLine;
     private final boolean isNameShared;
+    private final int featureLevel;
     private final long nowMillis;
     private final long login;
     private final long attempt;
@@ -63,7 +68,8 @@ final class LineLogin implements LoginTransaction {
         this.leases = leases;
         this.sessions = sessions;
         this.packet = packet;
-        this.identity = PacketIdentity.of(packet);
+        this.featureLevel = leases.featureLevel();
+        this.identity = PacketIdentity.of(packet, featureLevel);
         this.subscriber = subscriber;
         boolean hasIpv4 =
                 policy.sources.stream().anyMatch(source -> source.attribute() == RadiusAttribute.FRAMED_IP_ADDRESS);
@@ -110,12 +116,13 @@ final class LineLogin implements LoginTransaction {
 
     /** The leaders enforce the policy in the login's own pools. For other pools this node's replica has to do. */
     private void requireNoLineElsewhere(List<LeaseSource> sources) {
-        if (!rejectsSecondLine || subscriber.leases().stream().anyMatch(unit -> is(LineOccupancy.SAME_LINE, unit))) {
+        if (!rejectsSecondLine
+                || subscriber.leases().stream().anyMatch(unit -> is(LineOccupancy.SAME_LINE, unit, true))) {
             return;
         }
         for (StoredUnit unit : subscriber.leases()) {
             boolean isElsewhere = sources.stream().noneMatch(source -> isIn(source, unit));
-            if (isElsewhere && is(LineOccupancy.OTHER_LINE, unit)) {
+            if (isElsewhere && is(LineOccupancy.OTHER_LINE, unit, true)) {
                 throw Problem.of(
                                 Reason.SUBSCRIBER_LIMIT,
                                 "Subscriber %s is online on another line, and the policy allows one line for each user name.",
@@ -167,8 +174,21 @@ final class LineLogin implements LoginTransaction {
         for (int probe = 0; probe < PROBES; probe++) {
             ordered.add(identity.line().identity(subscriber.id(), identity.bng(), probe));
         }
-        // Lines that send no stable attribute all derive the same IAID.
+        // Lines that send no stable attribute all derive the same IAID. A retransmission finds its lease by the login
+        // number.
+        if (login != 0 && featureLevel >= FeatureLevel.LEVEL_2) {
+            ordered.add(identity.line().identity(subscriber.id(), identity.bng(), (int) login & Integer.MAX_VALUE));
+        }
         ordered.add(identity.line().identity(subscriber.id(), identity.bng(), (int) attempt & Integer.MAX_VALUE));
+        if (source.requested() == null && featureLevel >= FeatureLevel.LEVEL_2) {
+            // Each wrong identity costs a log entry, so those of other lines go last.
+            for (StoredUnit unit : units) {
+                if (is(LineOccupancy.OTHER_LINE, unit)
+                        && ordered.remove(unit.row().owner())) {
+                    ordered.add(unit.row().owner());
+                }
+            }
+        }
         return new ArrayList<>(ordered);
     }
 
@@ -214,7 +234,11 @@ final class LineLogin implements LoginTransaction {
     }
 
     /** This text never changes, because nodes of different releases must derive the same login number. */
-    private static String hashedText(AccessLine line) {
+    private String hashedText(AccessLine line) {
+        if (featureLevel >= FeatureLevel.LEVEL_2) { // without the remote id, which a re-authentication may change
+            return line.mac() + " " + line.agentCircuit() + " " + line.caller() + " " + line.portId() + " "
+                    + line.nasPort() + " " + line.imsi() + " " + line.endpoint();
+        }
         return "AccessLine[mac=" + line.mac() + ", agentCircuit=" + line.agentCircuit() + ", agentRemote="
                 + line.agentRemote() + ", caller=" + line.caller() + ", portId=" + line.portId() + ", nasPort="
                 + line.nasPort() + "]";
@@ -222,13 +246,31 @@ final class LineLogin implements LoginTransaction {
 
     private LoginAttempt attempt(long leaseSeconds) {
         return new LoginAttempt(
-                binding, identity.bng(), identity.sessionId(), login, attempt, leaseSeconds, rejectsSecondLine);
+                binding,
+                identity.bng(),
+                identity.sessionId(),
+                login,
+                attempt,
+                leaseSeconds,
+                rejectsSecondLine,
+                featureLevel);
     }
 
     private boolean is(LineOccupancy occupancy, StoredUnit unit) {
+        return is(occupancy, unit, unit.row() instanceof AllocationRow lease && lease.type() == AllocType.PERMANENT);
+    }
+
+    private boolean is(LineOccupancy occupancy, StoredUnit unit, boolean acceptsLikely) {
         AllocationRow lease = unit.lineLease();
+        SessionLiveness liveness = featureLevel < FeatureLevel.LEVEL_2
+                ? SessionLiveness.byClock(nowMillis)
+                : SessionLiveness.estimate(
+                        nowMillis,
+                        bng -> leases.directory().poolsOf(bng).get(unit.pool().instance()));
         return lease != null
-                && LineOccupancy.of(lease, attempt(1), identity.attachment(), isNameShared, nowMillis) == occupancy;
+                && new LineMatcher(attempt(1), identity.attachment(), isNameShared, liveness)
+                                .occupancy(lease, acceptsLikely)
+                        == occupancy;
     }
 
     private static boolean isIn(LeaseSource source, StoredUnit unit) {

@@ -44,6 +44,7 @@ public final class RadiusSessions implements Scoped<RadiusSessions> {
     private final RecordService records;
     private final InstantSource clock;
     private final StoppedSessions stopped;
+    private final HeartbeatRelay heartbeats;
 
     /** False for a limited caller. All tenants share the record of a user name, so it neither reads nor writes any. */
     private final boolean usesRecords;
@@ -61,6 +62,7 @@ public final class RadiusSessions implements Scoped<RadiusSessions> {
         this.records = records;
         this.clock = clock;
         this.stopped = new StoppedSessions();
+        this.heartbeats = new HeartbeatRelay();
         this.usesRecords = true;
     }
 
@@ -68,12 +70,17 @@ public final class RadiusSessions implements Scoped<RadiusSessions> {
         this.records = base.records;
         this.clock = base.clock;
         this.stopped = base.stopped;
+        this.heartbeats = base.heartbeats;
         this.usesRecords = scope.isUnlimited();
     }
 
     @Override
     public RadiusSessions within(Scope scope) {
         return scope.isUnlimited() ? this : new RadiusSessions(this, scope);
+    }
+
+    HeartbeatRelay heartbeats() {
+        return heartbeats;
     }
 
     long nowMillis() {

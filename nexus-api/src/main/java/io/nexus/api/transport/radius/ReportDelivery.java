@@ -13,6 +13,7 @@ import io.nexus.statemachine.command.Outcome.Reported;
 import io.nexus.statemachine.command.SessionCommand.Report;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.LeaseMatch;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.PoolEntry;
@@ -48,6 +49,7 @@ final class ReportDelivery {
     private final LineLeaseService leases;
     private final LookupService lookups;
     private final PoolService pools;
+    private final RadiusSessions records;
     private final Packet packet;
     private final long deadlineNanos;
     private final Map<String, List<Prefix>> namedByPool = new LinkedHashMap<>();
@@ -65,10 +67,16 @@ final class ReportDelivery {
             long sessionSeconds) {}
 
     ReportDelivery(
-            LineLeaseService leases, LookupService lookups, PoolService pools, Packet packet, long deadlineNanos) {
+            LineLeaseService leases,
+            LookupService lookups,
+            PoolService pools,
+            RadiusSessions records,
+            Packet packet,
+            long deadlineNanos) {
         this.leases = leases;
         this.lookups = lookups;
         this.pools = pools;
+        this.records = records;
         this.packet = packet;
         this.deadlineNanos = deadlineNanos;
     }
@@ -199,6 +207,12 @@ final class ReportDelivery {
                         .thenApply(outcome -> {
                             Reported reported = (Reported) outcome.orElse(NOTHING);
                             reported.conflicts().forEach(conflict -> leases.reportConflict(poolId, conflict));
+                            Heartbeat heartbeat = reported.heartbeat();
+                            PoolEntry pool = leases.directory().byId(poolId);
+                            if (heartbeat != null && pool != null) {
+                                records.heartbeats()
+                                        .relay(leases, pool.instance(), report.bng(), heartbeat, records.nowMillis());
+                            }
                             return reported;
                         }));
     }

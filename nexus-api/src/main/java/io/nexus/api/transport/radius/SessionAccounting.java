@@ -12,14 +12,17 @@ import io.nexus.api.transport.radius.packet.ReportedAddresses;
 import io.nexus.api.transport.radius.packet.Subscriber;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.Family;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.LeaseMatch;
+import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns a Start, Interim-Update or Stop into a {@link SessionReport}, has a {@link ReportDelivery} take it to the pools, and
@@ -45,7 +48,9 @@ final class SessionAccounting {
     CompletableFuture<Void> report(RadiusPacket packet, boolean isStop, String space, long deadlineNanos) {
         ReportedAddresses addresses = ReportedAddresses.of(packet);
         ClassAttribute classAttribute = ClassAttribute.in(packet);
-        PacketIdentity identity = PacketIdentity.of(packet);
+        int level = leases.featureLevel();
+        PacketIdentity identity = PacketIdentity.of(packet, level);
+        ReportTiming timing = level < FeatureLevel.LEVEL_2 ? null : packet.timing(records.nowMillis());
         String nameProblem = Ids.subscriberProblem(packet.subscriber());
         boolean isNamed = nameProblem == null;
         if (nameProblem != null
@@ -61,14 +66,14 @@ final class SessionAccounting {
                 isNamed ? records.showsOtherSession(packet) : CompletableFuture.completedFuture(false);
         return found.thenCompose(subscriber -> recorded.thenCompose(showsOtherSession -> {
             Set<Flag> flags = flags(packet, isStop, addresses, subscriber, showsOtherSession);
-            SessionReport report = report(packet, identity, flags, subscriber, classAttribute);
+            SessionReport report = report(packet, identity, flags, subscriber, classAttribute, timing);
             ReportDelivery.Packet delivered = new ReportDelivery.Packet(
                     report,
                     addresses,
                     classAttribute,
                     seconds(packet, "Acct-Delay-Time"),
                     seconds(packet, "Acct-Session-Time"));
-            return new ReportDelivery(leases, lookups, pools, delivered, deadlineNanos)
+            return new ReportDelivery(leases, lookups, pools, records, delivered, deadlineNanos)
                     .deliver(subscriber, space)
                     .thenCompose(
                             outcomes -> finish(packet, identity, report, outcomes, showsOtherSession, deadlineNanos));
@@ -103,7 +108,8 @@ final class SessionAccounting {
             PacketIdentity identity,
             Set<Flag> flags,
             Subscriber subscriber,
-            ClassAttribute classAttribute) {
+            ClassAttribute classAttribute,
+            @Nullable ReportTiming timing) {
         long ageSeconds = seconds(packet, "Acct-Delay-Time") + seconds(packet, "Acct-Session-Time");
         long startMillis = packet.receivedMillis(records.nowMillis()) - ageSeconds * MILLIS_PER_SECOND;
         String sessionId = identity.sessionId();
@@ -118,7 +124,8 @@ final class SessionAccounting {
                 classAttribute.login(),
                 (int) Math.min(packet.integer("Acct-Link-Count"), Integer.MAX_VALUE),
                 Math.max(0, startMillis),
-                sessionId.isEmpty() ? 0 : identity.hashAtBng(sessionId, packet.subscriber(), identity.mac()));
+                sessionId.isEmpty() ? 0 : identity.hashAtBng(sessionId, packet.subscriber(), identity.mac()),
+                timing);
     }
 
     /** Updates the session record, and fails with the first refusal. */

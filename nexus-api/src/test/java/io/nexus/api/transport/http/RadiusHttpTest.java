@@ -119,8 +119,13 @@ final class RadiusHttpTest {
         assertThat(report("Start", JANE, "Framed-IP-Address", ip).status()).isEqualTo(204);
         http.cluster.passSeconds(800);
         assertThat(held(JANE)).as("extended by the Start").isEqualTo(1);
-        http.cluster.passSeconds(900);
-        assertThat(held(JANE)).as("no report for longer than the lease").isZero();
+        http.cluster.passSeconds(8 * 86_400);
+        for (int minute = 0; minute < 15; minute++) {
+            http.cluster.passSeconds(60);
+        }
+        assertThat(held(JANE))
+                .as("no report for longer than a BNG may be silent")
+                .isZero();
 
         assertThat(report("Interim-Update", JANE, "Framed-IP-Address", ip).status())
                 .isEqualTo(204);

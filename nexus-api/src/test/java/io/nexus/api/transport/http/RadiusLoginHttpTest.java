@@ -40,14 +40,15 @@ final class RadiusLoginHttpTest extends RadiusHttpTestBase {
     }
 
     @Test
-    void sameMacAtAnotherBng_isAMove_unlessTheUserNameIsShared() {
+    void sameMacAtAnotherBng_isAMove_onceTheFirstIsSilent_unlessTheUserNameIsShared() {
         String[] other = {"NAS-Identifier", "bng-2", "NAS-IP-Address", "192.0.2.2", ID, "M1"};
-        assertThat(line("jane", 1).up().ip())
-                .isEqualTo(line("jane", 1).with(other).up().ip());
-
+        String jane = line("jane", 1).up().ip();
         line("cpe", 2).up();
-        assertThat(line("cpe", 3).up().ip())
-                .isNotEqualTo(line("cpe", 3).with(other).up().ip());
+        String cpe = line("cpe", 3).up().ip();
+        http.cluster.passSeconds(2_401);
+
+        assertThat(line("jane", 1).with(other).up().ip()).isEqualTo(jane);
+        assertThat(line("cpe", 3).with(other).up().ip()).isNotEqualTo(cpe);
     }
 
     @Test
@@ -159,7 +160,9 @@ final class RadiusLoginHttpTest extends RadiusHttpTestBase {
             http.cluster.passSeconds(1_799);
             assertThat(seldom.leased()).containsExactly(true);
         }
-        assertThat(often.leased()).containsExactly(false);
+        assertThat(often.leased())
+                .as("its BNG has not shown that it reports this often")
+                .containsExactly(true);
     }
 
     @Test

@@ -122,10 +122,7 @@ final class RadiusSessionHttpTest extends RadiusHttpTestBase {
         RadiusLine line = line("jane", 1).up().with(ID, "S2").up().report("Stop");
         assertThat(line.leased()).containsExactly(true);
 
-        line.with(ID, "S3").up();
-        http.cluster.passSeconds(3_000);
-        line.report("Interim-Update");
-        http.cluster.passSeconds(1_000);
+        pass(3, 1_200, line.with(ID, "S3").up());
         assertThat(line.report("Stop").leased()).containsExactly(false);
     }
 
@@ -136,7 +133,8 @@ final class RadiusSessionHttpTest extends RadiusHttpTestBase {
         IntStream.range(0, 2 * LeaseUsage.SESSIONS_MAX).forEach(i -> line.report("Stop", ID, "F" + i));
 
         assertThat(line.leased()).containsExactly(true);
-        http.cluster.passSeconds(3_601);
+        pass(3, 1_201, witness(3_600));
+        http.cluster.passSeconds(6);
         assertThat(line.leased()).containsExactly(false);
     }
 

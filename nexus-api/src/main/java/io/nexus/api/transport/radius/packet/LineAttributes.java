@@ -72,6 +72,18 @@ final class LineAttributes {
         return isMac || isPlaceholder || isIpAddress(caller) ? "" : caller;
     }
 
+    /** The outer IP address of a VPN or tunnel client, as the gateway writes it. */
+    static String endpoint(RadiusPacket packet) {
+        String caller = packet.identifier(CALLING_STATION);
+        return isIpAddress(caller) ? caller : packet.identifier("Tunnel-Client-Endpoint");
+    }
+
+    /** The connection of a SIM. Without an NSAPI, the SIM may have several with one access point name. */
+    static String bearer(RadiusPacket packet) {
+        String nsapi = packet.identifier("3GPP-NSAPI");
+        return nsapi.isEmpty() ? "" : nsapi + " " + packet.identifier("Called-Station-Id");
+    }
+
     static String circuit(RadiusPacket packet) {
         String circuit = agentCircuitId(packet);
         return AttributeText.abbreviate(

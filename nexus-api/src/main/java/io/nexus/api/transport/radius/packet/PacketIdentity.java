@@ -6,6 +6,7 @@ import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
@@ -13,17 +14,27 @@ import java.util.HexFormat;
 public record PacketIdentity(Bng bng, AccessLine line, String mac, Attachment attachment, String sessionId) {
     private static final byte[] NOTHING = new byte[0];
 
-    /** Throws a {@code ProblemException} for an invalid {@code gateway_id} parameter. */
+    /** The identity at feature level 1. */
     public static PacketIdentity of(RadiusPacket packet) {
+        return of(packet, FeatureLevel.LEVEL_1);
+    }
+
+    /** Throws a {@code ProblemException} for an invalid {@code gateway_id} parameter. */
+    public static PacketIdentity of(RadiusPacket packet, int featureLevel) {
         Attachment attachment = RequestValidator.attachment(packet.bngId(), packet.circuit());
         String mac = packet.mac();
+        boolean isLevel1 = featureLevel < FeatureLevel.LEVEL_2;
+        String nasPort = packet.text("NAS-Port");
         AccessLine line = new AccessLine(
                 mac.isEmpty() ? 0 : HexFormat.fromHexDigitsToLong(mac.replace(":", "")),
                 component(packet.agentCircuitId()),
                 component(packet.agentRemoteId()),
                 component(packet.callerId()),
                 component(packet.portId()),
-                component(packet.text("NAS-Port")));
+                isLevel1 || !nasPort.equals("0") ? component(nasPort) : 0, // gateways without ports send 0
+                isLevel1 ? 0 : component(packet.identifier("3GPP-IMSI")),
+                isLevel1 ? 0 : component(LineAttributes.bearer(packet)),
+                isLevel1 ? 0 : component(LineAttributes.endpoint(packet)));
         return new PacketIdentity(bng(packet), line, mac, attachment, sessionId(packet.identifier("Acct-Session-Id")));
     }
 

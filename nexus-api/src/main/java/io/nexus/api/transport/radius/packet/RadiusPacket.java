@@ -7,10 +7,12 @@ import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;
+import io.nexus.statemachine.model.ReportTiming;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -25,6 +27,7 @@ public record RadiusPacket(
         Map<String, List<String>> attributes, String subscriber, String bngId, long receivedSeconds) {
     private static final List<String> BNG_ID_ATTRIBUTES =
             List.of("NAS-Identifier", "NAS-IP-Address", "NAS-IPv6-Address");
+    private static final Set<String> UPDATE_TYPES = Set.of("Interim-Update", "Alive", "3");
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
     private static final long GIGAWORD = 1L << 32;
     /** A RADIUS server abandons a request sooner, so a packet that seems older indicates a wrong clock. */
@@ -98,6 +101,15 @@ public record RadiusPacket(
     public long receivedMillis(long nowMillis) {
         long secondsAgo = nowMillis / MILLIS_PER_SECOND - receivedSeconds;
         return secondsAgo < 0 || secondsAgo > IN_FLIGHT_SECONDS_MAX ? nowMillis : receivedSeconds * MILLIS_PER_SECOND;
+    }
+
+    /** Returns what the packet says about the time of its event. */
+    public ReportTiming timing(long nowMillis) {
+        long inServerMillis = Math.max(0, nowMillis - receivedMillis(nowMillis) - MILLIS_PER_SECOND);
+        long delayMillis = Math.min(integer("Acct-Delay-Time"), GIGAWORD) * MILLIS_PER_SECOND;
+        long eventMillis = eventSeconds() < GIGAWORD ? eventSeconds() * MILLIS_PER_SECOND : 0;
+        return new ReportTiming(
+                inServerMillis + delayMillis, eventMillis, UPDATE_TYPES.contains(text("Acct-Status-Type")));
     }
 
     /** Returns a 64-bit octet counter, whose upper half RADIUS sends in a separate Gigawords attribute. */

@@ -1,0 +1,233 @@
+package io.nexus.api.transport.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.api.metrics.MetricNames;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests which logins count as one line, at gateways that say little about their lines, and which packets are too old. */
+class RadiusIdentityHttpTest extends RadiusHttpTestBase {
+    private static final String CALLER = "Calling-Station-Id";
+    private static final String CIRCUIT = "ADSL-Agent-Circuit-Id";
+    private static final String REMOTE = "ADSL-Agent-Remote-Id";
+    private static final String VECTOR = "Packet-Authentication-Vector";
+    private static final String[] STATIC = {"reply:Framed-IP-Address", "10.0.0.3", "Framed-IP-Address", "10.0.0.3"};
+    private static final String[] SECOND_BNG = {"NAS-Identifier", "bng-2", "NAS-IP-Address", "192.0.2.2"};
+
+    /** A line of which the gateway sends only the session id. */
+    private RadiusLine bare(int number, String... attributes) {
+        return line("vpn", number)
+                .with(CALLER, "", "NAS-Port", "", "NAS-Port-Id", "")
+                .with(attributes);
+    }
+
+    private long conflicts() {
+        return http.cluster
+                .meters
+                .counter(MetricNames.ADDRESS_CONFLICTS, "pool", "v4")
+                .getCount();
+    }
+
+    private String secondsAgo(long seconds) {
+        return Long.toString(http.cluster.clockMillis.get() / 1_000 - seconds);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Calling-Station-Id, 203.0.113.1, 203.0.113.2",
+        "Calling-Station-Id, 203.0.113.1, 203.0.113.1",
+        "Calling-Station-Id, pptpd, pptpd",
+        "Calling-Station-Id, 4915550100, 4915550100",
+        "NAS-Port, 0, 0",
+        "NAS-Port, 5060, 5060",
+        "NAS-Port-Id, ether2, ether2",
+        "3GPP-IMSI, 001010000000001, 001010000000002",
+        "3GPP-IMSI, 001010000000001, 001010000000001"
+    })
+    void loginsThatNothingProvesToBeOneLine_getTwoAddresses(String name, String first, String second) {
+        RadiusLine withId = bare(1, name, first).up();
+        assertThat(bare(2, name, second).up().ip()).isNotEqualTo(withId.ip());
+
+        RadiusLine withoutId = bare(3, "User-Name", "ocserv", name, first).login(ID, "", VECTOR, "0x03");
+        RadiusLine next = bare(4, "User-Name", "ocserv", name, second).login(ID, "", VECTOR, "0x04");
+        String ip = next.ip();
+        assertThat(ip).isNotEqualTo(withoutId.ip());
+        assertThat(next.login(ID, "", VECTOR, "0x04").ip()).as("retransmitted").isEqualTo(ip);
+        withoutId.report("Start");
+        assertThat(next.report("Start").report("Stop").leased()).containsExactly(false);
+        assertThat(withoutId.leased()).containsExactly(true);
+    }
+
+    @Test
+    void oneLinePolicy_refusesASecondVpnClient() {
+        bare(1, CALLER, "203.0.113.1")
+                .query("pool_id=v4&second_line=reject")
+                .login(ID, "")
+                .report("Start");
+
+        assertThat(bare(2, CALLER, "203.0.113.2")
+                        .query("pool_id=v4&second_line=reject")
+                        .access(ID, "")
+                        .text("reason"))
+                .isEqualTo("SUBSCRIBER_LIMIT");
+    }
+
+    @Test
+    void stopWithoutAnAddress_doesNotEndTheLoginOfALookAlike() {
+        RadiusLine first = bare(1, CALLER, "pptpd", "NAS-Port", "1").login(ID, "");
+        RadiusLine second = bare(2, CALLER, "pptpd", "NAS-Port", "2").login(ID, "");
+        second.report("Start", "Framed-IP-Address", "").report("Stop", "Framed-IP-Address", "");
+
+        assertThat(first.leased()).containsExactly(true);
+        assertThat(second.leased()).containsExactly(false);
+    }
+
+    @Test
+    void sameSimAndBearer_isARedial() {
+        String[] sim = {"3GPP-IMSI", "001010000000001", "3GPP-NSAPI", "5", "Called-Station-Id", "internet"};
+        String ip = bare(1, sim).up().ip();
+
+        assertThat(bare(2, sim).up().ip()).isEqualTo(ip);
+        assertThat(bare(3, sim).with("3GPP-NSAPI", "6").up().ip()).isNotEqualTo(ip);
+    }
+
+    @Test
+    void sameMacAtAnotherReportingBng_getsASecondAddress() {
+        RadiusLine first = bare(1, CALLER, "02:00:00:00:00:01").up();
+
+        assertThat(bare(2, CALLER, "02:00:00:00:00:01").with(SECOND_BNG).up().ip())
+                .isNotEqualTo(first.ip());
+    }
+
+    @Test
+    void twinsThatReportInTurns_areAConflict_andAreSeparatedAtTheNextLogin() {
+        RadiusLine first = bare(1, CALLER, "02:00:00:00:00:01").up();
+        RadiusLine second = bare(2, CALLER, "02:00:00:00:00:01").up();
+        pass(1, 60, first, second);
+        assertThat(conflicts()).as("a late report of the earlier session").isZero();
+        pass(1, 60, first, second);
+        assertThat(conflicts()).isEqualTo(1);
+
+        assertThat(second.report("Stop").with(ID, "S3").up().ip()).isNotEqualTo(first.ip());
+    }
+
+    @Test
+    void serviceUnderItsParent_isNoConflict() {
+        RadiusLine parent = line("jane", 1).up();
+        for (int i = 0; i < 3; i++) {
+            pass(1, 60, parent);
+            parent.report("Interim-Update", ID, "F1", "Acct-Multi-Session-Id", "S1");
+        }
+
+        assertThat(conflicts()).isZero();
+    }
+
+    @Test
+    void staticLine_isAcceptedAtTheNextLns_butAnotherCircuitIsNot() {
+        bare(1, CIRCUIT, "olt1 1/1", REMOTE, "r1").with(STATIC).up();
+
+        bare(2, CIRCUIT, "olt1 1/1", REMOTE, "r1").with(STATIC).with(SECOND_BNG).up();
+        assertThat(bare(3, CIRCUIT, "olt1 1/2").with(STATIC).access().text("reason"))
+                .isEqualTo("ADDRESS_TAKEN");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"S1", ""})
+    void staticRequest_repeatedThroughAnotherProxy_isAccepted(String sessionId) {
+        RadiusLine line = bare(1, "NAS-Port", "7").with(STATIC);
+        line.login(ID, sessionId, "Packet-Src-IP-Address", "203.0.113.1", VECTOR, "0x01");
+
+        assertThat(line.access(ID, sessionId, "Packet-Src-IP-Address", "203.0.113.2", VECTOR, "0x02")
+                        .status())
+                .isEqualTo(200);
+    }
+
+    @Test
+    void reauthenticationWithANewRemoteId_keepsTheAddress_andTheStopEndsIt() {
+        RadiusLine dynamic =
+                line("jane", 1).with(CIRCUIT, "olt1 1/1", REMOTE, "basic").up();
+        String ip = dynamic.ip();
+        String firstClass = dynamic.classValue();
+        line("joe", 2)
+                .with(CIRCUIT, "olt1 1/2", REMOTE, "basic")
+                .with(STATIC)
+                .up()
+                .with(REMOTE, "premium")
+                .login();
+
+        assertThat(dynamic.with(REMOTE, "premium").login().ip()).isEqualTo(ip);
+        assertThat(dynamic.report("Stop", "Class", firstClass).leased()).containsExactly(false);
+    }
+
+    @Test
+    void staticDevice_isAcceptedAtAnotherBngWithAnotherPortName_andBack() {
+        line("jane", 1).with("NAS-Port-Id", "ae0.7").with(STATIC).up();
+        line("jane", 1)
+                .with("NAS-Port-Id", "xe-1/0/0:7", ID, "M1")
+                .with(STATIC)
+                .with(SECOND_BNG)
+                .up();
+
+        assertThat(line("jane", 1)
+                        .with("NAS-Port-Id", "ae0.7", ID, "M2")
+                        .with(STATIC)
+                        .access()
+                        .status())
+                .isEqualTo(200);
+    }
+
+    @Test
+    void staticLoginThatNeverStarts_blocksOthersOnlyBriefly() {
+        bare(1, "NAS-Port", "1").with(STATIC).login();
+        RadiusLine subscriber = bare(2, "NAS-Port", "2").with(STATIC);
+
+        assertThat(subscriber.access().status()).isEqualTo(409);
+        http.cluster.passSeconds(30);
+        subscriber.up();
+        http.cluster.passSeconds(30);
+        assertThat(bare(3, "NAS-Port", "3").with(STATIC).access().status()).isEqualTo(409);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Acct-Delay-Time", "Event-Timestamp"})
+    void stopThatIsOlderThanTheLogin_doesNotEndTheSessionWithTheSameId(String attribute) {
+        RadiusLine line = line("jane", 1).up();
+        http.cluster.passSeconds(100);
+        http.cluster.passSeconds(12);
+        line.up().report("Stop", attribute, attribute.equals("Acct-Delay-Time") ? "12" : secondsAgo(12));
+
+        assertThat(line.leased()).containsExactly(true);
+        assertThat(line.report("Interim-Update").report("Stop").leased()).containsExactly(false);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {900, -3_600, 800_000_000})
+    void stopFromAWrongClock_endsItsSession(long slowSeconds) {
+        RadiusLine line = line("jane", 1).login().report("Start", "Event-Timestamp", secondsAgo(slowSeconds));
+        http.cluster.passSeconds(10);
+
+        assertThat(line.report("Stop", "Event-Timestamp", secondsAgo(slowSeconds))
+                        .leased())
+                .containsExactly(false);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 900, true", "0, 86400, true", "0, 800000000, false", "900, 900, false", "-3600, -2700, true"})
+    void accountingOn_isDatedByTheClockThatTheSessionSaw(long slowSeconds, long restartSecondsAgo, boolean isKept) {
+        RadiusLine line = line("jane", 1).login().report("Start", "Event-Timestamp", secondsAgo(slowSeconds));
+        http.cluster.passSeconds(10);
+        RadiusLine.restart(
+                http,
+                "NAS-Identifier",
+                "bng-1",
+                "NAS-IP-Address",
+                "192.0.2.1",
+                "Event-Timestamp",
+                secondsAgo(restartSecondsAgo));
+
+        assertThat(line.leased()).containsExactly(isKept);
+    }
+}

@@ -1,0 +1,215 @@
+package io.nexus.api.transport.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.api.local.LocalRouter;
+import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.FeatureLevel;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests that a RADIUS lease expires only on evidence. The pool's lease lasts 180 s, so a report is due every 60 s. */
+class RadiusSilenceHttpTest extends RadiusHttpTestBase {
+    private static final String[] SECOND_BNG = {"NAS-Identifier", "bng-2", "NAS-IP-Address", "192.0.2.2"};
+    private static final int ADDRESSES = 5;
+
+    @BeforeEach
+    void createPool() {
+        http.pool("short", "10.1.0.0/29", "\"ttl\":180", "\"hold_seconds\":5");
+    }
+
+    private RadiusLine user(int number) {
+        return line("user" + number, number).query("pool_id=short");
+    }
+
+    private RadiusLine[] fillPool() {
+        return IntStream.rangeClosed(1, ADDRESSES)
+                .mapToObj(number -> user(number).up())
+                .toArray(RadiusLine[]::new);
+    }
+
+    @Test
+    void outageLongerThanTheLease_freesNothing_andALostStopIsFreedAfterwards() {
+        RadiusLine[] lines = fillPool();
+        pass(5, 60, lines);
+        http.cluster.passSeconds(21_600);
+        http.cluster.router.reload();
+        http.cluster.passSeconds(10);
+
+        assertThat(user(6).access().text("reason")).isEqualTo("POOL_EXHAUSTED");
+        RadiusLine[] live = Arrays.copyOf(lines, ADDRESSES - 1);
+        pass(3, 60, live);
+        assertThat(lines[ADDRESSES - 1].leased()).containsExactly(true);
+        pass(1, 60, live);
+        assertThat(user(6).up().ip()).isEqualTo(lines[ADDRESSES - 1].ip());
+    }
+
+    @Test
+    void overdueSession_keepsItsAddressFromAnotherLineOfItsName() {
+        RadiusLine first = line("cpe", 1).query("pool_id=short").up();
+        http.cluster.passSeconds(190);
+
+        assertThat(line("cpe", 2).query("pool_id=short").up().ip()).isNotEqualTo(first.ip());
+        assertThat(first.report("Stop").leased()).containsExactly(false);
+    }
+
+    @Test
+    void loginsWhileOnlyAccountingIsDown_keepTheirAddresses() {
+        RadiusLine first = user(1).login();
+        for (int number = 2; number <= ADDRESSES; number++) {
+            http.cluster.passSeconds(100);
+            user(number).login();
+        }
+
+        assertThat(user(6).access().text("reason")).isEqualTo("POOL_EXHAUSTED");
+        assertThat(first.report("Start").report("Stop").leased()).containsExactly(false);
+    }
+
+    @Test
+    void lostStop_ofTheOnlySessionInThePool_isFreedAfterOneLease() {
+        RadiusLine witness = witness(180);
+        RadiusLine lost = user(1).up();
+        RadiusLine atSilentBng = user(2).with(SECOND_BNG).up();
+
+        pass(2, 60, witness);
+        assertThat(lost.leased()).containsExactly(true);
+        pass(1, 61, witness);
+        http.cluster.passSeconds(6);
+        assertThat(lost.leased()).containsExactly(false);
+        assertThat(atSilentBng.leased()).containsExactly(true);
+    }
+
+    @Test
+    void reportsInOtherPools_doNotCountWhileThePoolIsUnreachable() {
+        RadiusLine witness = witness(180);
+        RadiusLine cutOff = user(1).up();
+        int instance = http.cluster.directory.byId("short").instance();
+        http.cluster.router.fail(
+                command -> command instanceof ExpiryCommand.RelayHeartbeat relay && relay.instance() == instance);
+        pass(10, 60, witness);
+        http.cluster.router.fail(command -> false);
+        pass(2, 60, witness);
+
+        assertThat(cutOff.leased()).containsExactly(true);
+    }
+
+    @Test
+    void bngWithTheSameNameAndAddress_isNoEvidenceForAnother() {
+        RadiusLine silent = user(1).with("Packet-Src-IP-Address", "203.0.113.1").up();
+        pass(10, 60, user(2).with("Packet-Src-IP-Address", "203.0.113.2").up());
+
+        assertThat(silent.leased()).containsExactly(true);
+    }
+
+    @Test
+    void bngThatMovesToAnotherProxy_isStillEvidence() {
+        RadiusLine lost = user(1).with("Packet-Src-IP-Address", "203.0.113.1").up();
+        RadiusLine live = user(2).with("Packet-Src-IP-Address", "203.0.113.1").up();
+        pass(4, 60, live.with("Packet-Src-IP-Address", "203.0.113.2"));
+
+        assertThat(lost.leased()).containsExactly(false);
+    }
+
+    @Test
+    void bngWithALongerIntervalOfItsOwn_isJudgedByThatInterval() {
+        RadiusLine live = user(1).up();
+        for (int minute = 0; minute < 60; minute++) { // Starts and Stops say nothing about Interim-Updates
+            http.cluster.passSeconds(60);
+            user(2).with(ID, "short" + minute).up().report("Stop");
+        }
+        assertThat(live.leased()).containsExactly(true);
+        pass(2, 3_600, live.report("Interim-Update"));
+
+        RadiusLine lost = user(3).up();
+        pass(2, 3_600, live);
+        assertThat(lost.leased()).containsExactly(true);
+        pass(1, 3_600, live);
+        http.cluster.passSeconds(6);
+        assertThat(lost.leased()).containsExactly(false);
+        assertThat(live.leased()).containsExactly(true);
+    }
+
+    @Test
+    void sessionThatReportsAfterTwoLosses_restartsTheCountForTheOthers() {
+        RadiusLine witness = user(1).up();
+        RadiusLine lucky = user(2).up();
+        RadiusLine unlucky = user(3).up();
+        pass(2, 60, witness);
+        pass(1, 59, lucky, witness);
+        pass(1, 60, lucky, witness);
+
+        assertThat(unlucky.leased()).containsExactly(true);
+    }
+
+    @Test
+    void silentBng_losesItsLeasesAtTheLimit_andCostsNoEntriesUntilThen() {
+        http.cluster.router.expiryLimits(new ExpiryLimits(1_000_000, 0));
+        http.cluster.passSeconds(0);
+        RadiusLine[] lines = fillPool();
+        RadiusLine elsewhere = line("other", 9).with(SECOND_BNG).query("pool_id=short");
+        for (int i = 0; i < 3; i++) {
+            http.cluster.passSeconds(61);
+            assertThat(elsewhere.access().status()).isEqualTo(409);
+        }
+        List<LocalRouter.LogEntry> entries = new ArrayList<>();
+        http.cluster.router.log(entries::add);
+        pass(99, 10);
+
+        assertThat(entries).isEmpty();
+        assertThat(lines[0].leased()).containsExactly(true);
+        pass(20, 10); // the test's leader does not tick, so the limit seems to be reached in an outage
+        assertThat(lines[0].leased()).containsExactly(false);
+    }
+
+    @Test
+    void silentBng_losesItsLeasesAtAccountingOn() {
+        RadiusLine line = user(1).up();
+        http.cluster.passSeconds(1_000);
+        RadiusLine.restart(http, "NAS-Identifier", "bng-1", "NAS-IP-Address", "192.0.2.1");
+
+        assertThat(line.leased()).containsExactly(false);
+        assertThat(http.cluster.directory.bngsIn(
+                        http.cluster.directory.byId("short").instance()))
+                .isEmpty();
+    }
+
+    @Test
+    void sessionsOfFeatureLevel1_areProtectedOnceTheLevelIsRaised() {
+        http.cluster.router.featureLevel(FeatureLevel.LEVEL_1);
+        RadiusLine[] lines = fillPool();
+        http.cluster.router.featureLevel(FeatureLevel.LEVEL_2);
+        http.cluster.router.expiryLimits(ExpiryLimits.DEFAULT);
+        http.cluster.passSeconds(1);
+        http.cluster.passSeconds(1_000);
+
+        assertThat(user(6).access().text("reason")).isEqualTo("POOL_EXHAUSTED");
+        assertThat(lines[0].report("Interim-Update").report("Stop").leased()).containsExactly(false);
+    }
+
+    @Test
+    void featureLevel1_givesTheAddressesAway() {
+        http.cluster.router.featureLevel(FeatureLevel.LEVEL_1);
+        RadiusLine[] lines = fillPool();
+        http.cluster.passSeconds(190);
+
+        assertThat(user(6).up().ip()).isEqualTo(lines[0].ip());
+    }
+
+    @Test
+    void disputedAddress_staysWithTheOtherSessionThroughAnOutage() {
+        RadiusLine holder = user(1).up();
+        RadiusLine other = user(2).with("Framed-IP-Address", holder.ip());
+        assertThat(other.accounting("Start").text("reason")).isEqualTo("ADDRESS_TAKEN");
+        holder.report("Stop");
+        http.cluster.passSeconds(1_000);
+
+        assertThat(RadiusLine.holder(http, holder.ip())).isEqualTo("user2");
+        other.report("Interim-Update").report("Stop");
+        assertThat(RadiusLine.holder(http, holder.ip())).isEmpty();
+    }
+}

@@ -1,0 +1,198 @@
+package io.nexus.statemachine.allocator;
+
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Heartbeat;
+import io.nexus.statemachine.model.Invariant;
+import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.BngRow.Heard;
+import io.nexus.statemachine.storage.RowUpdate;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link BngRow}s of one pool, and the rules that update them. A report changes its BNG's row at most once in
+ * {@link BngRow#PRECISION_MILLIS}, and a silent BNG changes nothing. Single-threaded.
+ *
+ * <p>A row's heard period grows with each {@link Heartbeat}. It starts again after a pause of more than 1.5 intervals,
+ * which is an outage, and after a session has missed two reports and then reported, which shows that reports get lost.
+ */
+final class BngTable {
+    private final Map<Bng, BngRow> rows = new HashMap<>(); // never iterated
+    private final Set<Bng> withAlias = new TreeSet<>();
+
+    /** The stored rows of the BNGs that this batch has touched; empty if there is none. */
+    private final Map<Bng, Optional<BngRow>> touched = new TreeMap<>();
+
+    void load(BngRow row) {
+        rows.put(row.bng(), row);
+        if (row.alias() != null) {
+            withAlias.add(row.bng());
+        }
+    }
+
+    @Nullable
+    BngRow get(Bng bng) {
+        return rows.get(bng);
+    }
+
+    /** Makes sure that the BNG has a row, whose lease count {@link #write} then corrects. */
+    BngRow touch(Bng bng, long requestedMillis, long nowMillis) {
+        BngRow row = rows.get(bng);
+        if (row == null) {
+            row = new BngRow(bng, null, 0, 0, 0, requestedMillis, 0, new Heard(nowMillis, nowMillis, 0, 0));
+        }
+        put(row);
+        return row;
+    }
+
+    private void put(BngRow row) {
+        touched.putIfAbsent(row.bng(), Optional.ofNullable(rows.get(row.bng())));
+        load(row);
+    }
+
+    /**
+     * Records a report of any kind.
+     *
+     * @param observedMillis the time since the session's previous report if this one is on time; otherwise 0
+     */
+    void reported(Bng bng, long requestedMillis, long observedMillis, int conflicts, long nowMillis) {
+        BngRow row = touch(bng, requestedMillis, nowMillis);
+        boolean isFirstObservation = observedMillis > 0 && row.observedMillis() == 0;
+        if (conflicts > 0 || isFirstObservation || nowMillis - row.reportedAtMillis() >= BngRow.PRECISION_MILLIS) {
+            put(new BngRow(
+                    bng,
+                    row.alias(),
+                    row.leases(),
+                    row.conflicts() + conflicts,
+                    nowMillis,
+                    requestedMillis,
+                    observedMillis > 0 ? observedMillis : row.observedMillis(),
+                    row.heard()));
+        }
+    }
+
+    /** Records that one session was stored with one identity of a BNG and now reports with another. */
+    void alias(Bng earlier, Bng later) {
+        BngRow row = rows.get(earlier);
+        if (row != null && !earlier.equals(later) && !later.equals(row.alias())) {
+            put(new BngRow(
+                    earlier,
+                    later,
+                    row.leases(),
+                    row.conflicts(),
+                    row.reportedAtMillis(),
+                    row.requestedMillis(),
+                    row.observedMillis(),
+                    row.heard()));
+        }
+    }
+
+    /** Extends the BNG's heard period. Returns the identities whose silent sessions may have lapsed as a result. */
+    List<Bng> heard(Bng bng, Heartbeat heartbeat, long nowMillis) {
+        List<Bng> proven = new ArrayList<>();
+        for (BngRow row : identitiesOf(bng)) {
+            BngRow next = withHeard(row, extended(row, heartbeat, nowMillis - heartbeat.ageMillis()));
+            if (!next.equals(row)) {
+                put(next);
+                long heardMillis = next.heard().untilMillis() - next.heard().sinceMillis();
+                if (heardMillis >= SessionLiveness.evidenceMillis(next.expectedMillis())) {
+                    proven.add(row.bng());
+                }
+            }
+        }
+        return proven;
+    }
+
+    private static Heard extended(BngRow row, Heartbeat heartbeat, long atMillis) {
+        Heard heard = row.heard();
+        long pause = atMillis - heard.untilMillis();
+        boolean isOutage = !ReportInterval.isWithin(pause, Math.max(row.expectedMillis(), heartbeat.intervalMillis()));
+        long wait = Math.max(heartbeat.isOwnInterval() ? heartbeat.intervalMillis() : 0, isOutage ? 0 : pause);
+        wait = ReportInterval.exceeds(wait, row.requestedMillis()) ? wait : 0;
+        long longest = heard.longestWaitMillis();
+        long sinceLongest = atMillis - heard.longestWaitAtMillis();
+        // The longest wait counts until it has not recurred for as long as a lease of that interval would last.
+        boolean recurs = wait > 0 && !ReportInterval.exceeds(longest, wait);
+        boolean isOver = longest > 0 && sinceLongest > SessionLiveness.REPORTS_PER_LEASE * longest;
+        boolean isNews = ReportInterval.exceeds(wait, longest) || (recurs && sinceLongest >= BngRow.PRECISION_MILLIS);
+        if (pause < BngRow.PRECISION_MILLIS && !isNews) {
+            return heard;
+        }
+        long until = Math.max(atMillis, heard.untilMillis());
+        return new Heard(
+                isOutage ? until : heard.sinceMillis(),
+                until,
+                isOver ? wait : Math.max(longest, wait),
+                recurs || isOver ? until : heard.longestWaitAtMillis());
+    }
+
+    /** Starts the BNG's heard period again, because a live session has missed two reports. */
+    void lostReports(Bng bng, long nowMillis) {
+        for (BngRow row : identitiesOf(bng)) {
+            Heard heard = row.heard();
+            if (nowMillis - heard.sinceMillis() >= BngRow.PRECISION_MILLIS) {
+                put(withHeard(
+                        row, new Heard(nowMillis, nowMillis, heard.longestWaitMillis(), heard.longestWaitAtMillis())));
+            }
+        }
+    }
+
+    /** Returns the BNG's row, and the rows of which it is the alias. */
+    private List<BngRow> identitiesOf(Bng bng) {
+        return Stream.concat(Stream.of(bng), withAlias.stream().filter(other -> !other.equals(bng)))
+                .map(rows::get)
+                .filter(row -> row != null && (row.bng().equals(bng) || bng.equals(row.alias())))
+                .toList();
+    }
+
+    private static BngRow withHeard(BngRow row, Heard heard) {
+        return new BngRow(
+                row.bng(),
+                row.alias(),
+                row.leases(),
+                row.conflicts(),
+                row.reportedAtMillis(),
+                row.requestedMillis(),
+                row.observedMillis(),
+                heard);
+    }
+
+    /** Appends the changes of this batch. A BNG without sessions in the pool loses its row. */
+    void write(int instance, BngIndex index, List<RowUpdate> updates) {
+        touched.forEach((bng, stored) -> {
+            BngRow row = Invariant.present(rows.remove(bng), "a touched BNG of pool %d has no row", instance);
+            withAlias.remove(bng);
+            long leases = index.unitsOf(bng).getLongCardinality();
+            BngRow next = leases == 0
+                    ? null
+                    : new BngRow(
+                            bng,
+                            row.alias(),
+                            leases,
+                            row.conflicts(),
+                            row.reportedAtMillis(),
+                            row.requestedMillis(),
+                            row.observedMillis(),
+                            row.heard());
+            if (next != null) {
+                load(next);
+            }
+            if (!Objects.equals(stored.orElse(null), next)) {
+                updates.add(new RowUpdate(
+                        BngRow.key(instance, bng),
+                        stored.map(BngRow::encode).orElse(null),
+                        next == null ? null : next.encode()));
+            }
+        });
+        touched.clear();
+    }
+}

@@ -1,0 +1,212 @@
+package io.nexus.statemachine.allocator;
+
+import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.Heartbeat;
+import io.nexus.statemachine.model.Invariant;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.ExpiryGuardRow;
+import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.UnitRow;
+import io.nexus.statemachine.storage.RowUpdate;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * Keeps a segment's leases past their deadlines while their holders cannot be heard. It is active once the segment has an
+ * {@link ExpiryGuardRow}; until then, as in every log of a released feature level, the deadline alone ends a lease.
+ *
+ * <ul>
+ *   <li>A lease with RADIUS sessions stays while {@link SessionLiveness} takes one of them for live.
+ *   <li>Any other lease that ran out during an outage of the segment stays for a grace period after the outage.
+ * </ul>
+ *
+ * <p>The log shows an outage as a gap between two entries in which a leader would have proposed something. A lease that
+ * stays costs no write: the {@link ExpiryIndex} sets it aside until the evidence changes. An instance lives as long as the
+ * engine and is single-threaded, except that any thread may call {@link #row}.
+ */
+final class ExpiryGuard {
+    /** A leader proposes the expiry of a lease well within this time. */
+    private static final long PROPOSAL_MILLIS_MAX = 5_000;
+
+    /** A leader proposes a tick after a minute without entries. */
+    private static final long IDLE_MILLIS_MAX = 90_000;
+
+    /** Bounds the change set that activates the guard. The other BNGs get their rows when they report or are overdue. */
+    private static final int INITIAL_BNG_ROWS_MAX = 4_096;
+
+    private final Map<Integer, PoolState> pools;
+    private final ExpiryIndex expiry;
+    private final Map<Integer, PoolState> touched = new TreeMap<>();
+    private @Nullable ExpiryGuardRow stored;
+    private volatile @Nullable ExpiryGuardRow row;
+    private long nowMillis;
+
+    ExpiryGuard(Map<Integer, PoolState> pools, ExpiryIndex expiry) {
+        this.pools = pools;
+        this.expiry = expiry;
+    }
+
+    /** @param value null for a segment without the row */
+    void load(byte @Nullable [] value) {
+        touched.clear();
+        stored = value == null ? null : ExpiryGuardRow.decode(value);
+        row = stored;
+    }
+
+    @Nullable
+    ExpiryGuardRow row() {
+        return row;
+    }
+
+    /* --------------- outages --------------- */
+
+    /** Starts a batch. Detects an outage since the previous batch, and the end of a grace period. */
+    void advance(long previousMillis, long clockMillis) {
+        nowMillis = clockMillis;
+        ExpiryGuardRow current = row;
+        if (current == null) {
+            return;
+        }
+        long graceEnds = current.graceEndsMillis();
+        long overdue = clockMillis - PROPOSAL_MILLIS_MAX;
+        boolean isOutage = previousMillis < overdue
+                && (clockMillis - previousMillis > IDLE_MILLIS_MAX
+                        || (graceEnds != 0 && graceEnds < overdue)
+                        || expiry.anyBetween(previousMillis, overdue, this::hasLease));
+        if (isOutage) {
+            startGrace(previousMillis);
+        } else if (graceEnds != 0 && graceEnds <= clockMillis) {
+            row = new ExpiryGuardRow(current.limits(), current.outageBeganMillis(), current.outageEndedMillis(), 0);
+            expiry.resumeAll();
+        }
+    }
+
+    private boolean hasLease(int instance, RoaringBitmap units) {
+        PoolState pool = pools.get(instance);
+        return pool != null && RoaringBitmap.intersects(pool.allocatedUnits(), units);
+    }
+
+    /** Gives a grace period to the leases that ran out since this time, and to those that are still in one. */
+    void startGrace(long sinceMillis) {
+        ExpiryGuardRow current = row;
+        if (current != null) {
+            long began =
+                    current.graceEndsMillis() == 0 ? sinceMillis : Math.min(sinceMillis, current.outageBeganMillis());
+            row = new ExpiryGuardRow(
+                    current.limits(),
+                    began,
+                    nowMillis,
+                    nowMillis + current.limits().graceMillis());
+        }
+    }
+
+    /* --------------- commands --------------- */
+
+    /** Activates the guard with the default limits, unless it is active. Every command of feature level 2 does that. */
+    void activate(BatchTransaction transaction) {
+        if (row != null) {
+            return;
+        }
+        row = new ExpiryGuardRow(ExpiryLimits.DEFAULT, 0, 0, 0);
+        pools.values().stream()
+                .flatMap(pool -> pool.bngs().firstUnits().stream().map(unit -> Map.entry(pool, unit)))
+                .limit(INITIAL_BNG_ROWS_MAX)
+                .forEach(first -> touchBngs(
+                        first.getKey(),
+                        transaction.unit(first.getKey(), first.getValue()).row()));
+    }
+
+    Outcome apply(ExpiryCommand command) {
+        ExpiryGuardRow current = Invariant.present(row, "the expiry guard is not active");
+        if (command instanceof ExpiryCommand.RelayHeartbeat relay) {
+            PoolState pool = pools.get(relay.instance());
+            if (pool != null) {
+                heard(pool, relay.bng(), relay.heartbeat());
+            }
+            return Outcome.Accepted.UNCHANGED;
+        }
+        ExpiryLimits limits = ((ExpiryCommand.SetLimits) command).limits();
+        row = new ExpiryGuardRow(
+                limits, current.outageBeganMillis(), current.outageEndedMillis(), current.graceEndsMillis());
+        return limits.equals(current.limits()) ? Outcome.Accepted.UNCHANGED : Outcome.Accepted.CHANGED;
+    }
+
+    /* --------------- leases --------------- */
+
+    SessionLiveness liveness(PoolState pool) {
+        return new SessionLiveness(nowMillis, row, pool.bngTable()::get);
+    }
+
+    /** True if a lease that has passed its deadline must stay. */
+    boolean keeps(PoolState pool, AllocationRow lease) {
+        ExpiryGuardRow current = row;
+        if (current == null || lease.stage().isOffer()) {
+            return false;
+        }
+        long deadline = lease.expiresAtMillis();
+        boolean isInGrace = nowMillis < current.graceEndsMillis()
+                && current.outageBeganMillis() < deadline
+                && deadline <= current.outageEndedMillis()
+                && lease.usage().sessions().stream()
+                        .noneMatch(session -> BngIndex.isIndexed(session) && session.expiresAtMillis() >= deadline);
+        return isInGrace || liveness(pool).isInUse(lease);
+    }
+
+    /** Returns the live sessions of other lines that report the lease's address; none while the guard is inactive. */
+    List<AccountingSession> foreignSessions(PoolState pool, AllocationRow lease) {
+        return row == null || lease.usage().sessions().isEmpty()
+                ? List.of()
+                : liveness(pool).foreignSessions(lease);
+    }
+
+    /** Stops the proposals to expire a lease that {@link #keeps} has kept. */
+    void setAside(UnitState lease) {
+        touchBngs(lease.pool(), lease.row());
+        expiry.setAside(lease.pool().instance(), lease.unit());
+    }
+
+    /* --------------- BNG rows --------------- */
+
+    /** Has the rows of the lease's BNGs created, counted again or deleted at the end of the batch. */
+    void touchBngs(PoolState pool, @Nullable UnitRow unitRow) {
+        if (row != null && unitRow instanceof AllocationRow lease) {
+            for (AccountingSession session : lease.usage().sessions()) {
+                if (BngIndex.isIndexed(session)) {
+                    long leaseMillis = session.expiresAtMillis() - session.seenAtMillis();
+                    bngs(pool).touch(session.bng(), leaseMillis / SessionLiveness.REPORTS_PER_LEASE, nowMillis);
+                }
+            }
+        }
+    }
+
+    /** Returns the pool's BNG rows for a change. */
+    BngTable bngs(PoolState pool) {
+        touched.put(pool.instance(), pool);
+        return pool.bngTable();
+    }
+
+    void heard(PoolState pool, Bng bng, Heartbeat heartbeat) {
+        for (Bng proven : bngs(pool).heard(bng, heartbeat, nowMillis)) {
+            expiry.resume(pool.instance(), pool.bngs().unitsOf(proven));
+        }
+    }
+
+    /** Appends this batch's changes to the guard's row and the BNG rows. */
+    void write(List<RowUpdate> updates) {
+        touched.forEach((instance, pool) -> pool.bngTable().write(instance, pool.bngs(), updates));
+        touched.clear();
+        ExpiryGuardRow current = row;
+        if (current != null && !current.equals(stored)) {
+            updates.add(
+                    new RowUpdate(RowKeys.expiryGuard(), stored == null ? null : stored.encode(), current.encode()));
+            stored = current;
+        }
+    }
+}

@@ -1,0 +1,181 @@
+package io.nexus.statemachine.allocator;
+
+import static io.nexus.statemachine.model.AccessLine.agree;
+import static io.nexus.statemachine.model.AccessLine.differ;
+
+import io.nexus.statemachine.model.AccessLine;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.LoginAttempt;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.BngRow;
+import java.util.List;
+
+/**
+ * Decides whether a login comes from the line that uses a lease of its user name. The engine decides by it, and a node uses
+ * it as a hint. Pure.
+ *
+ * <p>The lack of a difference does not prove a redial, so a login gets a dynamic address that may be in use only on
+ * <b>proof</b>:
+ *
+ * <ol>
+ *   <li>It repeats a request, or authenticates a live session again under its Acct-Session-Id (RFC 2866, section 5.5).
+ *   <li>It has the line's circuit id, which holds at every BNG (RFC 4679, section 3.3.1).
+ *   <li>It has the line's IMSI and bearer, of which a SIM has one at a time (3GPP TS 29.061, section 16.4).
+ *   <li>It has the line's MAC address at the same BNG, or at another if the first is silent and the name has one line.
+ *       Devices ship with equal MAC addresses, so that proves nothing while the first BNG reports.
+ * </ol>
+ *
+ * <p>Doubt then costs a second address. It would cost a subscriber with a fixed address the login, so a fixed address and
+ * the one-line policy also accept a <b>likely</b> match:
+ *
+ * <ol>
+ *   <li>The name's only line has this MAC address, and is at another BNG or has this circuit id.
+ *   <li>The line has this IMSI, or this NAS-Port at the same BNG.
+ *   <li>The lease has only logins that are equal to this one, as when a request comes again through another proxy.
+ *   <li>The lease has only logins that have not started for {@value #START_MILLIS_MAX} ms, and their BNG is not known to
+ *       have lost its accounting. A line with another circuit id stays refused.
+ * </ol>
+ *
+ * @param isNameShared the user name has further leases in the pool
+ */
+public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isNameShared, SessionLiveness liveness) {
+    /** A BNG sends the Start of an accepted login, and its retransmissions, within this time. */
+    static final long START_MILLIS_MAX = 30_000;
+
+    /**
+     * Classifies a lease by the rules of the login's feature level.
+     *
+     * @param acceptsLikely a likely match counts as the same line
+     */
+    public LineOccupancy occupancy(AllocationRow lease, boolean acceptsLikely) {
+        LeaseUsage.Binding binding = lease.usage().binding();
+        if (binding == null || login.featureLevel() == FeatureLevel.LEVEL_1) {
+            return LineOccupancy.of(lease, login, attachment, isNameShared, liveness);
+        }
+        if (!liveness.isInUse(lease)) {
+            return LineOccupancy.VACANT;
+        }
+        List<AccountingSession> users = lease.usage().sessions().stream()
+                .filter(session -> session.state() != AccountingSession.State.FOREIGN && liveness.isLive(session))
+                .toList();
+        // The line's port names are those of the BNG of its latest login.
+        boolean isSameBng = users.stream().anyMatch(this::isAtLoginBng)
+                && (users.stream().allMatch(this::isAtLoginBng)
+                        || login.bng().hasLabel(lease.attachment().gateway()));
+        AccessLine line = binding.line();
+        boolean hasTwin = users.stream().anyMatch(session -> session.timing().hasTwin());
+        boolean isSame = isSameSession(line, users)
+                || ((acceptsLikely || !hasTwin) && isProven(line, users, isSameBng))
+                || (acceptsLikely && isLikely(line, users, isSameBng));
+        return isSame ? LineOccupancy.SAME_LINE : LineOccupancy.OTHER_LINE;
+    }
+
+    private boolean isAtLoginBng(AccountingSession session) {
+        return session.state() == AccountingSession.State.INHERITED
+                ? session.isAt(login.bng())
+                : session.bng().mayBeSenderOf(login.bng());
+    }
+
+    private boolean isSameSession(AccessLine line, List<AccountingSession> users) {
+        AccessLine other = login.line();
+        if (isOtherLine(line)) {
+            return false;
+        }
+        if (login.login() == 0 && login.sessionId().isEmpty()) {
+            // Nothing tells a retransmission of such a request from an equal request.
+            return isEqualToWaitingLogins(other.isUnknown() ? other : line, users)
+                    && users.stream().allMatch(this::isAtLoginBng);
+        }
+        // A restarted BNG reuses session ids, and BNGs with factory settings look alike.
+        boolean mayBeLine = agree(line.mac(), other.mac())
+                || agree(line.agentCircuit(), other.agentCircuit())
+                || !(differ(line.nasPort(), other.nasPort())
+                        || differ(line.caller(), other.caller())
+                        || differ(line.endpoint(), other.endpoint()));
+        return mayBeLine
+                && users.stream()
+                        .anyMatch(session -> session.isUser()
+                                && session.isAt(login.bng())
+                                && (login.sessionId().isEmpty()
+                                        ? session.login() == login.login()
+                                        : session.id().equals(login.sessionId())));
+    }
+
+    private boolean isProven(AccessLine line, List<AccountingSession> users, boolean isSameBng) {
+        AccessLine other = login.line();
+        if (isOtherLine(line)
+                || differ(line.agentRemote(), other.agentRemote())
+                || (isSameBng && differ(line.caller(), other.caller()))) {
+            return false;
+        }
+        if (agree(line.agentCircuit(), other.agentCircuit())
+                || (agree(line.imsi(), other.imsi()) && agree(line.bearer(), other.bearer()))) {
+            return true;
+        }
+        return line.hasSameDevice(other)
+                && (isSameBng
+                        ? !differ(line.portId(), other.portId())
+                        : !isNameShared && users.stream().allMatch(liveness::isAtSilentBng));
+    }
+
+    private boolean isLikely(AccessLine line, List<AccountingSession> users, boolean isSameBng) {
+        AccessLine other = login.line();
+        if (differ(line.agentCircuit(), other.agentCircuit())) {
+            return false;
+        }
+        if (users.stream().allMatch(this::isAbandonedLogin) || isEqualToWaitingLogins(line, users)) {
+            return true;
+        }
+        if (isOtherLine(line)) {
+            return false;
+        }
+        if (line.hasSameDevice(other)) {
+            return agree(line.agentCircuit(), other.agentCircuit())
+                    || (!isSameBng && !isNameShared && !differ(line.agentRemote(), other.agentRemote()));
+        }
+        boolean isSamePort = agree(line.nasPort(), other.nasPort())
+                && users.stream().anyMatch(session -> session.isAt(login.bng()))
+                && !line.isContradictedBy(other)
+                && !differ(line.endpoint(), other.endpoint());
+        return isSamePort || (agree(line.imsi(), other.imsi()) && !differ(line.bearer(), other.bearer()));
+    }
+
+    /** True if an attribute differs that is the same in all sessions of a line, at every BNG. */
+    private boolean isOtherLine(AccessLine line) {
+        AccessLine other = login.line();
+        return line.hasOtherDevice(other)
+                || differ(line.agentCircuit(), other.agentCircuit())
+                || differ(line.imsi(), other.imsi());
+    }
+
+    private boolean isEqualToWaitingLogins(AccessLine line, List<AccountingSession> users) {
+        return line.equals(login.line())
+                && users.stream()
+                        .allMatch(session -> session.isPending()
+                                && !isOverdue(session)
+                                && session.id().equals(login.sessionId())
+                                && (session.isAt(login.bng()) || isSameBehindAnotherProxy(session.bng())));
+    }
+
+    /** FreeRADIUS fills in a missing NAS address with the address of the proxy. */
+    private boolean isSameBehindAnotherProxy(Bng bng) {
+        return !bng.name().isEmpty()
+                && bng.name().equals(login.bng().name())
+                && bng.hasLabel(bng.source())
+                && login.bng().hasLabel(login.bng().source());
+    }
+
+    private boolean isAbandonedLogin(AccountingSession session) {
+        BngRow bng = liveness.bngs().apply(session.bng());
+        boolean hasLostAccounting = bng != null && bng.reportedAtMillis() != 0 && bng.isSilent(liveness.nowMillis());
+        return session.isPending() && isOverdue(session) && !hasLostAccounting;
+    }
+
+    private boolean isOverdue(AccountingSession pending) {
+        return liveness.nowMillis() - pending.seenAtMillis() >= START_MILLIS_MAX;
+    }
+}

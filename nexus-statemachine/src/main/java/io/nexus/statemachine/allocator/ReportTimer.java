@@ -1,0 +1,121 @@
+package io.nexus.statemachine.allocator;
+
+import io.nexus.statemachine.command.SessionCommand;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Heartbeat;
+import io.nexus.statemachine.model.ReportTiming;
+import io.nexus.statemachine.model.SessionTiming;
+import io.nexus.statemachine.rows.BngRow;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the timing of one report of feature level 2: to its session, and to the row of its BNG. Lives for one command.
+ */
+final class ReportTimer {
+    private final ExpiryGuard guard;
+    private final PoolState pool;
+    private final ReportTiming timing;
+    private final long nowMillis;
+    private Bng bng;
+    private long requestedMillis;
+    private long observedMillis;
+    private @Nullable Heartbeat heartbeat;
+
+    ReportTimer(BatchTransaction transaction, PoolState pool, SessionCommand.Report command, ReportTiming timing) {
+        this.guard = transaction.guard();
+        this.pool = pool;
+        this.timing = timing;
+        this.nowMillis = transaction.clockMillis();
+        this.bng = command.report().bng();
+        this.requestedMillis = TimeUnit.SECONDS.toMillis(command.leaseSeconds()) / SessionLiveness.REPORTS_PER_LEASE;
+    }
+
+    /**
+     * True if the report's event is older than a login that it would end. Such a Stop belongs to an earlier session with
+     * the same id, and was held up or comes from a replayed detail file.
+     */
+    boolean isOlderThanLogin(SessionTracker.Result result) {
+        long offset = result.previous() == null ? 0 : result.previous().timing().clockOffsetMillis();
+        return timing.latestMillis(nowMillis, offset) < loginAtMillis(result);
+    }
+
+    private static long loginAtMillis(SessionTracker.Result result) {
+        return result.replaced().stream()
+                .mapToLong(AccountingSession::loginAtMillis)
+                .max()
+                .orElse(0);
+    }
+
+    /**
+     * Returns the session with the timing of a Start or Interim-Update, and with a deadline that fits the interval that
+     * the BNG really uses.
+     *
+     * @param sessionRequestedMillis the interval that fits the session's lease time
+     */
+    AccountingSession time(SessionTracker.Result result, boolean namesAddress, long sessionRequestedMillis) {
+        AccountingSession previous = result.previous();
+        SessionTiming before = previous == null ? SessionTiming.NONE : previous.timing();
+        bng = result.session().bng();
+        requestedMillis = sessionRequestedMillis;
+        BngTable bngs = guard.bngs(pool);
+        BngRow row = bngs.touch(bng, requestedMillis, nowMillis);
+        result.replaced().stream().filter(BngIndex::isIndexed).forEach(entry -> bngs.alias(entry.bng(), bng));
+
+        long sentAt = Math.max(0, nowMillis - timing.ageMillis());
+        long measuredAt = previous == null ? sentAt : ReportInterval.measuredAtMillis(previous);
+        long interval = before.intervalMillis();
+        if (previous != null && timing.isUpdate()) {
+            ReportInterval measured = ReportInterval.of(previous, sentAt, row.expectedMillis());
+            if (measured.kind() != ReportInterval.Kind.TOO_SHORT) {
+                measuredAt = sentAt;
+                interval = measured.millis();
+            }
+            record(measured, previous);
+        } else {
+            measuredAt = Math.max(measuredAt, sentAt);
+        }
+        long loginAt = loginAtMillis(result);
+        // Only a report right after the login is known to be new, so that its timestamp shows the BNG's clock.
+        boolean showsClock = timing.eventMillis() != 0
+                && (previous == null || !timing.isUpdate())
+                && loginAt > before.loginAtMillis()
+                && nowMillis - loginAt < LineMatcher.START_MILLIS_MAX;
+        long ownMillis = Objects.requireNonNull(bngs.get(bng)).heard().longestWaitMillis();
+        return result.session()
+                .lastingUntil(nowMillis + SessionLiveness.REPORTS_PER_LEASE * ownMillis)
+                .withTiming(new SessionTiming(
+                        loginAt,
+                        showsClock ? timing.eventMillis() - sentAt : before.clockOffsetMillis(),
+                        measuredAt,
+                        interval,
+                        namesAddress || before.namesAddress(),
+                        timing.isUpdate() || before.hasUpdated(),
+                        before.hasTwin()));
+    }
+
+    private void record(ReportInterval measured, AccountingSession previous) {
+        switch (measured.kind()) {
+            case ON_TIME -> {
+                heartbeat = new Heartbeat(
+                        timing.ageMillis(),
+                        measured.millis(),
+                        !ReportInterval.isAbout(measured.millis(), requestedMillis));
+                guard.heard(pool, bng, heartbeat);
+                observedMillis = nowMillis - previous.seenAtMillis();
+            }
+            case TOO_SHORT -> observedMillis = previous.timing().hasUpdated() ? nowMillis - previous.seenAtMillis() : 0;
+            case AFTER_LOSSES -> guard.bngs(pool).lostReports(bng, nowMillis);
+            case LATE -> {}
+        }
+    }
+
+    /** Records the report in its BNG's row. Returns what the report shows to the BNG's other pools, or null. */
+    @Nullable
+    Heartbeat finish(int conflicts) {
+        guard.bngs(pool).reported(bng, requestedMillis, observedMillis, conflicts, nowMillis);
+        return heartbeat;
+    }
+}

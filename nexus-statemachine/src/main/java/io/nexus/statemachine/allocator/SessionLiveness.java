@@ -1,0 +1,93 @@
+package io.nexus.statemachine.allocator;
+
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.ExpiryGuardRow;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a RADIUS session of one pool may still be up. A BNG is never told of a lease, so its sessions go on
+ * when their reports do not get through. Pure.
+ *
+ * <p>A session lapses when its deadline has passed and one of these holds:
+ *
+ * <ul>
+ *   <li>Interim-Updates of its BNG have arrived without an outage for 2.5 intervals since the session's last report. A
+ *       live session would have reported twice in that time.
+ *   <li>The deadline is longer ago than {@link ExpiryLimits#silenceMillis}, so that the addresses of a dead BNG return.
+ *   <li>The segment has no {@link ExpiryGuardRow}, as below feature level 2.
+ * </ul>
+ *
+ * @param bngs returns the pool's row for a BNG
+ */
+public record SessionLiveness(long nowMillis, @Nullable ExpiryGuardRow guard, Function<Bng, @Nullable BngRow> bngs) {
+    static final int REPORTS_PER_LEASE = 3;
+
+    private static final ExpiryGuardRow UNLIMITED =
+            new ExpiryGuardRow(new ExpiryLimits(ExpiryLimits.MILLIS_MAX, 0), 0, 0, 0);
+
+    /** The rule below feature level 2. */
+    public static SessionLiveness byClock(long nowMillis) {
+        return new SessionLiveness(nowMillis, null, bng -> null);
+    }
+
+    /** The rule of feature level 2 for a node, which knows the BNG rows but not the leader's limits. */
+    public static SessionLiveness estimate(long nowMillis, Function<Bng, @Nullable BngRow> bngs) {
+        return new SessionLiveness(nowMillis, UNLIMITED, bngs);
+    }
+
+    public boolean isLive(AccountingSession session) {
+        if (!session.hasLapsed(nowMillis)) {
+            return true;
+        }
+        if (guard == null) {
+            return false;
+        }
+        BngRow bng = bngs.apply(session.bng());
+        if (bng == null && !BngIndex.isIndexed(session)) {
+            return false; // a placeholder at an unknown BNG, about which no evidence can come
+        }
+        long leaseMillis = session.expiresAtMillis() - session.seenAtMillis();
+        boolean isOverLimit =
+                nowMillis - session.expiresAtMillis() >= guard.limits().silenceMillis()
+                        && nowMillis - guard.outageEndedMillis() >= leaseMillis;
+        return !isOverLimit && (bng == null || !hasMissedReports(session, bng, leaseMillis));
+    }
+
+    private static boolean hasMissedReports(AccountingSession session, BngRow bng, long leaseMillis) {
+        BngRow.Heard heard = bng.heard();
+        // A service extends its parent's deadline without a report of the parent.
+        boolean isHeardUpToDeadline = heard.untilMillis() >= session.expiresAtMillis() - bng.expectedMillis() / 2;
+        long heardMillis = heard.untilMillis() - Math.max(heard.sinceMillis(), session.seenAtMillis());
+        return isHeardUpToDeadline
+                && heardMillis >= evidenceMillis(Math.max(bng.expectedMillis(), leaseMillis / REPORTS_PER_LEASE));
+    }
+
+    /** How long a BNG must be heard before the silence of one session counts. */
+    static long evidenceMillis(long intervalMillis) {
+        return 2 * intervalMillis + intervalMillis / 2;
+    }
+
+    /** True if the session's BNG has stopped reporting. */
+    boolean isAtSilentBng(AccountingSession session) {
+        BngRow bng = bngs.apply(session.bng());
+        return bng == null ? session.hasLapsed(nowMillis) : bng.isSilent(nowMillis);
+    }
+
+    /** True if a session of the lease's line may still use the address. */
+    boolean isInUse(AllocationRow lease) {
+        return lease.usage().isInUse(this::isLive);
+    }
+
+    /** Returns the live sessions of other lines that report the lease's address. */
+    List<AccountingSession> foreignSessions(AllocationRow lease) {
+        return lease.usage().sessions().stream()
+                .filter(session -> session.state() == AccountingSession.State.FOREIGN && isLive(session))
+                .toList();
+    }
+}

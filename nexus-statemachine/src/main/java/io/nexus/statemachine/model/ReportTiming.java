@@ -1,0 +1,38 @@
+package io.nexus.statemachine.model;
+
+import java.time.Duration;
+
+/**
+ * What an accounting packet says about the time of its event. Needs feature level 2.
+ *
+ * @param ageMillis how long ago the event was at least, by Acct-Delay-Time and the time spent in the RADIUS server
+ * @param eventMillis Event-Timestamp, by the BNG's clock; 0 if absent
+ * @param isUpdate the packet is an Interim-Update
+ */
+public record ReportTiming(long ageMillis, long eventMillis, boolean isUpdate) {
+    /** An Event-Timestamp that is older than this comes from a clock that is not set, as is usual after a boot. */
+    private static final long EVENT_AGE_MILLIS_MAX = Duration.ofDays(30).toMillis();
+
+    /** RADIUS counts whole seconds. */
+    private static final long ROUNDING_MILLIS = 1_000;
+
+    public ReportTiming {
+        if (ageMillis < 0 || ageMillis > Expiry.MILLIS_MAX || eventMillis < 0 || eventMillis > Expiry.MILLIS_MAX) {
+            throw new IllegalArgumentException("A time of an accounting packet is out of range");
+        }
+    }
+
+    /**
+     * The latest time at which the event can have happened. If the two attributes disagree, the older one counts, because
+     * an old packet ends less.
+     *
+     * @param clockOffsetMillis the BNG's clock minus the lease clock
+     */
+    public long latestMillis(long nowMillis, long clockOffsetMillis) {
+        long byDelay = nowMillis - ageMillis + ROUNDING_MILLIS;
+        long byTimestamp = eventMillis - clockOffsetMillis + 2 * ROUNDING_MILLIS;
+        return eventMillis == 0 || nowMillis - byTimestamp > EVENT_AGE_MILLIS_MAX
+                ? byDelay
+                : Math.min(byDelay, byTimestamp);
+    }
+}

@@ -1,0 +1,34 @@
+package io.nexus.statemachine.model;
+
+/**
+ * What the reports of an open session have shown about its timing. A session has it from feature level 2 on.
+ *
+ * @param loginAtMillis when the session's latest login was applied; 0 if it has claimed none
+ * @param clockOffsetMillis the BNG's clock minus the lease clock, as the first report after that login showed; 0 if unknown
+ * @param measuredAtMillis when the BNG sent the report from which the next interval is measured
+ * @param intervalMillis the latest measured interval, which may span lost reports; 0 if none
+ * @param namesAddress a report has named this lease's address
+ * @param hasUpdated an Interim-Update has arrived
+ * @param hasTwin the session of another login has reported the same address in turns with this one
+ */
+public record SessionTiming(
+        long loginAtMillis,
+        long clockOffsetMillis,
+        long measuredAtMillis,
+        long intervalMillis,
+        boolean namesAddress,
+        boolean hasUpdated,
+        boolean hasTwin) {
+    public static final SessionTiming NONE = new SessionTiming(0, 0, 0, 0, false, false, false);
+
+    public SessionTiming {
+        if (loginAtMillis < 0 || measuredAtMillis < 0 || intervalMillis < 0) {
+            throw new IllegalArgumentException("A time of an accounting session is negative");
+        }
+    }
+
+    public SessionTiming withTwin() {
+        return new SessionTiming(
+                loginAtMillis, clockOffsetMillis, measuredAtMillis, intervalMillis, namesAddress, hasUpdated, true);
+    }
+}
