@@ -6,10 +6,12 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.LineKeys;
 import io.nexus.statemachine.rows.ReservationRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.SubscriberHash;
 import io.nexus.statemachine.rows.UnitRow;
+import io.nexus.statemachine.storage.IndexRule;
 import io.nexus.statemachine.storage.RowUpdate;
 import io.nexus.statemachine.storage.Rows;
 import java.util.ArrayList;
@@ -20,6 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -33,6 +38,7 @@ final class BatchTransaction implements AutoCloseable {
     private final Rows.Holders holders;
     private final ExpiryIndex expiry;
     private final ExpiryGuard guard;
+    private final CrowdedNames crowds;
     private final long clockMillis;
     private final int incarnation;
     private final long seq;
@@ -48,11 +54,19 @@ final class BatchTransaction implements AutoCloseable {
     /** A unit whose lease has ended while live sessions of other lines report its address. */
     record DisputedUnit(PoolState pool, long unit, AllocationRow ended, List<AccountingSession> sessions) {}
 
-    BatchTransaction(Rows rows, ExpiryIndex expiry, ExpiryGuard guard, long clockMillis, int incarnation, long seq) {
+    BatchTransaction(
+            Rows rows,
+            ExpiryIndex expiry,
+            ExpiryGuard guard,
+            CrowdedNames crowds,
+            long clockMillis,
+            int incarnation,
+            long seq) {
         this.rows = rows;
         this.holders = rows.holders();
         this.expiry = expiry;
         this.guard = guard;
+        this.crowds = crowds;
         this.clockMillis = clockMillis;
         this.incarnation = incarnation;
         this.seq = seq;
@@ -89,6 +103,12 @@ final class BatchTransaction implements AutoCloseable {
     /** Returns the identity's allocation in the pool or the unit that it may return to, or null. */
     @Nullable
     UnitState findIncludingHold(PoolState pool, Identity holder) {
+        if (crowds.of(pool, holder.subscriber()) != null) {
+            return rowsWith(pool, holder.subscriber(), new LineKeys().identity(holder)).stream()
+                    .filter(unitState -> belongsTo(unitState.currentRow(), holder))
+                    .findFirst()
+                    .orElse(null);
+        }
         long hash = SubscriberHash.of(holder.subscriber());
         for (UnitState unitState : changedBySubscriber.getOrDefault(hash, List.of())) {
             if (unitState.pool() == pool && belongsTo(unitState.currentRow(), holder)) {
@@ -98,7 +118,8 @@ final class BatchTransaction implements AutoCloseable {
         return findStored(pool, holder, hash);
     }
 
-    private static boolean belongsTo(@Nullable UnitRow row, Identity holder) {
+    /** True if the row is an allocation of the identity, or gives it a right to return. */
+    static boolean belongsTo(@Nullable UnitRow row, Identity holder) {
         boolean isIndexed = row instanceof AllocationRow
                 || (row instanceof FormerRow former && former.kind().isForItsOwner());
         return isIndexed && row != null && row.owner().equals(holder);
@@ -106,7 +127,7 @@ final class BatchTransaction implements AutoCloseable {
 
     private @Nullable UnitState findStored(PoolState pool, Identity holder, long hash) {
         List<UnitState> found = new ArrayList<>(1);
-        holders.holdings(hash, (key, value) -> {
+        scan(holder.subscriber(), hash, (key, value) -> {
             // If the batch changed a unit and it still belongs to the identity, the caller has found it already.
             if (RowKeys.instance(key) == pool.instance() && !changed.containsKey(id(pool, RowKeys.unit(key)))) {
                 UnitRow row = UnitRow.decode(value);
@@ -121,6 +142,10 @@ final class BatchTransaction implements AutoCloseable {
 
     /** Counts the subscriber's allocations in the pool under all DUIDs. */
     int count(PoolState pool, String subscriber) {
+        CrowdedNames.Lines lines = crowds.of(pool, subscriber);
+        if (lines != null) {
+            return lines.allocations();
+        }
         long hash = SubscriberHash.of(subscriber);
         int[] count = {0};
         for (UnitState unitState : changedBySubscriber.getOrDefault(hash, List.of())) {
@@ -142,9 +167,68 @@ final class BatchTransaction implements AutoCloseable {
      * The subscriber's allocations and rights to return in the pool, under any DUID and IAID, in order of their units.
      */
     List<UnitState> rowsOf(PoolState pool, String subscriber) {
+        CrowdedNames.Lines lines = crowds.of(pool, subscriber);
+        return lines == null
+                ? readRows(pool, subscriber, (hash, visitor) -> scan(subscriber, hash, visitor))
+                : units(pool, lines.units());
+    }
+
+    /** True if the subscriber has so many rows in the pool that commands of feature level 2 search them by key. Call it after {@link #rowsLike}, which indexes such a subscriber. */
+    boolean isCrowded(PoolState pool, String subscriber) {
+        CrowdedNames.Lines lines = crowds.of(pool, subscriber);
+        return lines != null && lines.rows() > IndexRule.CROWDED_ROWS;
+    }
+
+    /**
+     * Like {@link #rowsOf}, but of a crowded subscriber it returns only the rows that one of the keys singles out. A key
+     * that several rows share, such as a factory MAC address, identifies no line.
+     */
+    List<UnitState> rowsLike(PoolState pool, String subscriber, Supplier<LineKeys> keys) {
+        List<UnitState> all = crowds.of(pool, subscriber) == null ? rowsOf(pool, subscriber) : null;
+        CrowdedNames.Lines lines = crowds.of(pool, subscriber); // the read has indexed a crowded subscriber
+        if (lines == null || lines.rows() <= IndexRule.CROWDED_ROWS) {
+            return all == null ? rowsOf(pool, subscriber) : all;
+        }
+        return units(
+                pool,
+                LongStream.of(keys.get().toArray())
+                        .map(lines::unitOf)
+                        .filter(unit -> unit >= 0)
+                        .distinct()
+                        .sorted());
+    }
+
+    /** Returns at least those of the subscriber's rows in the pool that have the only key. */
+    List<UnitState> rowsWith(PoolState pool, String subscriber, LineKeys key) {
+        CrowdedNames.Lines lines = crowds.of(pool, subscriber);
+        long[] keys = key.toArray();
+        long unit = lines == null || keys.length != 1 ? CrowdedNames.Lines.SEVERAL : lines.unitOf(keys[0]);
+        if (unit == CrowdedNames.Lines.SEVERAL) {
+            return rowsOf(pool, subscriber);
+        }
+        return unit == CrowdedNames.Lines.NONE ? List.of() : List.of(unit(pool, unit));
+    }
+
+    private List<UnitState> units(PoolState pool, LongStream units) {
+        return units.mapToObj(unit -> unit(pool, unit)).collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    /** Visits the subscriber's stored rows in all pools, and then indexes them if they and the changed ones are many. */
+    private void scan(String subscriber, long hash, Rows.RowVisitor visitor) {
+        int[] count = {changedBySubscriber.getOrDefault(hash, List.of()).size()};
+        holders.holdings(hash, (key, value) -> {
+            count[0]++;
+            visitor.row(key, value);
+        });
+        if (count[0] > IndexRule.CROWDED_ROWS) {
+            crowds.add(subscriber, instancesOf(subscriber), pool -> readRows(pool, subscriber, holders));
+        }
+    }
+
+    private List<UnitState> readRows(PoolState pool, String subscriber, Rows.Holders index) {
         long hash = SubscriberHash.of(subscriber);
         List<UnitState> found = new ArrayList<>(changedBySubscriber.getOrDefault(hash, List.of()));
-        holders.holdings(hash, (key, value) -> {
+        index.holdings(hash, (key, value) -> {
             if (RowKeys.instance(key) == pool.instance() && !changed.containsKey(id(pool, RowKeys.unit(key)))) {
                 found.add(stored(pool, RowKeys.unit(key), value.clone(), UnitRow.decode(value)));
             }
@@ -360,6 +444,7 @@ final class BatchTransaction implements AutoCloseable {
             guard.touchBngs(unitState.pool(), unitState.currentRow());
             guard.touchBngs(unitState.pool(), row);
         }
+        crowds.changed(unitState.pool(), unitState.unit(), unitState.currentRow(), row);
         if (changed.putIfAbsent(id(unitState.pool(), unitState.unit()), unitState) == null) {
             changedInOrder.add(unitState);
         }

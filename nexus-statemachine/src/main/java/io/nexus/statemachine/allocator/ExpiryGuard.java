@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator;
 
+import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.AccountingSession;
@@ -78,7 +79,7 @@ final class ExpiryGuard {
         long overdue = clockMillis - PROPOSAL_MILLIS_MAX;
         boolean isOutage = previousMillis < overdue
                 && (clockMillis - previousMillis > IDLE_MILLIS_MAX
-                        || (graceEnds != 0 && graceEnds < overdue)
+                        || (previousMillis < graceEnds && graceEnds < overdue)
                         || expiry.anyBetween(previousMillis, overdue, this::hasLease));
         if (isOutage) {
             startGrace(previousMillis);
@@ -109,12 +110,16 @@ final class ExpiryGuard {
 
     /* --------------- commands --------------- */
 
-    /** Activates the guard with the default limits, unless it is active. Every command of feature level 2 does that. */
-    void activate(BatchTransaction transaction) {
+    /** Activates the guard unless it is active. Every command of feature level 2 does that. */
+    void activate(BatchTransaction transaction, Command command) {
         if (row != null) {
             return;
         }
-        row = new ExpiryGuardRow(ExpiryLimits.DEFAULT, 0, 0, 0);
+        ExpiryLimits limits = command instanceof ExpiryCommand.SetLimits set ? set.limits() : ExpiryLimits.DEFAULT;
+        row = new ExpiryGuardRow(limits, 0, 0, 0);
+        if (expiry.anyBetween(0, nowMillis - PROPOSAL_MILLIS_MAX, this::hasLease)) {
+            startGrace(0); // they come from a backup, or the segment has had an outage that it could not record
+        }
         pools.values().stream()
                 .flatMap(pool -> pool.bngs().firstUnits().stream().map(unit -> Map.entry(pool, unit)))
                 .limit(INITIAL_BNG_ROWS_MAX)
@@ -155,7 +160,8 @@ final class ExpiryGuard {
                 && current.outageBeganMillis() < deadline
                 && deadline <= current.outageEndedMillis()
                 && lease.usage().sessions().stream()
-                        .noneMatch(session -> BngIndex.isIndexed(session) && session.expiresAtMillis() >= deadline);
+                        .noneMatch(session -> session.state() != AccountingSession.State.INHERITED
+                                && session.expiresAtMillis() >= deadline);
         return isInGrace || liveness(pool).isInUse(lease);
     }
 

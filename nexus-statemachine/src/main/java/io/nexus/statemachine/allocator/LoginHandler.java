@@ -13,6 +13,7 @@ import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.EndReason;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
@@ -20,6 +21,7 @@ import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.LineKeys;
 import io.nexus.statemachine.rows.UnitRow;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,8 +64,9 @@ final class LoginHandler {
     Outcome login(Login command, Function<Command, Outcome> engine) {
         List<CommandScope> scopes = CommandScope.allOf(command.step());
         Identity holder = Invariant.present(scopes.get(0).holder(), "a login has no identity");
-        List<UnitState> rows = rowsOf(scopes, holder.subscriber());
-        Rejected mismatch = check(command, holder, scopes.get(0).prefix(), rows);
+        List<PoolState> targets = openPools(scopes);
+        List<UnitState> rows = rowsOf(targets, holder, command);
+        Rejected mismatch = check(command, holder, scopes.get(0).prefix(), rows, targets);
         if (mismatch != null) {
             return mismatch;
         }
@@ -83,16 +86,40 @@ final class LoginHandler {
         return Accepted.of(accepted.changed(), lease.allocation());
     }
 
-    private List<UnitState> rowsOf(List<CommandScope> scopes, String subscriber) {
+    private List<PoolState> openPools(List<CommandScope> scopes) {
+        return scopes.stream()
+                .map(CommandScope::instance)
+                .distinct()
+                .map(pools::get)
+                .filter(pool -> pool != null && !pool.isSealed())
+                .toList();
+    }
+
+    private List<UnitState> rowsOf(List<PoolState> targets, Identity holder, Login command) {
+        LoginAttempt login = command.attempt();
         List<UnitState> rows = new ArrayList<>();
-        for (int instance :
-                scopes.stream().map(CommandScope::instance).distinct().toList()) {
-            PoolState pool = pools.get(instance);
-            if (pool != null && !pool.isSealed()) {
-                rows.addAll(transaction.rowsOf(pool, subscriber));
+        for (PoolState pool : targets) {
+            if (!isKeyed(command)) {
+                rows.addAll(transaction.rowsOf(pool, holder.subscriber()));
+                continue;
             }
+            List<UnitState> like = transaction.rowsLike(
+                    pool,
+                    holder.subscriber(),
+                    () -> new LineKeys()
+                            .identity(holder)
+                            .line(login.line())
+                            .circuit(attachmentOf(command.step()))
+                            .session(login.bng(), login.sessionId(), login.login()));
+            rows.addAll(like);
         }
         return rows;
+    }
+
+    /** True if the login sees only the related rows of a crowded name. The one-line policy has to see them all. */
+    private static boolean isKeyed(Login command) {
+        return command.attempt().featureLevel() >= FeatureLevel.LEVEL_2
+                && !command.attempt().rejectsSecondLine();
     }
 
     /** The identity's lease, else its right to return, else null. */
@@ -108,7 +135,8 @@ final class LoginHandler {
     }
 
     /** Null if the login may use this identity. */
-    private @Nullable Rejected check(Login command, Identity holder, @Nullable Prefix requested, List<UnitState> rows) {
+    private @Nullable Rejected check(
+            Login command, Identity holder, @Nullable Prefix requested, List<UnitState> rows, List<PoolState> targets) {
         Attachment attachment = attachmentOf(command.step());
         boolean isOwnUnusable = false;
         boolean isOwnSameLine = false;
@@ -117,11 +145,15 @@ final class LoginHandler {
         int otherLines = 0;
         List<UnitState> leases =
                 rows.stream().filter(ReportHandler::isLineLease).toList();
+        boolean isNameShared = leases.size() > 1
+                || (isKeyed(command)
+                        && !leases.isEmpty()
+                        && targets.stream().anyMatch(pool -> transaction.isCrowded(pool, holder.subscriber())));
         for (UnitState unitState : leases) {
             LineMatcher matcher = new LineMatcher(
                     command.attempt(),
                     attachment,
-                    leases.size() > 1,
+                    isNameShared,
                     transaction.guard().liveness(unitState.pool()));
             LineOccupancy occupancy = matcher.occupancy(unitState.row(), requested != null || isFixed(unitState));
             boolean isWanted = requested == null
@@ -232,7 +264,11 @@ final class LoginHandler {
             return Accepted.UNCHANGED;
         }
         boolean changed = false;
-        for (UnitState lease : transaction.rowsOf(pool, command.subscriber())) {
+        // A pending BNG release is applied to every row that the rollback reads, so it then reads them all.
+        List<UnitState> rows = pool.gatewayIds().hasCutoffs()
+                ? transaction.rowsOf(pool, command.subscriber())
+                : transaction.rowsWith(pool, command.subscriber(), new LineKeys().attempt(command.attempt()));
+        for (UnitState lease : rows) {
             if (!lease.isAllocated() || bngReleases.applyCutoff(lease)) {
                 continue;
             }

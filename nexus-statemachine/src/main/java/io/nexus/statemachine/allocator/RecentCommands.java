@@ -3,6 +3,7 @@ package io.nexus.statemachine.allocator;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.rows.RecentRow;
+import io.nexus.statemachine.storage.LongTable;
 import java.util.ArrayDeque;
 import java.util.Deque;
 

@@ -21,6 +21,7 @@ import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.LineKeys;
 import io.nexus.statemachine.rows.RecentRow;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -127,9 +128,13 @@ final class ReportHandler {
         }
         // A shared user name may have many rows. A report that extends what it names need not read them.
         if (!report.subscriber().isEmpty() && (!isReplaced || report.is(Flag.STOP))) {
-            List<UnitState> leases = transaction.rowsOf(pool, report.subscriber());
+            List<UnitState> leases = timer == null
+                    ? transaction.rowsOf(pool, report.subscriber())
+                    : transaction.rowsLike(pool, report.subscriber(), () -> LineKeys.of(report));
             leases.removeIf(unitState -> !isLineLease(unitState));
-            Reference unnamed = leases.size() == 1 ? Reference.ONLY_LEASE : Reference.UNNAMED;
+            boolean isOnly = leases.size() == 1
+                    && (timer == null || isReplaced || !transaction.isCrowded(pool, report.subscriber()));
+            Reference unnamed = isOnly ? Reference.ONLY_LEASE : Reference.UNNAMED;
             leases.forEach(
                     unitState -> candidates.putIfAbsent(unitState.unit(), isReplaced ? Reference.REPLACED : unnamed));
         }

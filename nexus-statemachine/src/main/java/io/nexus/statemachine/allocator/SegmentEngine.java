@@ -58,6 +58,7 @@ public final class SegmentEngine implements Engine {
     private final NavigableMap<Integer, PoolState> pools = new TreeMap<>();
     private final ExpiryIndex expiry = new ExpiryIndex();
     private final ExpiryGuard guard = new ExpiryGuard(pools, expiry);
+    private final CrowdedNames crowds = new CrowdedNames(pools);
     private final RecentCommands recent = new RecentCommands();
 
     private final HistorySweeper sweeper = new HistorySweeper();
@@ -98,6 +99,7 @@ public final class SegmentEngine implements Engine {
         pools.clear();
         expiry.clear();
         guard.load(null);
+        crowds.clear();
         recent.clear();
         sweeper.clear();
         recovery.clear();
@@ -191,7 +193,7 @@ public final class SegmentEngine implements Engine {
         clockMillis = Math.max(clockMillis, batch.stampMillis());
         guard.advance(previousMillis, clockMillis);
         try (BatchTransaction transaction =
-                new BatchTransaction(stored, expiry, guard, clockMillis, incarnation, seq)) {
+                new BatchTransaction(stored, expiry, guard, crowds, clockMillis, incarnation, seq)) {
             BatchDispatcher dispatcher = new BatchDispatcher(stored, transaction);
             List<Outcome> outcomes = new ArrayList<>(batch.commands().size());
             for (Envelope envelope : batch.commands()) {
@@ -209,7 +211,7 @@ public final class SegmentEngine implements Engine {
     public List<RowUpdate> hold(List<LeaseHold> leases, int incarnation, long seq) {
         Rows stored = Invariant.present(rows, "segment %d is not loaded", segment);
         try (BatchTransaction transaction =
-                new BatchTransaction(stored, expiry, guard, clockMillis, incarnation, seq)) {
+                new BatchTransaction(stored, expiry, guard, crowds, clockMillis, incarnation, seq)) {
             for (LeaseHold lease : leases) {
                 PoolState pool = pools.get(lease.instance());
                 if (pool != null) {
@@ -294,7 +296,7 @@ public final class SegmentEngine implements Engine {
             Command command = DedupCommand.unwrap(proposed);
             Command step = SessionCommand.Login.unwrap(command);
             if (command.requiredFeatureLevel() >= FeatureLevel.LEVEL_2) {
-                guard.activate(transaction);
+                guard.activate(transaction, command);
             }
             if (!poolsWithCutoffs.isEmpty()) { // first, so that no command sees a released allocation as live
                 for (CommandScope scope : CommandScope.allOf(step)) {

@@ -48,10 +48,10 @@ public record SessionLiveness(long nowMillis, @Nullable ExpiryGuardRow guard, Fu
         if (guard == null) {
             return false;
         }
-        BngRow bng = bngs.apply(session.bng());
-        if (bng == null && !BngIndex.isIndexed(session)) {
-            return false; // a placeholder at an unknown BNG, about which no evidence can come
+        if (session.state() == AccountingSession.State.INHERITED) {
+            return false; // it stands for a lease of the API or of feature level 0, which keeps its deadline
         }
+        BngRow bng = bngs.apply(session.bng());
         long leaseMillis = session.expiresAtMillis() - session.seenAtMillis();
         boolean isOverLimit =
                 nowMillis - session.expiresAtMillis() >= guard.limits().silenceMillis()

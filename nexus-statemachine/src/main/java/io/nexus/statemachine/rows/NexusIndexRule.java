@@ -26,6 +26,15 @@ public final class NexusIndexRule implements IndexRule {
         return RowKeys.isAllocation(key) && UnitRow.isAllocation(value);
     }
 
+    @Override
+    public long[] lineKeys(byte[] value) {
+        try {
+            return LineKeys.of(UnitRow.decode(value));
+        } catch (MalformedBytes | IllegalArgumentException e) {
+            return new long[0]; // the digest check will detect a corrupt row
+        }
+    }
+
     /** Cut-off rows exist only during a BNG-wide release. */
     @Override
     public byte rareKind() {

@@ -1,7 +1,9 @@
 package io.nexus.statemachine.storage;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,10 @@ final class HeapIndexPart {
     private static final double MAX_LOAD_FACTOR = 0.8;
     private static final double GROWTH_FACTOR = 1.4;
 
+    /** Equal hashes form one run of slots, which every write to it must walk. A hash with more rows stays on disk. */
+    private static final int ROWS_PER_HASH_MAX = 512;
+
+    private final Set<Integer> hashesOnDisk = new HashSet<>();
     private final AtomicLong bytesLeft;
     private State state = State.ABSENT;
     private int[] hashes = {};
@@ -41,26 +47,34 @@ final class HeapIndexPart {
         this.bytesLeft = bytesLeft;
     }
 
-    /** Returns the row ids for a hash, or null if the part is not resident. */
+    /** Returns the row ids for a hash, or null if they are not resident. */
     synchronized long @Nullable [] find(int hash) {
-        if (state != State.RESIDENT) {
+        if (state != State.RESIDENT || isOnDisk(hash)) {
             return null;
         }
-        int count = 0;
-        int first = homeSlot(hash);
-        for (int slot = first; rowIds[slot] != 0; slot = nextSlot(slot)) {
-            count += hashes[slot] == hash ? 1 : 0;
-        }
+        int count = count(hash);
         if (count == 0) {
             return NO_ROW_IDS;
         }
         long[] found = new long[count];
-        for (int slot = first; count > 0; slot = nextSlot(slot)) {
+        for (int slot = homeSlot(hash); count > 0; slot = nextSlot(slot)) {
             if (hashes[slot] == hash) {
                 found[--count] = rowIds[slot];
             }
         }
         return found;
+    }
+
+    private int count(int hash) {
+        int count = 0;
+        for (int slot = homeSlot(hash); rowIds[slot] != 0; slot = nextSlot(slot)) {
+            count += hashes[slot] == hash ? 1 : 0;
+        }
+        return count;
+    }
+
+    private boolean isOnDisk(int hash) {
+        return !hashesOnDisk.isEmpty() && hashesOnDisk.contains(hash);
     }
 
     synchronized boolean isResident() {
@@ -86,8 +100,15 @@ final class HeapIndexPart {
     }
 
     private void insert(int hash, long rowId) {
+        if (isOnDisk(hash)) {
+            return;
+        }
         int slot = slotOf(hash, rowId);
         if (rowIds[slot] != 0) {
+            return;
+        }
+        if (distance(homeSlot(hash), slot) >= ROWS_PER_HASH_MAX && count(hash) >= ROWS_PER_HASH_MAX) {
+            hashesOnDisk.add(hash);
             return;
         }
         if (size + 1 > MAX_LOAD_FACTOR * rowIds.length) {
@@ -174,6 +195,7 @@ final class HeapIndexPart {
     private void evict() {
         bytesLeft.addAndGet((long) SLOT_BYTES * rowIds.length);
         state = State.ABSENT;
+        hashesOnDisk.clear();
         hashes = new int[0];
         rowIds = new long[0];
         size = 0;

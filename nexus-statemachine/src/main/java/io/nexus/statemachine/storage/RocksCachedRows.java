@@ -31,4 +31,9 @@ final class RocksCachedRows implements NodeRows {
         }
         found.forEach(holding -> visitor.row(holding.segment(), holding.key(), holding.value()));
     }
+
+    @Override
+    public boolean holdings(long subscriberHash, long[] lineKeys, HoldingVisitor visitor) {
+        return store.crowds().holdings(this, subscriberHash, lineKeys, visitor);
+    }
 }

@@ -39,7 +39,8 @@ final class RocksHolders implements Holders {
         List<byte[]> rowKeys = columns.heapIndex().find(subscriberHash);
         List<RocksView.Holding> found = rowKeys != null
                 ? view.holdings(rowKeys, subscriberHash, prefixFilter)
-                : view.holdings(indexIterator(), subscriberHash, prefixFilter);
+                : view.holdings(
+                        indexIterator(), subscriberHash, DiskKeys.row(currentPrefix, new byte[0]), prefixFilter);
         if (found == null) {
             fallback.holdings(subscriberHash, visitor);
         } else {

@@ -33,6 +33,7 @@ public final class RocksNodeStore implements NodeStore {
     private final RocksView view;
     private final NodeRows cached;
     private final HeapIndexLoader indexLoader;
+    private final CrowdIndex crowds;
     private final Map<Integer, RocksSegmentStore> segments = new ConcurrentHashMap<>();
     private final SharedFlush sharedFlush = new SharedFlush(this::flushNow);
     /** Counts started and finished generation swaps, so that a multi-segment read can detect an overlapping swap. */
@@ -45,6 +46,7 @@ public final class RocksNodeStore implements NodeStore {
     private RocksNodeStore(RocksColumns columns, IndexRule rule) {
         this.columns = columns;
         this.rule = rule;
+        this.crowds = new CrowdIndex(rule);
         this.indexLoader = new HeapIndexLoader(columns.heapIndex(), this::readIndex);
         this.view = new RocksView(columns, rule, columns.latest, columns.latestBySubscriber, columns.heapIndex());
         this.cached = new RocksCachedRows(
@@ -119,6 +121,15 @@ public final class RocksNodeStore implements NodeStore {
     }
 
     @Override
+    public boolean holdings(long subscriberHash, long[] lineKeys, HoldingVisitor visitor) {
+        return crowds.holdings(this, subscriberHash, lineKeys, visitor);
+    }
+
+    CrowdIndex crowds() {
+        return crowds;
+    }
+
+    @Override
     public List<Long> subscriberHashes(long from, int max) {
         columns.enter();
         try {
@@ -183,6 +194,7 @@ public final class RocksNodeStore implements NodeStore {
     }
 
     void committed(Position after, List<RowUpdate> updates) {
+        crowds.committed(after.stream(), updates);
         listener.onCommit(after, updates);
     }
 
@@ -228,6 +240,7 @@ public final class RocksNodeStore implements NodeStore {
         try {
             return segment.installed(installed);
         } finally {
+            crowds.clear();
             swapsFinished.incrementAndGet();
         }
     }

@@ -156,12 +156,18 @@ final class RocksView {
     /** Looks up through an open iterator, whose entries may be older than the rows. */
     @Nullable
     List<Holding> holdings(RocksIterator index, long hash, IntPredicate prefixFilter) {
+        return holdings(index, hash, new byte[0], prefixFilter);
+    }
+
+    /** Reads only the entries whose on-disk row keys begin with these bytes. */
+    @Nullable
+    List<Holding> holdings(RocksIterator index, long hash, byte[] rowKeyPrefix, IntPredicate prefixFilter) {
         List<byte[]> rowKeys = new ArrayList<>(2);
-        byte[] start = ByteBuffer.allocate(DiskKeys.HASH_BYTES).putLong(hash).array();
+        byte[] start = DiskKeys.subscriber(hash, rowKeyPrefix);
         index.seek(start);
-        while (index.isValid()) {
+        while (index.isValid() && rowKeys.size() <= rowsMax) {
             byte[] entry = index.key();
-            if (!Arrays.equals(entry, 0, DiskKeys.HASH_BYTES, start, 0, DiskKeys.HASH_BYTES)) {
+            if (!Arrays.equals(entry, 0, start.length, start, 0, start.length)) {
                 break;
             }
             rowKeys.add(Arrays.copyOfRange(entry, DiskKeys.HASH_BYTES, entry.length));

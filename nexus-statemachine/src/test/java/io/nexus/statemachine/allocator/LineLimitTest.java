@@ -13,6 +13,7 @@ import io.nexus.statemachine.engine.Applied;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
 import io.nexus.statemachine.model.LoginAttempt;
@@ -46,6 +47,18 @@ final class LineLimitTest {
         assertThat(addressOf(login("jane", 4_097))).isNotEqualTo(last);
     }
 
+    @Test
+    void fromFeatureLevel2_aLoginReadsOnlyTheRowsOfItsLine_andHasNoLimit() {
+        apply(IntStream.range(1, 5_000).mapToObj(line -> allocate("cpe", line)));
+        segment.engine.load(segment.rows, null);
+        Prefix address = addressOf(login("cpe", 5_000, FeatureLevel.LEVEL_2));
+
+        int reads = segment.rows.reads();
+        assertThat(addressOf(login("cpe", 5_000, FeatureLevel.LEVEL_2))).isEqualTo(address);
+        assertThat(addressOf(login("cpe", 5_001, FeatureLevel.LEVEL_2))).isNotEqualTo(address);
+        assertThat(segment.rows.reads() - reads).isLessThan(20);
+    }
+
     /** Applies one batch without {@link EngineValidator}, whose cost is quadratic in the leases of a subscriber. */
     private List<Outcome> apply(Stream<Command> commands) {
         List<Envelope> batch =
@@ -72,10 +85,15 @@ final class LineLimitTest {
 
     /** Returns a login with a new session id from the device whose MAC address is the number of the line. */
     private Login login(String user, int line) {
+        return login(user, line, FeatureLevel.LEVEL_1);
+    }
+
+    private Login login(String user, int line, int featureLevel) {
         Binding binding = new Binding(new AccessLine(line, 0, 0, 0, 0, 0), 1, true, 0, 0);
         long number = segment.newId();
         return new Login(
                 allocate(user, line),
-                new LoginAttempt(binding, Bng.named("bng-1"), "S" + number, number, number, LEASE_SECONDS, false));
+                new LoginAttempt(
+                        binding, Bng.named("bng-1"), "S" + number, number, number, LEASE_SECONDS, false, featureLevel));
     }
 }

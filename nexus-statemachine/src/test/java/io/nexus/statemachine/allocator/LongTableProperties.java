@@ -3,6 +3,7 @@ package io.nexus.statemachine.allocator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.statemachine.model.Seeded;
+import io.nexus.statemachine.storage.LongTable;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

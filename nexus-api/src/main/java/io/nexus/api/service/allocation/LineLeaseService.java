@@ -11,7 +11,7 @@ import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.directory.PoolDirectory;
-import io.nexus.api.service.read.StoredUnit;
+import io.nexus.api.service.read.StoredUnits;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.Outcome;
@@ -25,6 +25,7 @@ import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prospect;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.rows.LineKeys;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -98,9 +99,10 @@ public final class LineLeaseService {
         return CommandIds.after(access.ids().next());
     }
 
-    /** Reads the subscriber's allocations and held addresses from the local replicas. */
-    public CompletableFuture<List<StoredUnit>> unitsOf(String subscriber) {
-        return Futures.guarded(() -> access.reader().unitsOf(subscriber));
+    /** Reads the subscriber's allocations and held addresses from the local replicas. From feature level 2 on, the keys select among those of a crowded name. */
+    public CompletableFuture<StoredUnits> unitsOf(String subscriber, LineKeys keys) {
+        return Futures.guarded(
+                () -> access.reader().unitsOf(subscriber, featureLevel() < FeatureLevel.LEVEL_2 ? null : keys));
     }
 
     /** Returns the pools that this node knows. */

@@ -188,7 +188,7 @@ public final class UnitReader {
                 : ReservationRow.decode(reservationRow).claimant();
         UnitRow effective = row == null ? null : effectiveRow(pool, row, claimant != null);
         Description description = effective instanceof AllocationRow allocation
-                ? describeAllocation(allocation)
+                ? describeAllocation(allocation, clockMillis(pool))
                 : effective instanceof FormerRow former
                         ? describeFormer(former, clockMillis(pool))
                         : describeUnused(pool, unit, claimant);
@@ -226,7 +226,7 @@ public final class UnitReader {
     private record Description(
             State state, @Nullable Identity holder, long sinceMillis, long untilMillis, String explanation) {}
 
-    private static Description describeAllocation(AllocationRow row) {
+    private static Description describeAllocation(AllocationRow row, long nowMillis) {
         State state = row.stage().isOffer() ? State.OFFERED : State.ACTIVE;
         String explanation = row.stage().isOffer()
                 ? "offered to " + row.owner().subscriber() + "; the offer expires unless it is confirmed by "
@@ -234,7 +234,9 @@ public final class UnitReader {
                 : row.expiresAtMillis() == 0
                         ? "permanently allocated to " + row.owner().subscriber()
                         : "allocated to " + row.owner().subscriber() + " until " + formatTime(row.expiresAtMillis())
-                                + " unless it is renewed";
+                                + (row.endedBy(nowMillis)
+                                        ? ", and kept since because its holder may not have been able to renew it"
+                                        : " unless it is renewed");
         return new Description(
                 state,
                 row.owner(),

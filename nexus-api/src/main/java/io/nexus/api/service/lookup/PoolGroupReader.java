@@ -4,12 +4,14 @@ import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.read.StoredUnit;
+import io.nexus.api.service.read.StoredUnits;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.LineKeys;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.SeatKeys;
 import io.nexus.statemachine.rows.SeatRow;
@@ -68,18 +70,26 @@ public final class PoolGroupReader implements Scoped<PoolGroupReader> {
         return read(rows -> holderState(rows, group, holder));
     }
 
-    /** Returns the subscriber's allocations and rights to return in all pools. */
-    public CompletableFuture<List<StoredUnit>> unitsOf(String subscriber) {
+    /**
+     * Returns the subscriber's allocations and rights to return in all pools.
+     *
+     * @param keys select among the rows of a crowded name; null for all rows
+     */
+    public CompletableFuture<StoredUnits> unitsOf(String subscriber, @Nullable LineKeys keys) {
         return read(rows -> {
             List<StoredUnit> units = new ArrayList<>();
-            rows.holdings(SubscriberHash.of(subscriber), (segment, key, value) -> {
+            NodeRows.HoldingVisitor visitor = (segment, key, value) -> {
                 UnitRow row = UnitRow.decode(value);
                 PoolEntry pool = directory.byInstance(RowKeys.instance(key));
                 if (pool != null && row.owner().subscriber().equals(subscriber)) {
                     units.add(new StoredUnit(pool, RowKeys.unit(key), row));
                 }
-            });
-            return units;
+            };
+            if (keys == null) {
+                rows.holdings(SubscriberHash.of(subscriber), visitor);
+                return new StoredUnits(units, false);
+            }
+            return new StoredUnits(units, !rows.holdings(SubscriberHash.of(subscriber), keys.toArray(), visitor));
         });
     }
 
@@ -101,20 +111,24 @@ public final class PoolGroupReader implements Scoped<PoolGroupReader> {
     private HolderState holderState(NodeRows rows, GroupEntry group, Identity holder) {
         List<Allocation> allocations = new ArrayList<>();
         List<PoolEntry> reclaimablePools = new ArrayList<>();
-        rows.holdings(SubscriberHash.of(holder.subscriber()), (segment, key, value) -> {
-            UnitRow row = UnitRow.decode(value);
-            PoolEntry pool = directory.byInstance(RowKeys.instance(key));
-            if (pool == null
-                    || !row.owner().equals(holder)
-                    || !group.pools().contains(pool.spec().id())) {
-                return;
-            }
-            if (row instanceof AllocationRow allocation && !allocation.stage().isOffer()) {
-                allocations.add(allocation.toAllocation(pool, RowKeys.unit(key)));
-            } else if (row instanceof FormerRow former && former.kind().isForItsOwner()) {
-                reclaimablePools.add(pool);
-            }
-        });
+        rows.holdings(
+                SubscriberHash.of(holder.subscriber()),
+                new LineKeys().identity(holder).toArray(),
+                (segment, key, value) -> {
+                    UnitRow row = UnitRow.decode(value);
+                    PoolEntry pool = directory.byInstance(RowKeys.instance(key));
+                    if (pool == null
+                            || !row.owner().equals(holder)
+                            || !group.pools().contains(pool.spec().id())) {
+                        return;
+                    }
+                    if (row instanceof AllocationRow allocation
+                            && !allocation.stage().isOffer()) {
+                        allocations.add(allocation.toAllocation(pool, RowKeys.unit(key)));
+                    } else if (row instanceof FormerRow former && former.kind().isForItsOwner()) {
+                        reclaimablePools.add(pool);
+                    }
+                });
         reclaimablePools.removeIf(
                 pool -> allocations.stream().anyMatch(allocation -> allocation.instance() == pool.instance()));
         byte[] binding = rows.segment(group.home()).get(SeatKeys.seat(group.instance(), holder));

@@ -26,6 +26,7 @@ import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.RadiusAttribute;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.LineKeys;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -63,25 +64,28 @@ final class LineLogin implements LoginTransaction {
             LineLeaseService leases,
             RadiusSessions sessions,
             RadiusPacket packet,
+            PacketIdentity identity,
+            int featureLevel,
             Subscriber subscriber,
             Policy policy) {
         this.leases = leases;
         this.sessions = sessions;
         this.packet = packet;
-        this.featureLevel = leases.featureLevel();
-        this.identity = PacketIdentity.of(packet, featureLevel);
+        this.featureLevel = featureLevel;
+        this.identity = identity;
         this.subscriber = subscriber;
         boolean hasIpv4 =
                 policy.sources.stream().anyMatch(source -> source.attribute() == RadiusAttribute.FRAMED_IP_ADDRESS);
         this.binding = new Binding(identity.line(), policy.sources.size(), hasIpv4, policy.leaseSecondsMin, 0);
         this.rejectsSecondLine = policy.rejectsSecondLine;
-        this.isNameShared = policy.sources.stream()
-                .anyMatch(source -> subscriber.leases().stream()
-                                .filter(unit -> isIn(source, unit))
-                                .count()
-                        > 1);
+        this.isNameShared = subscriber.isCrowded()
+                || policy.sources.stream()
+                        .anyMatch(source -> subscriber.leases().stream()
+                                        .filter(unit -> isIn(source, unit))
+                                        .count()
+                                > 1);
         this.nowMillis = sessions.nowMillis();
-        this.login = loginNumber();
+        this.login = loginNumber(packet, identity, subscriber.id(), featureLevel);
         this.attempt = leases.uniqueNumber();
     }
 
@@ -91,11 +95,19 @@ final class LineLogin implements LoginTransaction {
         if (problem != null) {
             throw Problem.field("subscriber_id", "%s", problem).exception();
         }
-        return Subscriber.find(leases, packet.subscriber())
+        int level = leases.featureLevel();
+        PacketIdentity identity = PacketIdentity.of(packet, level);
+        String name = Ids.withLowerCaseRealm(Ids.subscriber(packet.subscriber()));
+        LineKeys keys =
+                identity.keys(loginNumber(packet, identity, name, level)).identity(Identity.of(name));
+        for (int probe = 0; probe < PROBES; probe++) {
+            keys.identity(identity.line().identity(name, identity.bng(), probe));
+        }
+        return Subscriber.find(leases, packet.subscriber(), keys)
                 .thenCompose(
                         found -> orReserved(leases, found, Ids.subscriber(packet.subscriber()), policy, deadlineNanos))
                 .thenApply(subscriber -> {
-                    LineLogin login = new LineLogin(leases, sessions, packet, subscriber, policy);
+                    LineLogin login = new LineLogin(leases, sessions, packet, identity, level, subscriber, policy);
                     login.requireNoLineElsewhere(policy.sources);
                     return login;
                 });
@@ -104,14 +116,14 @@ final class LineLogin implements LoginTransaction {
     /** A new name is stored with its realm in lower case, unless an address is reserved for the exact spelling. */
     private static CompletableFuture<Subscriber> orReserved(
             LineLeaseService leases, Subscriber found, String exact, Policy policy, long deadlineNanos) {
-        if (!found.units().isEmpty() || found.id().equals(exact)) {
+        if (!found.units().isEmpty() || found.isCrowded() || found.id().equals(exact)) {
             return CompletableFuture.completedFuture(found);
         }
         return Futures.all(policy.sources.stream()
                         .flatMap(source -> source.poolIds().stream())
                         .map(poolId -> leases.hasReservation(exact, poolId, Futures.partialDeadline(deadlineNanos, 4)))
                         .toList())
-                .thenApply(reserved -> reserved.contains(true) ? new Subscriber(exact, List.of()) : found);
+                .thenApply(reserved -> reserved.contains(true) ? new Subscriber(exact, List.of(), false) : found);
     }
 
     /** The leaders enforce the policy in the login's own pools. For other pools this node's replica has to do. */
@@ -227,14 +239,16 @@ final class LineLogin implements LoginTransaction {
     }
 
     /** Equal for retransmissions on every node, so that the BNG may use the Class of any of their answers. */
-    private long loginNumber() {
+    private static long loginNumber(RadiusPacket packet, PacketIdentity identity, String subscriber, int featureLevel) {
         String request =
                 identity.sessionId().isEmpty() ? packet.text("Packet-Authentication-Vector") : identity.sessionId();
-        return request.isEmpty() ? 0 : identity.hashAtBng(subscriber.id(), request, hashedText(identity.line()));
+        return request.isEmpty()
+                ? 0
+                : identity.hashAtBng(subscriber, request, hashedText(identity.line(), featureLevel));
     }
 
     /** This text never changes, because nodes of different releases must derive the same login number. */
-    private String hashedText(AccessLine line) {
+    private static String hashedText(AccessLine line, int featureLevel) {
         if (featureLevel >= FeatureLevel.LEVEL_2) { // without the remote id, which a re-authentication may change
             return line.mac() + " " + line.agentCircuit() + " " + line.caller() + " " + line.portId() + " "
                     + line.nasPort() + " " + line.imsi() + " " + line.endpoint();

@@ -21,6 +21,7 @@ import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.LineKeys;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -137,11 +138,10 @@ final class ReportDelivery {
     }
 
     private CompletableFuture<Subscriber> holder(Subscriber reported, List<LeaseMatch> anchors) {
-        if (anchors.isEmpty() || anchors.get(0).subscriber().equals(reported.id())) {
+        if (anchors.isEmpty() || (anchors.get(0).subscriber().equals(reported.id()) && !reported.isCrowded())) {
             return CompletableFuture.completedFuture(reported);
         }
-        String id = anchors.get(0).subscriber();
-        return leases.unitsOf(id).thenApply(units -> new Subscriber(id, units));
+        return Subscriber.read(leases, anchors.get(0).subscriber(), LineKeys.of(resolved(anchors.get(0))));
     }
 
     private void sendToOtherLease(StoredUnit unit, List<LeaseMatch> anchors) {

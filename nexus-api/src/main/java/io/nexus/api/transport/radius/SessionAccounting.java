@@ -60,7 +60,7 @@ final class SessionAccounting {
             throw Problem.field("subscriber_id", "%s", nameProblem).exception();
         }
         CompletableFuture<Subscriber> found = isNamed
-                ? Subscriber.find(leases, packet.subscriber())
+                ? Subscriber.find(leases, packet.subscriber(), identity.keys(classAttribute.login()))
                 : CompletableFuture.completedFuture(Subscriber.UNNAMED);
         CompletableFuture<Boolean> recorded =
                 isNamed ? records.showsOtherSession(packet) : CompletableFuture.completedFuture(false);
@@ -97,7 +97,9 @@ final class SessionAccounting {
             flags.add(Flag.ONLY_IPV6);
         }
         if (showsOtherSession
-                || (addresses.isOnlyIpv6() && subscriber.leases().stream().anyMatch(SessionAccounting::isIpv4))) {
+                || (addresses.isOnlyIpv6()
+                        && (subscriber.isCrowded()
+                                || subscriber.leases().stream().anyMatch(SessionAccounting::isIpv4)))) {
             flags.add(Flag.HAS_SIBLINGS);
         }
         return flags;

@@ -133,7 +133,7 @@ final class RadiusSessionHttpTest extends RadiusHttpTestBase {
         IntStream.range(0, 2 * LeaseUsage.SESSIONS_MAX).forEach(i -> line.report("Stop", ID, "F" + i));
 
         assertThat(line.leased()).containsExactly(true);
-        pass(3, 1_201, witness(3_600));
+        pass(3, 1_201, line("joe", 2).up());
         http.cluster.passSeconds(6);
         assertThat(line.leased()).containsExactly(false);
     }

@@ -1,11 +1,6 @@
 package io.nexus.cli.bench.fleet;
 
 import io.nexus.api.client.ClientSecurity;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,15 +12,11 @@ public final class NodeMetrics {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final List<FleetNode> nodes;
-    private final ClientSecurity security;
-    private final HttpClient http;
+    private final HttpCalls http;
 
     public NodeMetrics(List<FleetNode> nodes, ClientSecurity security) {
         this.nodes = List.copyOf(nodes);
-        this.security = security;
-        HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(TIMEOUT);
-        security.newSslContext().ifPresent(builder::sslContext);
-        this.http = builder.build();
+        this.http = new HttpCalls(security, TIMEOUT);
     }
 
     /** Returns the values of a metric without labels, by node name. Nodes that do not respond are omitted. */
@@ -41,21 +32,10 @@ public final class NodeMetrics {
         if (node.http().isEmpty()) {
             return OptionalDouble.empty();
         }
-        try {
-            String scheme = security.isPlaintext() ? "http://" : "https://";
-            HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(scheme + node.http() + "/metrics"))
-                    .timeout(TIMEOUT);
-            security.apiKey().ifPresent(key -> request.header("Authorization", "Bearer " + key));
-            return parse(
-                    http.send(request.build(), HttpResponse.BodyHandlers.ofString())
-                            .body(),
-                    metric);
-        } catch (IOException e) {
-            return OptionalDouble.empty();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return OptionalDouble.empty();
-        }
+        return http.get(node, "/metrics")
+                .handle((response, thrown) ->
+                        response == null ? OptionalDouble.empty() : parse(response.body(), metric))
+                .join();
     }
 
     static OptionalDouble parse(String metrics, String metric) {

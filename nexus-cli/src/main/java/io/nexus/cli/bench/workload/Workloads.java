@@ -14,6 +14,7 @@ public enum Workloads {
     STORM(StormWorkload::new, 20_000, "all subscribers of a BNG reconnect at once"),
     NEARLY_FULL(NearlyFullWorkload::new, 65_000, "allocations at 10, 50, 90, 99, 99.9 and 100 % utilization"),
     EXPIRY(ExpiryWorkload::new, 20_000, "allocations while many leases expire within one minute"),
+    SHARED_NAME(SharedNameWorkload::new, 50_000, "RADIUS logins under a name with ten lines, and with many"),
     WHOHAD(WhoHadWorkload::new, 10_000, "history lookups, with ten entries per address"),
     SYNC(SyncWorkload::new, 0, "time until an acknowledged write is visible on every node"),
     CATCHUP(CatchUpWorkload::new, 20_000, "time until a restarted node has caught up"),

@@ -7,6 +7,7 @@ import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.rows.LineKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
@@ -36,6 +37,11 @@ public record PacketIdentity(Bng bng, AccessLine line, String mac, Attachment at
                 isLevel1 ? 0 : component(LineAttributes.bearer(packet)),
                 isLevel1 ? 0 : component(LineAttributes.endpoint(packet)));
         return new PacketIdentity(bng(packet), line, mac, attachment, sessionId(packet.identifier("Acct-Session-Id")));
+    }
+
+    /** The keys of the rows that the packet may be about. */
+    public LineKeys keys(long login) {
+        return new LineKeys().line(line).circuit(attachment).session(bng, sessionId, login);
     }
 
     public static String sessionId(String id) {

@@ -1,34 +1,34 @@
-package io.nexus.statemachine.allocator;
+package io.nexus.statemachine.storage;
 
 /**
  * A hash map from any long to a positive long, stored in two flat arrays. A slot takes 16 bytes, and at most two thirds
  * of the slots are used. The table uses linear probing, needs no tombstones, and halves itself when it is less than a
  * sixth full, so memory is returned after a burst of commands. Single-threaded.
  */
-final class LongTable {
+public final class LongTable {
     private static final int CAPACITY_MIN = 64;
 
     private long[] keys = new long[CAPACITY_MIN];
     private long[] values = new long[CAPACITY_MIN]; // 0: the slot is empty
     private int size;
 
-    int size() {
+    public int size() {
         return size;
     }
 
-    void clear() {
+    public void clear() {
         keys = new long[CAPACITY_MIN];
         values = new long[CAPACITY_MIN];
         size = 0;
     }
 
     /** Returns the key's value, or 0 if the key is absent. */
-    long get(long key) {
+    public long get(long key) {
         return values[slotOf(key)];
     }
 
     /** Adds or replaces the key's value, which must be positive. */
-    void put(long key, long value) {
+    public void put(long key, long value) {
         if (value <= 0) {
             throw new IllegalArgumentException("The value must be positive, but is " + value);
         }
@@ -45,7 +45,7 @@ final class LongTable {
     }
 
     /** Removes the key if it has this value. */
-    void remove(long key, long value) {
+    public void remove(long key, long value) {
         int slot = slotOf(key);
         if (values[slot] == 0 || values[slot] != value) {
             return;

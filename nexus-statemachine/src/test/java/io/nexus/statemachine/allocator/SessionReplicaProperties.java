@@ -1,0 +1,190 @@
+package io.nexus.statemachine.allocator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.statemachine.codec.BatchCodec;
+import io.nexus.statemachine.codec.OutcomeCodec;
+import io.nexus.statemachine.command.Batch;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.Envelope;
+import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.SessionCommand;
+import io.nexus.statemachine.engine.Applied;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.Heartbeat;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.LoginAttempt;
+import io.nexus.statemachine.model.ReportTiming;
+import io.nexus.statemachine.model.SessionReport;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.UnitRow;
+import io.nexus.statemachine.storage.IndexRule;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Applies seeded RADIUS commands of feature levels 1 and 2 to two replicas, of which one restarts often and the other
+ * leads. Both must agree, whatever each has cached or set aside.
+ */
+final class SessionReplicaProperties {
+    private static final int BATCHES = 400;
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    void replicasAgree_andEverythingEnds(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        RandomSessionCommands commands = new RandomSessionCommands(random);
+        TestSegment leader = new TestSegment().with(1, "10.0.0.0/25", 32).with(2, "10.0.1.0/29", 32);
+        TestSegment follower = new TestSegment().with(1, "10.0.0.0/25", 32).with(2, "10.0.1.0/29", 32);
+        for (int number = 0; number < BATCHES; number++) {
+            List<Command> batch = new ArrayList<>(leader.engine.due(leader.clock, 10));
+            if (number < 2 * IndexRule.CROWDED_ROWS && seed % 2 == 0) {
+                Identity line = new Identity("s0", new byte[0], 5_000 + number);
+                batch.add(new Command.Allocate(1, line, TestSegment.NO_MAC, null, null, 2_000 + 50L * number));
+            }
+            for (int count = random.nextInt(4); count > 0; count--) {
+                Command command = commands.next(1 + random.nextInt(2), leader.clock);
+                batch.add(number < 20 || random.nextInt(10) == 0 ? command : atLevel2(command, random, leader.clock));
+            }
+            List<Outcome> outcomes = apply(batch, leader, follower);
+            for (int i = 0; i < batch.size(); i++) {
+                if (batch.get(i) instanceof SessionCommand.Login login
+                        && outcomes.get(i) instanceof Outcome.Accepted accepted) {
+                    commands.accepted(login, accepted.allocations().get(0));
+                }
+            }
+            leader.pass(random.nextInt(30) == 0 ? 400 : random.nextInt(30));
+            if (random.nextInt(5) == 0) {
+                follower.restart();
+            }
+        }
+        leader.audit();
+
+        apply(List.of(new ExpiryCommand.SetLimits(new ExpiryLimits(0, 0))), leader, follower);
+        for (int minute = 0; minute < 1_000 && allocated(leader) > 0; minute++) {
+            leader.pass(60);
+            apply(leader.engine.due(leader.clock, 1_000), leader, follower);
+        }
+        assertThat(allocated(leader)).isZero();
+    }
+
+    private static long allocated(TestSegment segment) {
+        return segment.engine.pool(1).allocated() + segment.engine.pool(2).allocated();
+    }
+
+    private static Command atLevel2(Command command, SplittableRandom random, long nowMillis) {
+        if (command instanceof SessionCommand.Login login) {
+            LoginAttempt a = login.attempt();
+            return new SessionCommand.Login(
+                    login.step(),
+                    new LoginAttempt(
+                            a.binding(),
+                            a.bng(),
+                            a.sessionId(),
+                            a.login(),
+                            a.attempt(),
+                            a.leaseSeconds(),
+                            a.rejectsSecondLine(),
+                            FeatureLevel.LEVEL_2));
+        }
+        long eventMillis = random.nextBoolean() ? 0 : nowMillis + random.nextInt(-100_000, 100_000);
+        if (command instanceof SessionCommand.Report report) {
+            SessionReport r = report.report();
+            if (random.nextInt(10) == 0) {
+                return new ExpiryCommand.RelayHeartbeat(
+                        report.instance(),
+                        r.bng(),
+                        new Heartbeat(random.nextInt(9_000), 100_000, random.nextBoolean()));
+            }
+            ReportTiming timing = new ReportTiming(
+                    random.nextInt(4) == 0 ? random.nextInt(200_000) : 0, eventMillis, random.nextBoolean());
+            SessionReport timed = new SessionReport(
+                    r.flags(),
+                    r.subscriber(),
+                    r.bng(),
+                    r.line(),
+                    r.attachment(),
+                    r.sessionId(),
+                    r.parentId(),
+                    r.login(),
+                    r.links(),
+                    r.beganAtMillis(),
+                    r.sessionKey(),
+                    timing);
+            return new SessionCommand.Report(
+                    report.instance(),
+                    timed,
+                    report.named(),
+                    report.taggedUnit(),
+                    report.namesOthers(),
+                    report.isOutdated(),
+                    report.leaseSeconds());
+        }
+        return command instanceof SessionCommand.EndBngSessions end
+                ? new SessionCommand.EndBngSessions(
+                        end.instance(),
+                        end.bng(),
+                        end.isUnbound(),
+                        end.restartedAtMillis(),
+                        end.fromUnit(),
+                        eventMillis)
+                : command;
+    }
+
+    /** The follower gets the batch through the codec, as it would from the log. */
+    private static List<Outcome> apply(List<Command> commands, TestSegment leader, TestSegment follower) {
+        List<Envelope> batch = commands.stream()
+                .map(command -> new Envelope(leader.newId(), command))
+                .toList();
+        follower.clock = leader.clock;
+        Applied first = leader.applyAll(batch);
+        Applied second = follower.applyAll(BatchCodec.decode(ByteBuffer.wrap(BatchCodec.encode(new Batch(0, batch))))
+                .commands());
+        assertThat(describe(second)).isEqualTo(describe(first));
+        assertBngRowsCountTheLeases(leader);
+        return first.outcomes();
+    }
+
+    private static List<String> describe(Applied applied) {
+        return Stream.concat(
+                        applied.outcomes().stream().map(OutcomeCodec::encode),
+                        applied.updates().stream()
+                                .flatMap(update -> Stream.of(update.key(), update.before(), update.after())))
+                .map(bytes -> bytes == null ? "" : HexFormat.of().formatHex(bytes))
+                .toList();
+    }
+
+    private static void assertBngRowsCountTheLeases(TestSegment segment) {
+        Map<String, Long> expected = new TreeMap<>();
+        segment.rows.scan(RowKeys.allOf(RowKeys.ALLOCATION), (key, value) -> {
+            if (UnitRow.decode(value) instanceof AllocationRow lease
+                    && segment.rows.get(RowKeys.expiryGuard()) != null) {
+                lease.usage().sessions().stream()
+                        .filter(BngIndex::isIndexed)
+                        .map(AccountingSession::bng)
+                        .distinct()
+                        .forEach(bng -> expected.merge(RowKeys.instance(key) + " " + bng, 1L, Long::sum));
+            }
+        });
+        Map<String, Long> stored = new TreeMap<>();
+        segment.rows.scan(
+                RowKeys.allOf(RowKeys.BNG),
+                (key, value) -> stored.put(
+                        RowKeys.instance(key) + " " + BngRow.decode(value).bng(),
+                        BngRow.decode(value).leases()));
+        assertThat(stored).isEqualTo(expected);
+    }
+}
