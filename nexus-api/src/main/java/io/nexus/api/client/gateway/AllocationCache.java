@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A pool group's id can replace a pool id. It resolves to the allocation that the holder last got from the group, or
  * else to one in any of the group's pools.
  *
- * <p>Thread-safe. Any error of the local clock shifts the time at which the cache stops serving a lease.
+ * <p>A lease with a {@link Grant} ends by the monotonic clock. Any other lease ends by the wall clock, whose error shifts
+ * that time. Thread-safe.
  */
 final class AllocationCache implements WatchListener {
     private static final String ALLOCATIONS_PREFIX = "/nexus/allocations/";
@@ -142,14 +143,19 @@ final class AllocationCache implements WatchListener {
         if (cacheEntry == null) {
             return null;
         }
-        Duration remaining = remainingLease(cacheEntry.allocation());
+        Duration remaining = remainingLease(cacheEntry);
         boolean expired = cacheEntry.allocation().getExpiresAt() != 0 && (remaining.isNegative() || remaining.isZero());
         return expired ? null : new Cached(cacheEntry.allocation(), ageMillis(), connected, remaining);
     }
 
-    private Duration remainingLease(Allocation allocation) {
-        return allocation.getExpiresAt() == 0
-                ? Cached.PERMANENT
+    private Duration remainingLease(CacheEntry cacheEntry) {
+        Allocation allocation = cacheEntry.allocation();
+        Grant grant = cacheEntry.grant();
+        if (allocation.getExpiresAt() == 0) {
+            return Cached.PERMANENT;
+        }
+        return grant != null
+                ? grant.remaining(allocation, nanoClock.getAsLong())
                 : Duration.between(clock.instant(), Instant.ofEpochSecond(allocation.getExpiresAt()));
     }
 
@@ -174,18 +180,19 @@ final class AllocationCache implements WatchListener {
      * @param requestedPool the pool or pool group in the request
      */
     synchronized void onAllocated(Allocation allocation, String requestedPool) {
-        onAllocated(allocation, requestedPool, false);
+        onAllocated(allocation, requestedPool, false, null);
     }
 
     /**
      * Stores an allocation from a response.
      *
      * @param isNew whether the request created the allocation
+     * @param grant null unless the request certainly started or renewed the lease
      */
-    synchronized void onAllocated(Allocation allocation, String requestedPool, boolean isNew) {
+    synchronized void onAllocated(Allocation allocation, String requestedPool, boolean isNew, @Nullable Grant grant) {
         groups.addPool(allocation.getPoolId());
         String group = requestedPool.equals(allocation.getPoolId()) ? "" : requestedPool;
-        store(new CacheEntry(asStored(allocation), 0, snapshotNumber, group, isNew, nanoClock.getAsLong()));
+        store(new CacheEntry(asStored(allocation), 0, snapshotNumber, group, isNew, nanoClock.getAsLong(), grant));
     }
 
     /** A response repeats the request's spelling of the subscriber id, but the watch reports the stored one. */
@@ -225,7 +232,7 @@ final class AllocationCache implements WatchListener {
     public void put(KeyValue entry, @Nullable KeyValue previous) {
         applyEvent(() -> {
             if (entry.hasAllocation()) {
-                store(new CacheEntry(entry.getAllocation(), entry.getInstance(), snapshotNumber, "", false, 0));
+                store(new CacheEntry(entry.getAllocation(), entry.getInstance(), snapshotNumber, "", false, 0, null));
             } else if (entry.hasGroup()) {
                 groups.put(entry.getGroup());
             }

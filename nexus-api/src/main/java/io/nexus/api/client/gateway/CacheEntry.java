@@ -1,6 +1,7 @@
 package io.nexus.api.client.gateway;
 
 import io.nexus.api.v1.Allocation;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The cached state of one address. Immutable.
@@ -10,6 +11,7 @@ import io.nexus.api.v1.Allocation;
  * @param group the pool group through which the holder last got the address; empty if none or unknown
  * @param createdHere whether an allocate of this gateway created the allocation; otherwise it may belong to another BNG
  * @param respondedNanos when a response last reported the allocation, or 0 if only the watch did
+ * @param grant the latest request of this gateway that started or renewed the lease; null if there was none
  */
 record CacheEntry(
         Allocation allocation,
@@ -17,7 +19,8 @@ record CacheEntry(
         long snapshotNumber,
         String group,
         boolean createdHere,
-        long respondedNanos) {
+        long respondedNanos,
+        @Nullable Grant grant) {
     Holder holder() {
         return Holder.of(allocation);
     }
@@ -38,7 +41,8 @@ record CacheEntry(
                 snapshotNumber,
                 sameHolder && group.isEmpty() ? existing.group : sameHolder ? group : newer.group,
                 isSameGeneration ? createdHere || existing.createdHere : newer.createdHere,
-                respondedNanos == 0 ? existing.respondedNanos : respondedNanos);
+                respondedNanos == 0 ? existing.respondedNanos : respondedNanos,
+                isSameGeneration && sameHolder ? Grant.latest(grant, existing.grant) : newer.grant);
     }
 
     /** Returns true if this allocation is newer than the same holder's allocation of another address. */

@@ -6,7 +6,6 @@ import io.nexus.api.client.call.Failure;
 import io.nexus.api.client.gateway.OfflineQueue.PendingRequest;
 import io.nexus.api.client.watch.WatchFeed;
 import io.nexus.api.v1.AllocateRequest;
-import io.nexus.api.v1.AllocateResponse;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.api.v1.ReleaseResponse;
@@ -15,9 +14,11 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,7 @@ public final class Gateway implements AutoCloseable {
 
     private final NexusClient client;
     private final GatewaySettings settings;
+    private final LongSupplier nanoClock;
     private final AllocationCache cache;
     private final OfflineQueue queue;
     private final LeaseRenewer renewer;
@@ -65,20 +67,21 @@ public final class Gateway implements AutoCloseable {
      * after the gateway.
      */
     public Gateway(NexusClient client, GatewaySettings settings) {
-        this(client, settings, InstantSource.system());
+        this(client, settings, InstantSource.system(), System::nanoTime);
     }
 
-    Gateway(NexusClient client, GatewaySettings settings, InstantSource clock) {
+    Gateway(NexusClient client, GatewaySettings settings, InstantSource clock, LongSupplier nanoClock) {
         this.client = client;
         this.settings = settings;
+        this.nanoClock = nanoClock;
         this.queue = new OfflineQueue(settings.queueMax(), settings.parallelMax());
         PoolGroups groups = new PoolGroups(settings.pools());
-        this.cache = new AllocationCache(groups, clock, System::nanoTime, () -> {
+        this.cache = new AllocationCache(groups, clock, nanoClock, () -> {
             if (queue.size() > 0) {
                 queue.replay();
             }
         });
-        this.renewer = new LeaseRenewer(client, cache, clock, this::hasPendingRequest);
+        this.renewer = new LeaseRenewer(client, cache, nanoClock, settings.retryEvery(), this::awaitsAllocation);
         this.feed = client.watch(groups::filter, cache);
         tick();
     }
@@ -140,14 +143,7 @@ public final class Gateway implements AutoCloseable {
                 .setRequestId(client.requestId(original.getRequestId()))
                 .build();
         PendingRequest pending = new PendingRequest(
-                holder,
-                original,
-                request.getRequestId(),
-                new AllocateAttempts(
-                        request,
-                        sent -> toOutcome(
-                                client.allocate(sent), response -> onAllocated(response, original.getPoolId())),
-                        System::nanoTime));
+                holder, original, request.getRequestId(), new AllocateAttempts(request, this::sendAllocate, nanoClock));
         Cached cached = cachedFor(pending);
         boolean mustQueue = mustQueue(holder);
         if (cached != null && (mustQueue || backgroundCalls.hasPending(holder))) {
@@ -273,13 +269,15 @@ public final class Gateway implements AutoCloseable {
 
     /**
      * Keeps renewing the holder's current lease, or the one that it is requesting, whenever half of the lease time has
-     * passed. A later allocation that the holder gets through another BNG is not renewed.
+     * passed. A lease that this gateway has not started or renewed itself is renewed at once. A later allocation that
+     * the holder gets through another BNG is not renewed.
      *
      * @param ttlSeconds the lease time of each renewal, or 0 for the pool's default
-     * @return a future that completes once the cluster reports that the lease has expired, that another client has
-     *     released it, or that there is none; the BNG should then end the subscriber's session. It does not complete
-     *     during an outage, so check {@link #find} for expiry by the local clock. {@link #release}, {@link #leave} and
-     *     {@link #close} cancel it.
+     * @return a future that completes when the lease ends; the BNG must then end the subscriber's session. The lease ends
+     *     by the BNG's monotonic clock, counted from when the gateway sent the request that last renewed it, so the future
+     *     completes before the address can go to another subscriber, also during an outage. It also completes once the
+     *     cluster reports that another client has released the lease, or that there is none. {@link #release},
+     *     {@link #leave} and {@link #close} cancel it.
      */
     public CompletableFuture<Void> keep(Holder holder, long ttlSeconds) {
         CompletableFuture<Void> lost = renewer.track(holder, ttlSeconds);
@@ -319,9 +317,12 @@ public final class Gateway implements AutoCloseable {
         return sequencer.hasPending(key) || backgroundCalls.hasPending(key) || queue.hasQueued(key);
     }
 
-    /** Returns true while the holder has a pending request, which may change its allocation. */
-    private boolean hasPendingRequest(Holder holder) {
-        return cache.aliases(holder).stream().anyMatch(this::isBusy);
+    /** Returns true while a pending request, and not the cache, decides which allocation the holder will use. */
+    private boolean awaitsAllocation(Holder holder) {
+        return cache.aliases(holder).stream()
+                .anyMatch(key -> sequencer.hasPending(key)
+                        || queue.hasQueuedRelease(key)
+                        || (queue.hasQueued(key) && cache.find(key) == null));
     }
 
     private Reply toReply(Outcome<List<Allocation>> outcome, PendingRequest pending) {
@@ -376,10 +377,20 @@ public final class Gateway implements AutoCloseable {
         }
     }
 
-    private List<Allocation> onAllocated(AllocateResponse response, String requestedPool) {
-        cache.onAllocated(response.getAllocation(), requestedPool, response.getCreated());
-        renewer.onAllocated(response.getAllocation());
-        return List.of(response.getAllocation());
+    private CompletableFuture<Outcome<List<Allocation>>> sendAllocate(AllocateRequest request) {
+        // A retry may return the result of the first attempt, so the lease counts from that one.
+        long sentNanos = nanoClock.getAsLong() - TimeUnit.MILLISECONDS.toNanos(request.getRetryAgeMs());
+        return toOutcome(client.allocate(request), response -> {
+            Allocation allocation = response.getAllocation();
+            // Without a lease time or a BNG, a repeated allocate may leave the lease unchanged.
+            boolean renews = response.getCreated()
+                    || request.getTtlSeconds() > 0
+                    || !request.getGatewayId().isEmpty();
+            Grant grant = renews ? new Grant(sentNanos, allocation.getLastRenewed()) : null;
+            cache.onAllocated(allocation, request.getPoolId(), response.getCreated(), grant);
+            renewer.onAllocated(allocation);
+            return List.of(allocation);
+        });
     }
 
     private List<Allocation> onReleased(ReleaseResponse response) {

@@ -7,18 +7,20 @@ import io.nexus.api.client.gateway.RenewalScheduler.DueLease;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.RenewRequest;
 import io.nexus.api.v1.RenewResponse;
-import java.time.InstantSource;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Renews tracked leases once half of their time has passed (T1 in RFC 2131, section 4.4.5), and retries at every poll
  * during the second half. It tracks one allocation generation per holder, and switches to a later one only if this
- * gateway requested it. Tracking ends when the lease is lost. Thread-safe.
+ * gateway requested it. Tracking ends when the lease is lost, which is when the cache stops serving it. Thread-safe.
  */
 final class LeaseRenewer {
     /** Limits concurrent renewals, because all leases are due at once after a long outage. */
@@ -26,8 +28,9 @@ final class LeaseRenewer {
 
     private final NexusClient client;
     private final AllocationCache cache;
-    private final InstantSource clock;
-    private final Predicate<Holder> hasPendingRequest;
+    private final LongSupplier nanoClock;
+    private final Duration pollInterval;
+    private final Predicate<Holder> awaitsAllocation;
     private final Map<Holder, TrackedLease> tracked = new ConcurrentHashMap<>();
     private final RenewalScheduler scheduler = new RenewalScheduler(MAX_IN_FLIGHT);
 
@@ -51,14 +54,20 @@ final class LeaseRenewer {
     /**
      * Creates a renewer without leases.
      *
-     * @param hasPendingRequest tests whether a holder has a request in flight or queued, which may change its
-     *     allocation
+     * @param pollInterval the time between calls of {@link #poll}
+     * @param awaitsAllocation tests whether a pending request decides which allocation a holder will use
      */
-    LeaseRenewer(NexusClient client, AllocationCache cache, InstantSource clock, Predicate<Holder> hasPendingRequest) {
+    LeaseRenewer(
+            NexusClient client,
+            AllocationCache cache,
+            LongSupplier nanoClock,
+            Duration pollInterval,
+            Predicate<Holder> awaitsAllocation) {
         this.client = client;
         this.cache = cache;
-        this.clock = clock;
-        this.hasPendingRequest = hasPendingRequest;
+        this.nanoClock = nanoClock;
+        this.pollInterval = pollInterval;
+        this.awaitsAllocation = awaitsAllocation;
     }
 
     /**
@@ -67,19 +76,21 @@ final class LeaseRenewer {
      * @param ttlSeconds the lease time in seconds, or 0 for the pool's default
      */
     CompletableFuture<Void> track(Holder holder, long ttlSeconds) {
-        Cached cached = hasPendingRequest.test(holder) ? null : cache.find(holder);
-        CompletableFuture<Void> lost = new CompletableFuture<>();
-        TrackedLease current = tracked.compute(holder, (key, previous) -> {
-            TrackedLease pending = new TrackedLease(ttlSeconds, "", 0, previous == null ? lost : previous.lost);
-            return cached == null ? pending : pending.withAllocation(cached.allocation());
-        });
+        TrackedLease current = tracked.compute(
+                holder,
+                (key, previous) -> previous == null
+                        ? new TrackedLease(ttlSeconds, "", 0, new CompletableFuture<>())
+                        : new TrackedLease(ttlSeconds, previous.pool, previous.generation, previous.lost));
+        check(holder);
         return current.lost;
     }
 
     /** Switches a tracked holder to the allocation that this gateway has just received. */
     void onAllocated(Allocation allocation) {
-        cache.aliases(Holder.of(allocation))
-                .forEach(alias -> tracked.computeIfPresent(alias, (holder, lease) -> lease.withAllocation(allocation)));
+        for (Holder alias : cache.aliases(Holder.of(allocation))) {
+            tracked.computeIfPresent(alias, (holder, lease) -> lease.withAllocation(allocation));
+            check(alias);
+        }
     }
 
     /** Stops tracking the holder's lease, whether it is tracked under a pool id or a pool group id. */
@@ -113,29 +124,49 @@ final class LeaseRenewer {
     /** Starts the due renewals without blocking. Each response starts the next one. */
     void poll() {
         List<DueLease> due = new ArrayList<>();
-        tracked.forEach((holder, lease) -> {
-            Cached cached = cache.find(holder);
-            if (cached == null || !lease.matches(cached.allocation())) {
-                reconcile(holder, lease);
-            } else if (isDue(cached.allocation())) {
+        for (Holder holder : tracked.keySet()) {
+            Cached cached = check(holder);
+            if (cached != null && isDue(holder, cached)) {
                 due.add(new DueLease(holder, cached.allocation()));
             }
-        });
+        }
         scheduler.setDue(due);
         startRenewals();
     }
 
-    /** Handles a tracked lease that does not match a valid allocation in the cache. */
-    private void reconcile(Holder holder, TrackedLease lease) {
-        CacheEntry entry = cache.entry(holder);
-        if (hasPendingRequest.test(holder) || (entry != null && lease.matches(entry.allocation()))) {
-            return; // The holder may get the same allocation again.
+    /** Like {@link #reconcile}, and sets a timer for a lease that may end before the next poll. */
+    private @Nullable Cached check(Holder holder) {
+        Cached cached = reconcile(holder);
+        if (cached != null && !cached.isPermanent() && cached.left().compareTo(pollInterval.multipliedBy(2)) < 0) {
+            client.later(() -> reconcile(holder), cached.left());
         }
-        if (entry != null && lease.generation == 0) {
-            tracked.replace(holder, lease, lease.withAllocation(entry.allocation()));
-        } else if (cache.isCurrent()) {
-            markLost(holder, lease);
+        return cached;
+    }
+
+    /** Returns the holder's tracked lease while it is valid, and marks it as lost once it is not. */
+    private @Nullable Cached reconcile(Holder holder) {
+        TrackedLease lease = tracked.get(holder);
+        if (lease == null || (lease.generation == 0 && awaitsAllocation.test(holder))) {
+            return null;
         }
+        if (lease.generation == 0) {
+            CacheEntry entry = cache.entry(holder);
+            if (entry != null) {
+                TrackedLease adopted = lease.withAllocation(entry.allocation());
+                if (!tracked.replace(holder, lease, adopted)) {
+                    return null;
+                }
+                lease = adopted;
+            } else if (!cache.isCurrent()) {
+                return null; // The watch may still deliver a lease.
+            }
+        }
+        Cached cached = cache.find(holder);
+        if (cached != null && lease.matches(cached.allocation())) {
+            return cached;
+        }
+        markLost(holder, lease);
+        return null;
     }
 
     private void startRenewals() {
@@ -150,10 +181,13 @@ final class LeaseRenewer {
         }
     }
 
-    private boolean isDue(Allocation allocation) {
-        long nowSeconds = clock.instant().getEpochSecond();
-        long half = (allocation.getExpiresAt() - allocation.getLastRenewed()) / 2;
-        return allocation.getExpiresAt() != 0 && allocation.getExpiresAt() - nowSeconds <= half;
+    /** A lease without a {@link Grant} is due at once, because only the wall clock says when it ends. */
+    private boolean isDue(Holder holder, Cached cached) {
+        Allocation allocation = cached.allocation();
+        Duration half = Duration.ofSeconds((allocation.getExpiresAt() - allocation.getLastRenewed()) / 2);
+        CacheEntry entry = cache.entry(holder);
+        return !cached.isPermanent()
+                && (cached.left().compareTo(half) <= 0 || (entry != null && entry.grant() == null));
     }
 
     private void renew(Holder holder, Allocation allocation, long ttlSeconds) {
@@ -165,12 +199,14 @@ final class LeaseRenewer {
                 .setTtlSeconds(ttlSeconds)
                 .setGeneration(allocation.getGeneration())
                 .build();
+        long sentNanos = nanoClock.getAsLong();
         Outcome.of(client.renew(request)).whenComplete((outcome, thrown) -> {
             boolean responded = outcome instanceof Outcome.Success
                     || (outcome instanceof Outcome.Rejected<?> refusal && !Failure.isAccessDenied(refusal.reason()));
             scheduler.onFinished(holder, responded);
             if (outcome instanceof Outcome.Success<RenewResponse> success) {
-                cache.onAllocated(success.value().getAllocation(), holder.pool());
+                Allocation renewed = success.value().getAllocation();
+                cache.onAllocated(renewed, holder.pool(), false, new Grant(sentNanos, renewed.getLastRenewed()));
                 startRenewals();
             } else if (outcome instanceof Outcome.Rejected<RenewResponse> rejected
                     && meansLeaseLost(rejected.reason())) {

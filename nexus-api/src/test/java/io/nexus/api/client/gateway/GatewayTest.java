@@ -18,10 +18,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a gateway asks the cluster for, in which order, and what each request means by then; answered by hand. */
 final class GatewayTest {
@@ -31,12 +34,14 @@ final class GatewayTest {
     private static final Duration LONG = Duration.ofSeconds(20);
 
     private final AtomicLong seconds = new AtomicLong(START);
+    private final AtomicLong wallClockError = new AtomicLong();
     private final ScriptedPools pools = new ScriptedPools();
     private final NexusClient client = new NexusClient(List.of(pools.address()), LONG);
     private final Gateway gateway = new Gateway(
             client,
             GatewaySettings.of(List.of()).withRetryEvery(Duration.ofMillis(50)).withPatience(LONG),
-            () -> Instant.ofEpochSecond(seconds.get()));
+            () -> Instant.ofEpochSecond(seconds.get() + wallClockError.get()),
+            () -> TimeUnit.SECONDS.toNanos(seconds.get()));
 
     @BeforeEach
     void begin() {
@@ -211,6 +216,7 @@ final class GatewayTest {
         given(WALTER, 6);
         gateway.keep(WALTER, 0);
         late.refuse(Reason.GENERATION_CHANGED);
+        seconds.addAndGet(40);
         assertThat(((RenewRequest) pools.next().request()).getGeneration()).isEqualTo(6);
     }
 
@@ -294,12 +300,120 @@ final class GatewayTest {
         assertThat(gateway.find(WALTER)).isPresent();
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {0, -3_600, 3_600})
+    void keptLease_endsByTheMonotonicClock_whileCutOff(long wallClockErrorSeconds) throws InterruptedException {
+        wallClockError.set(wallClockErrorSeconds);
+        given(WALTER, 5);
+        CompletableFuture<Void> lost = gateway.keep(WALTER, 0);
+        pools.endsTheWatch();
+        seconds.addAndGet(57);
+        assertThat(pools.next().request()).as("never answered").isInstanceOf(RenewRequest.class);
+        assertThat(lost).isNotDone();
+
+        seconds.addAndGet(1);
+
+        assertThat(lost).succeedsWithin(LONG);
+        assertThat(gateway.find(WALTER)).isEmpty();
+        assertThat(gateway.stats().kept()).isZero();
+    }
+
+    @Test
+    void keptLease_countsFromWhenTheAllocateWasSent() throws InterruptedException {
+        wallClockError.set(-3_600);
+        CompletableFuture<Reply> allocated = allocate(WALTER);
+        CompletableFuture<Void> lost = gateway.keep(WALTER, 0);
+        Call slow = pools.next();
+        seconds.addAndGet(20);
+        answer(slow, 5, true);
+        reply(allocated);
+
+        seconds.addAndGet(38);
+
+        assertThat(lost).succeedsWithin(LONG);
+    }
+
+    @Test
+    void keptLease_countsFromWhenTheRenewalWasSent() throws InterruptedException {
+        given(WALTER, 5);
+        CompletableFuture<Void> lost = gateway.keep(WALTER, 0);
+        seconds.addAndGet(30);
+        Call slow = pools.next();
+        seconds.addAndGet(20);
+        renew(slow, START + 30);
+
+        seconds.addAndGet(37);
+        assertThat(gateway.find(WALTER)).isPresent();
+        assertThat(lost).isNotDone();
+        seconds.addAndGet(1);
+        assertThat(lost).succeedsWithin(LONG);
+    }
+
+    @Test
+    void keptLease_endsWhileARepeatedAllocateIsUnanswered() throws InterruptedException {
+        given(WALTER, 5);
+        pools.endsTheWatch();
+        WiredGateway.await("the gateway noticed", () -> !gateway.isCurrent());
+        assertThat(reply(allocate(WALTER))).isInstanceOf(Reply.FromCache.class);
+        CompletableFuture<Void> lost = gateway.keep(WALTER, 0);
+
+        seconds.addAndGet(58);
+
+        assertThat(gateway.keep(WALTER, 0)).isDone();
+        assertThat(lost).isDone();
+    }
+
+    @Test
+    void leaseOfUnknownAge_isRenewedAtOnce() throws InterruptedException {
+        wallClockError.set(-3_600);
+        CompletableFuture<Reply> repeated = gateway.allocate(AllocateRequest.newBuilder()
+                .setSubscriberId(WALTER.subscriber())
+                .setPoolId(WALTER.pool())
+                .build());
+        answer(pools.next(), 5, false);
+        reply(repeated);
+        CompletableFuture<Void> lost = gateway.keep(WALTER, 0);
+
+        renew(pools.next(), START + 1);
+        seconds.addAndGet(58);
+
+        assertThat(lost).succeedsWithin(LONG);
+    }
+
+    @Test
+    void keptLease_endsBetweenTwoPolls() throws InterruptedException {
+        GatewaySettings rarely = GatewaySettings.of(List.of()).withRetryEvery(Duration.ofDays(1));
+        try (Gateway idle = new Gateway(client, rarely)) {
+            CompletableFuture<Reply> allocated = idle.allocate(AllocateRequest.newBuilder()
+                    .setSubscriberId(WALTER.subscriber())
+                    .setPoolId(WALTER.pool())
+                    .build());
+            CompletableFuture<Void> lost = idle.keep(WALTER, 0);
+            pools.next().answer(given(lease(WALTER, 5).toBuilder().setExpiresAt(START + 3), true));
+            reply(allocated);
+
+            assertThat(lost).succeedsWithin(LONG);
+        }
+    }
+
     /* --------------- steps --------------- */
 
     private void given(Holder holder, long generation) throws InterruptedException {
         CompletableFuture<Reply> reply = allocate(holder);
         answer(pools.next(), generation, true);
         assertThat(reply(reply)).isInstanceOf(Reply.Done.class);
+    }
+
+    /** Answers a renewal of Walter's lease with another 60 seconds, and waits until the gateway has the answer. */
+    private void renew(Call renewal, long renewedAt) {
+        Allocation renewed = lease(WALTER, 5).toBuilder()
+                .setLastRenewed(renewedAt)
+                .setExpiresAt(renewedAt + 60)
+                .build();
+        renewal.answer(RenewResponse.newBuilder().setAllocation(renewed).build());
+        WiredGateway.await(
+                "the lease is renewed",
+                () -> gateway.find(WALTER).orElseThrow().allocation().equals(renewed));
     }
 
     private CompletableFuture<Reply> allocate(Holder holder) {

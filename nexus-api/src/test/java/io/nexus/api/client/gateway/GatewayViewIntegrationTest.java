@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -132,6 +133,19 @@ final class GatewayViewIntegrationTest extends WiredGateway {
         reply(gateway.release(release(holder(life + "kept"))));
         assertThat(gateway.find(holder)).isEmpty();
         assertThat(gateway.stats().kept()).isZero();
+    }
+
+    @Test
+    void keptLease_endsWhileTheGatewayIsCutOff() {
+        Holder holder = holder(life + "cut");
+        allocated(allocate(holder.subscriber()).toBuilder().setTtlSeconds(8).build());
+        CompletableFuture<Void> lost = gateway.keep(holder, 8);
+
+        allCut();
+
+        await("the lease has ended for the BNG", lost::isDone);
+        assertThat(lost).isCompleted();
+        assertThat(gateway.find(holder)).isEmpty();
     }
 
     /** More than are renewed at a time, and few looks until they end. */
