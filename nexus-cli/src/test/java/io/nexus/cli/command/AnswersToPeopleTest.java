@@ -15,6 +15,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What commands say of a real node to whoever types them. */
 final class AnswersToPeopleTest {
@@ -28,6 +31,8 @@ final class AnswersToPeopleTest {
         node = new EmbeddedNode(dir.resolve("data"));
         run(ExitCode.OK, "pool", "create", "homes", "--cidr", "10.0.0.0/28");
         run(ExitCode.OK, "allocate", "anna", "--pool", "homes");
+        run(ExitCode.OK, "pool", "create", "shops", "--cidr", "10.5.0.0/28");
+        run(ExitCode.OK, "allocate", "ines", "--pool", "shops", "--ip", "10.5.0.9");
     }
 
     @AfterAll
@@ -92,6 +97,28 @@ final class AnswersToPeopleTest {
                     .as(command)
                     .contains("--max-staleness", "1 or more");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--gateway", "--circuit"})
+    void renewAll_refusesAnAttachment(String option) {
+        assertThat(run(ExitCode.USAGE, "renew", "anna", "--all", option, "bng2"))
+                .contains("--all can be combined only");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "lookup 10.5.0.9, --pool, homes",
+        "lookup anna, --space, red",
+        "explain anna, --space, red",
+        "explain anna --pool homes, --space, red",
+        "whohad 10.5.0.9 --csv, --output, json",
+        "drain n1 --undo, --wait, 5"
+    })
+    void optionWithoutEffect_causesAWarning(String command, String option, String value) {
+        assertThat(run(ExitCode.OK, command.split(" "))).doesNotContain("is ignored");
+        assertThat(run(ExitCode.OK, (command + " " + option + " " + value).split(" ")))
+                .contains("warning: " + option + " is ignored, because");
     }
 
     private static String token(String written) {

@@ -98,11 +98,18 @@ public final class ExplainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (dryRun != null || !isAddress()) {
+            server.warnIgnored("the argument is a subscriber", "--space");
+        }
         return dryRun == null ? explain() : explainDryRun(dryRun.toRequest(subject));
     }
 
+    private boolean isAddress() {
+        return !bySubscriber && LookupCommand.looksLikeAddress(subject);
+    }
+
     private Integer explain() {
-        boolean isAddress = !bySubscriber && LookupCommand.looksLikeAddress(subject);
+        boolean isAddress = isAddress();
         ExplainRequest.Builder request = ExplainRequest.newBuilder().setSpace(space);
         ExplainRequest query = (isAddress ? request.setIp(subject) : request.setSubscriberId(subject)).build();
         ExplainResponse response = server.call(client -> client.explain(query));

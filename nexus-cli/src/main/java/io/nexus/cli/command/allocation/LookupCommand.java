@@ -58,7 +58,13 @@ public final class LookupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        LookupResponse response = !bySubscriber && looksLikeAddress(subject)
+        boolean isAddress = !bySubscriber && looksLikeAddress(subject);
+        if (isAddress) {
+            server.warnIgnored("an address is looked up in its address space (--space)", "--pool");
+        } else {
+            server.warnIgnored("the argument is a subscriber", "--space");
+        }
+        LookupResponse response = isAddress
                 ? server.call(client -> client.lookupByIp(LookupByIPRequest.newBuilder()
                         .setIp(subject)
                         .setSpace(space)

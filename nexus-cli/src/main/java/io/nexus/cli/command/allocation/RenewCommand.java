@@ -81,7 +81,7 @@ public final class RenewCommand implements Callable<Integer> {
     }
 
     private int renewAll() {
-        if (!lease.duid.isEmpty() || lease.iaid != 0 || generation != 0) {
+        if (!(lease.duid + lease.gateway + lease.circuit).isEmpty() || lease.iaid != 0 || generation != 0) {
             throw new CommandException(
                     ExitCode.USAGE, "--all can be combined only with a subscriber, --pool, --ttl and --request-id.");
         }

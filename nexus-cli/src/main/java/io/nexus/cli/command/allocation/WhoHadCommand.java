@@ -77,6 +77,11 @@ public final class WhoHadCommand implements Callable<Integer> {
         if (at != null && (from != null || to != null)) {
             server.warn("--from and --to are ignored, because --at is given.");
         }
+        if (reservationsCsv) {
+            server.warnIgnored("--reservations-csv is given", "--csv", "--output");
+        } else if (csv) {
+            server.warnIgnored("--csv is given", "--output");
+        }
         long first = at != null ? at.toEpochMilli() : from != null ? from.toEpochMilli() : 0;
         long end = at != null ? first + 1 : to != null ? to.toEpochMilli() : Long.MAX_VALUE;
         WhoHadResponse response = server.call(client -> client.whoHad(WhoHadRequest.newBuilder()

@@ -48,6 +48,9 @@ public final class DrainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (undo) {
+            server.warnIgnored("--undo does not wait", "--wait");
+        }
         String node = target.resolve(server);
         NodeChange change = server.call(client -> client.ask(
                 ClusterServiceGrpc.getDrainNodeMethod(),

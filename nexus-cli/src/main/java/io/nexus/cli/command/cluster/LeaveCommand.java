@@ -45,6 +45,9 @@ public final class LeaveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (undo) {
+            server.warnIgnored("--undo does not wait", "--wait");
+        }
         String node = target.resolve(server);
         NodeChange change = server.call(client -> client.ask(
                 ClusterServiceGrpc.getLeaveNodeMethod(),

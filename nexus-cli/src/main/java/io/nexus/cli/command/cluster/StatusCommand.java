@@ -47,6 +47,9 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (watch) {
+            server.warnIgnored("--watch is given", "--wait");
+        }
         while (watch) {
             refresh();
             LockSupport.parkNanos(WATCH_INTERVAL_NANOS);

@@ -70,6 +70,9 @@ public final class BackupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        if (anyAge) {
+            server.warnIgnored("--any-age is given", "--max-age");
+        }
         Path target = java.util.Objects.requireNonNull(directory);
         Manifest manifest = withNode(server, node -> {
             BackupChain base = since == null ? null : BackupChain.open(since);

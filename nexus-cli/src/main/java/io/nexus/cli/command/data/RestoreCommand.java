@@ -85,6 +85,12 @@ public final class RestoreCommand implements Callable<Integer> {
             return chain;
         });
         if (check) {
+            server.warnIgnored(
+                    "--check verifies the whole backup and restores nothing",
+                    "--pool",
+                    "--again",
+                    "--lost-records",
+                    "--conflicts");
             printVerified(backup);
             return ExitCode.OK.code();
         }

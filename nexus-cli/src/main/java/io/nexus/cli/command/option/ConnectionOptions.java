@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /** The addresses, the credentials and the output streams of every command that calls a cluster. */
@@ -66,6 +67,16 @@ public abstract class ConnectionOptions {
     public void warn(String warning) {
         err().println("warning: " + warning);
         err().flush();
+    }
+
+    /** Warns about each of the options that is on the command line, although it has no effect for the given reason. */
+    public void warnIgnored(String reason, String... options) {
+        ParseResult given = Objects.requireNonNull(spec).commandLine().getParseResult();
+        for (String option : options) {
+            if (given.hasMatchedOption(option)) {
+                warn(option + " is ignored, because " + reason + ".");
+            }
+        }
     }
 
     /** Validates the value of {@code --timeout} and converts it to milliseconds. */

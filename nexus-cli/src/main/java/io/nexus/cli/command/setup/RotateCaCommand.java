@@ -5,6 +5,8 @@ import io.nexus.cli.pki.CertificateStore;
 import io.nexus.cli.pki.IssuedCertificate;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.Objects;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -38,6 +40,11 @@ final class RotateCaCommand extends DirectoryCommand {
 
     @Override
     void run(PrintWriter out) throws IOException {
+        CommandLine command = Objects.requireNonNull(spec).commandLine();
+        if (step != Step.REISSUE && command.getParseResult().hasMatchedOption("--days")) {
+            command.getErr().println("warning: --days is ignored, because only the step reissue issues certificates.");
+            command.getErr().flush();
+        }
         CertificateStore store = CertificateStore.open(dir);
         AuthorityRotation rotation = new AuthorityRotation(store);
         switch (step) {
