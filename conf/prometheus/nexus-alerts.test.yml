@@ -398,6 +398,44 @@ tests:
               summary: Two sessions use one address of pool homes.
               runbook_url: docs/operations/runbook.md#nexusaddressconflict
 
+  - name: NexusBngSilent
+    interval: 1m
+    input_series:
+      - series: nexus_bng_silent{job="nexus", instance="n1", bng="edge", address="192.0.2.1", source="192.0.2.9"}
+        values: 0x4 1x10 0x10
+      - series: nexus_bng_silent{job="nexus", instance="n2", bng="edge", address="192.0.2.1", source="192.0.2.9"}
+        values: 0x4 1x10 0x10
+      - series: nexus_bng_silent{job="nexus", instance="n1", bng="edge", address="192.0.2.2", source="192.0.2.9"}
+        values: 0x7 1x3 0x15
+    alert_rule_test:
+      - {alertname: NexusBngSilent, eval_time: 9m, exp_alerts: []}
+      - {alertname: NexusBngSilent, eval_time: 17m, exp_alerts: []}
+      - alertname: NexusBngSilent
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {job: nexus, bng: edge, address: 192.0.2.1, source: 192.0.2.9, severity: warning}
+            exp_annotations:
+              summary: BNG edge (192.0.2.1) sends no accounting, so it keeps its leases.
+              runbook_url: docs/operations/runbook.md#nexusbngsilent
+
+  - name: NexusBngNoInterimUpdates
+    interval: 1m
+    input_series:
+      - series: nexus_bngs{job="nexus", instance="n1", state="no_interim_updates"}
+        values: 0x4 2x20 0x10
+      - series: nexus_bngs{job="nexus", instance="n1", state="reporting"}
+        values: 5x36
+    alert_rule_test:
+      - {alertname: NexusBngNoInterimUpdates, eval_time: 19m, exp_alerts: []}
+      - {alertname: NexusBngNoInterimUpdates, eval_time: 27m, exp_alerts: []}
+      - alertname: NexusBngNoInterimUpdates
+        eval_time: 21m
+        exp_alerts:
+          - exp_labels: {job: nexus, severity: warning}
+            exp_annotations:
+              summary: A BNG sends no Interim-Updates, so its leases cannot expire.
+              runbook_url: docs/operations/runbook.md#nexusbngnointerimupdates
+
   - name: NexusRequestErrors
     interval: 1m
     input_series:

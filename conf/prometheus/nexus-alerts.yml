@@ -192,6 +192,24 @@ groups:
           summary: Two sessions use one address of pool {{ $labels.pool }}.
           runbook_url: docs/operations/runbook.md#nexusaddressconflict
 
+      - alert: NexusBngSilent
+        expr: max by (job, bng, address, source) (nexus_bng_silent) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: BNG {{ $labels.bng }} ({{ or $labels.address $labels.source }}) sends no accounting, so it keeps its leases.
+          runbook_url: docs/operations/runbook.md#nexusbngsilent
+
+      - alert: NexusBngNoInterimUpdates
+        expr: max by (job) (nexus_bngs{state="no_interim_updates"}) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: A BNG sends no Interim-Updates, so its leases cannot expire.
+          runbook_url: docs/operations/runbook.md#nexusbngnointerimupdates
+
   - name: nexus-requests
     rules:
       - alert: NexusRequestErrors

@@ -3,6 +3,7 @@ package io.nexus.cli;
 import io.nexus.api.common.DurationText;
 import io.nexus.cli.command.allocation.AllocateCommand;
 import io.nexus.cli.command.allocation.AllocationsCommand;
+import io.nexus.cli.command.allocation.BngCommand;
 import io.nexus.cli.command.allocation.ConfirmCommand;
 import io.nexus.cli.command.allocation.ExplainCommand;
 import io.nexus.cli.command.allocation.KeyCommands;
@@ -82,6 +83,7 @@ public final class Subcommands {
                         "Look up and watch",
                         new LookupCommand(),
                         new AllocationsCommand(),
+                        new BngCommand(),
                         new WhoHadCommand(),
                         new ExplainCommand(),
                         new KeyCommands.Get(),

@@ -117,6 +117,8 @@ public final class AccessRules {
                 "nexus.v1.QueryService/ListAllocations",
                 "nexus.v1.QueryService/StreamAllocations",
                 "nexus.v1.PoolService/ListReservations",
+                "nexus.v1.BngService/ListBngs",
+                "GET /api/v1/bngs",
                 "GET /lookup",
                 "GET /api/v1/allocations",
                 "GET /api/v1/allocations/{subscriber}",

@@ -15,6 +15,7 @@ import io.nexus.api.client.watch.WatchListener;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.AllocateResponse;
 import io.nexus.api.v1.AllocationServiceGrpc;
+import io.nexus.api.v1.BngServiceGrpc;
 import io.nexus.api.v1.ClusterServiceGrpc;
 import io.nexus.api.v1.ConfirmRequest;
 import io.nexus.api.v1.CreatePoolRequest;
@@ -29,6 +30,8 @@ import io.nexus.api.v1.HashringRequest;
 import io.nexus.api.v1.HashringResponse;
 import io.nexus.api.v1.HistoryServiceGrpc;
 import io.nexus.api.v1.KeyspaceServiceGrpc;
+import io.nexus.api.v1.ListBngsRequest;
+import io.nexus.api.v1.ListBngsResponse;
 import io.nexus.api.v1.ListKeysRequest;
 import io.nexus.api.v1.ListKeysResponse;
 import io.nexus.api.v1.ListPoolsRequest;
@@ -308,6 +311,11 @@ public final class NexusClient implements AutoCloseable {
      */
     public <Q, R> CompletableFuture<R> ask(MethodDescriptor<Q, R> method, Q request) {
         return callWithRequestId(method, request, RetryMode.IDEMPOTENT);
+    }
+
+    /** Lists the BNGs that have RADIUS sessions, with the state of their accounting, from the responding node's replicas. */
+    public CompletableFuture<ListBngsResponse> listBngs(ListBngsRequest request) {
+        return read(BngServiceGrpc.getListBngsMethod(), request);
     }
 
     /** Returns the cluster's status as the responding node sees it. */

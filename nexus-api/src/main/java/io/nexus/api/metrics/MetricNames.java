@@ -28,6 +28,10 @@ public final class MetricNames {
     public static final String POOL_THRESHOLD = "nexus_pool_threshold";
     public static final String POOL_CROSSINGS = "nexus_pool_threshold_crossings_total";
     public static final String POOL_FULL = "nexus_pool_full_seconds";
+    public static final String BNGS = "nexus_bngs";
+    public static final String BNG_SILENT = "nexus_bng_silent";
+    public static final String BNG_LEASES = "nexus_bng_leases";
+    public static final String BNG_LAST_REPORT = "nexus_bng_last_report_timestamp_seconds";
     public static final String CLUSTER_PEERS = "nexus_cluster_peers_total";
     public static final String CLUSTER_PEER_STATUS = "nexus_cluster_peer_status";
     public static final String HASHRING_POOLS = "nexus_hashring_pools";
@@ -109,6 +113,20 @@ public final class MetricNames {
             gauge(POOL_THRESHOLD, "Highest utilization threshold crossed, 0 to 1; 0 if none", "pool"),
             counter(POOL_CROSSINGS, "Utilization threshold crossings seen by this node", "pool", "direction"),
             gauge(POOL_FULL, "Projected time to exhaustion, for the 100 pools that fill first", "pool"),
+            gauge(BNGS, "BNGs with RADIUS sessions by state: reporting, silent or no_interim_updates", "state"),
+            gauge(
+                    BNG_SILENT,
+                    "1 if the BNG has sent no accounting report for two intervals",
+                    "bng",
+                    "address",
+                    "source"),
+            gauge(BNG_LEASES, "Leases of the BNG's RADIUS sessions, in all pools", "bng", "address", "source"),
+            gauge(
+                    BNG_LAST_REPORT,
+                    "Time of the BNG's latest accounting report; 0 if none has arrived",
+                    "bng",
+                    "address",
+                    "source"),
             gauge(CLUSTER_PEERS, "Cluster members, including this node"),
             gauge(CLUSTER_PEER_STATUS, "Peer state seen by this node: 1 up, 0.5 suspect, 0 down", "peer"),
             gauge(HASHRING_POOLS, "Pools per segment leader, as known to this node", "owner"),

@@ -29,6 +29,8 @@ import io.nexus.api.service.access.ReplicationConfirmation;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.BindingSweeper;
 import io.nexus.api.service.allocation.BngReleaseService;
+import io.nexus.api.service.bng.BngMonitor;
+import io.nexus.api.service.bng.BngQueryService;
 import io.nexus.api.service.directory.CatalogueDirectory;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.lookup.LookupService;
@@ -53,6 +55,7 @@ import io.nexus.api.service.status.MembershipService;
 import io.nexus.api.service.status.UpgradeService;
 import io.nexus.api.transport.grpc.AccessInterceptor;
 import io.nexus.api.transport.grpc.AllocationEndpoint;
+import io.nexus.api.transport.grpc.BngEndpoint;
 import io.nexus.api.transport.grpc.ClusterEndpoint;
 import io.nexus.api.transport.grpc.CredentialEndpoint;
 import io.nexus.api.transport.grpc.DeadlineInterceptor;
@@ -109,6 +112,7 @@ final class Endpoints implements AutoCloseable {
     private final LookupThreads groupThreads = new LookupThreads(GROUP_THREADS);
     private final BindingSweeper bindingSweeper;
     private final ShrinkMonitor shrinkMonitor;
+    private final BngMonitor bngMonitor;
     private final int segments;
     private final LookupThreads keyspaceThreads = new LookupThreads(KEYSPACE_THREADS);
 
@@ -121,8 +125,23 @@ final class Endpoints implements AutoCloseable {
         LookupService lookups = new LookupService(
                 gate.lookups(), poolResolver, base.pools(), base.identity().nodeId(), base.meters());
         PoolGroupReader groupReader = new PoolGroupReader(base.store(), base.pools(), groupThreads);
+        ClusterView readView = new UnusedSegmentView(gate.cluster(), base.pools());
+        ReplicaFreshness freshness = new ReplicaFreshness(base.store(), readView, gate.groups(), gate.lookups());
+        BngQueryService bngs = new BngQueryService(
+                freshness,
+                base.pools(),
+                gate.router()::featureLevel,
+                gate.clockWithFallback(InstantSource.system()),
+                keyspaceThreads);
+        this.bngMonitor = new BngMonitor(bngs, base.meters(), gate::isOpen);
         AllocationService allocations = new AllocationService(new AllocationService.Dependencies(
-                poolResolver, groupReader, gate.router(), ids, gate.lookups(), base.meters()));
+                poolResolver,
+                groupReader,
+                gate.router(),
+                ids,
+                gate.lookups(),
+                base.meters(),
+                bngMonitor::silentLeases));
         this.segments = base.setup().maxSegments();
         this.bindingSweeper = new BindingSweeper(
                 base.store(),
@@ -133,8 +152,6 @@ final class Endpoints implements AutoCloseable {
                 base.identity().nodeId());
         int replication = base.setup().config().hashring().replication();
         SingleReplicaPools singleReplicaPools = new SingleReplicaPools(gate.cluster(), replication);
-        ClusterView readView = new UnusedSegmentView(gate.cluster(), base.pools());
-        ReplicaFreshness freshness = new ReplicaFreshness(base.store(), readView, gate.groups(), gate.lookups());
         PoolService pools = new PoolService(
                 base.pools(), poolResolver, gate.router(), ids, freshness, singleReplicaPools, gate.lookups());
         this.shrinkMonitor = new ShrinkMonitor(
@@ -224,6 +241,7 @@ final class Endpoints implements AutoCloseable {
                 new KeyspaceEndpoint(keyspace),
                 new QueryEndpoint(queries),
                 new GatewayEndpoint(bngReleases),
+                new BngEndpoint(bngs),
                 new WatchEndpoint(base.watches()),
                 base.recovery(),
                 backups,
@@ -244,6 +262,7 @@ final class Endpoints implements AutoCloseable {
                         keyspace,
                         queries,
                         bngReleases,
+                        bngs,
                         base.watches(),
                         catalogue,
                         new Verifications(base.audits()),
@@ -292,10 +311,15 @@ final class Endpoints implements AutoCloseable {
                 join, deadlines, new JoinAuthorizer(tls, PeerAuthorizer.PORT), new AccessInterceptor(access));
     }
 
+    List<String> warnings() {
+        return bngMonitor.warnings();
+    }
+
     void start() throws IOException {
         grpc.start();
         bindingSweeper.start(segments);
         shrinkMonitor.start();
+        bngMonitor.start();
         try {
             http.start();
         } catch (RuntimeException e) {
@@ -321,6 +345,7 @@ final class Endpoints implements AutoCloseable {
                 http,
                 bindingSweeper,
                 shrinkMonitor,
+                bngMonitor,
                 recordThreads,
                 groupThreads,
                 keyspaceThreads);

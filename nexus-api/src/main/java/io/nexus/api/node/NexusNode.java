@@ -356,10 +356,12 @@ public final class NexusNode implements AutoCloseable {
         RunningNode node = running;
         RecordScrubber scrubber = recordScrubber;
         NodeTls certificates = tls;
+        Endpoints servers = endpoints;
         return Stream.<List<String>>of(
                         node == null ? List.of() : node.warnings(),
                         scrubber == null ? List.of() : scrubber.warnings(),
                         certificates == null ? List.of() : certificates.warnings(),
+                        servers == null ? List.of() : servers.warnings(),
                         peerTlsWarnings.get())
                 .flatMap(List::stream)
                 .toList();

@@ -329,6 +329,35 @@ paths:
             The node cannot serve the request now; retry later (OVERLOADED, NODE_STARTING, OWNER_UNREACHABLE).
         '504': {$ref: '#/components/responses/Timeout'}
 
+  /api/v1/bngs:
+    get:
+      operationId: listBngs
+      tags: [allocations]
+      summary: List the BNGs that have RADIUS sessions
+      parameters:
+        - name: name_or_address
+          in: query
+          schema: {type: string}
+          description: Only the BNGs with this NAS-Identifier, NAS address or source address, and with their pools.
+        - $ref: '#/components/parameters/Token'
+        - $ref: '#/components/parameters/MaxStaleness'
+        - $ref: '#/components/parameters/FromLeader'
+        - $ref: '#/components/parameters/TokenHeader'
+      responses:
+        '200':
+          description: The BNGs in this node's replicas, silent ones first. At most 1000, or 20 with `name_or_address`.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ListBngsResponse'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '409':
+          $ref: '#/components/responses/Error'
+          description: The cluster is below feature level 2 (UPGRADE_REQUIRED).
+        '429': {$ref: '#/components/responses/RateLimited'}
+        '500': {$ref: '#/components/responses/WriteLost'}
+        '503': {$ref: '#/components/responses/ReadUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
   /api/v1/gateways/{gateway}/release:
     post:
       operationId: releaseGateway
@@ -2128,6 +2157,47 @@ components:
         role: {type: string}
         records: {type: string}
 
+    BngIdentity:
+      type: object
+      description: How RADIUS packets identify a BNG. An empty field is unknown.
+      required: [name, ipv4, ipv6, source]
+      properties:
+        name: {type: string, description: NAS-Identifier.}
+        ipv4: {type: string, description: NAS-IP-Address.}
+        ipv6: {type: string, description: NAS-IPv6-Address.}
+        source: {type: string, description: The source address of the packets. It may be that of a proxy.}
+
+    BngPool:
+      type: object
+      required: [pool_id, leases, conflicts, last_report_ms, requested_interval_seconds, observed_interval_seconds]
+      properties:
+        pool_id: {type: string}
+        leases: {type: integer}
+        conflicts: {type: integer}
+        last_report_ms: {type: integer}
+        requested_interval_seconds: {type: integer}
+        observed_interval_seconds: {type: integer}
+
+    BngStatus:
+      type: object
+      required:
+        [identities, state, last_report_ms, requested_interval_seconds, observed_interval_seconds, interval_too_long,
+         sessions, leases, conflicts, pools]
+      properties:
+        identities: {type: array, items: {$ref: '#/components/schemas/BngIdentity'}, description: At most 8.}
+        state: {type: string, description: 'REPORTING, SILENT or NO_INTERIM_UPDATES.'}
+        last_report_ms: {type: integer, description: Unix milliseconds. 0 if no report has arrived.}
+        requested_interval_seconds: {type: integer}
+        observed_interval_seconds: {type: integer, description: 0 if unknown.}
+        interval_too_long: {type: boolean, description: The observed interval is more than 1.5 times the requested one.}
+        sessions: {type: integer, description: An estimate from the leases.}
+        leases: {type: integer, description: In all pools. A dual-stack session has several.}
+        conflicts: {type: integer, description: Reports that showed two sessions on one address.}
+        pools:
+          type: array
+          items: {$ref: '#/components/schemas/BngPool'}
+          description: Only with `name_or_address`. At most 1000.
+
     ConfirmBody:
       type: object
       required: [subscriber_id, pool_id]
@@ -2460,6 +2530,15 @@ components:
               directory: {type: boolean}
               value: {}
         next_page_token: {type: string}
+        as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
+        answered_by: {type: string}
+
+    ListBngsResponse:
+      type: object
+      required: [bngs, total, as_of, answered_by]
+      properties:
+        bngs: {type: array, items: {$ref: '#/components/schemas/BngStatus'}}
+        total: {type: integer, description: 'The number of matching BNGs, including those beyond the limit.'}
         as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
         answered_by: {type: string}
 

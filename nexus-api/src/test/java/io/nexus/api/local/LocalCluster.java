@@ -23,6 +23,8 @@ import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Readiness;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.BngReleaseService;
+import io.nexus.api.service.bng.BngMonitor;
+import io.nexus.api.service.bng.BngQueryService;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.api.service.lookup.LookupService;
@@ -111,6 +113,10 @@ public final class LocalCluster implements AutoCloseable {
     public final Keyspace keyspace;
     public final AllocationQueryService queries;
     public final BngReleaseService gateways;
+    public final BngQueryService bngs;
+    /** Not started: a test calls {@link BngMonitor#check}. */
+    public final BngMonitor bngMonitor;
+
     public final Watches watches;
     public final Verifications verifications;
 
@@ -136,10 +142,19 @@ public final class LocalCluster implements AutoCloseable {
         router.steps(catalogueDirectory::onStep);
         PoolResolver poolResolver =
                 new PoolResolver(directory, catalogueDirectory.catalogueDirectory(), router, ids, nanoClock::get);
-        allocations = new AllocationService(new AllocationService.Dependencies(
-                poolResolver, new PoolGroupReader(store, directory, threads), router, ids, lookups, meters));
         ReplicaFreshness ages =
                 new ReplicaFreshness(store, new SteadyCluster(NODE, plan(), ageMillis::get), new Groups(), lookups);
+        bngs = new BngQueryService(
+                ages, directory, router::featureLevel, () -> Instant.ofEpochMilli(clockMillis.get()), threads);
+        bngMonitor = new BngMonitor(bngs, meters, () -> true);
+        allocations = new AllocationService(new AllocationService.Dependencies(
+                poolResolver,
+                new PoolGroupReader(store, directory, threads),
+                router,
+                ids,
+                lookups,
+                meters,
+                bngMonitor::silentLeases));
         pools = new PoolService(
                 directory,
                 poolResolver,
@@ -262,6 +277,7 @@ public final class LocalCluster implements AutoCloseable {
 
     @Override
     public void close() {
+        bngMonitor.close();
         audits.close();
         replica.close();
         watches.close();

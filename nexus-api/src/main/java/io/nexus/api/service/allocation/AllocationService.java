@@ -42,6 +42,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +81,7 @@ public final class AllocationService implements Scoped<AllocationService> {
     private final PoolGroupCalls groupCalls;
     private final DryRunService dryRuns;
     private final LineLeaseService lineLeases;
+    private final SilentLeases silentLeases;
     private final Meters meters;
     private final LatencyHistogram duration;
     private final Dependencies dependencies;
@@ -103,7 +105,8 @@ public final class AllocationService implements Scoped<AllocationService> {
         this.dryRuns = new DryRunService(groupAccess, subscriberResolver, callerScope -> within(callerScope).dryRuns);
         this.meters = dependencies.meters;
         this.duration = meters.histogram(MetricNames.ALLOCATION_DURATION);
-        this.lineLeases = new LineLeaseService(groupAccess, meters, this::recordMetrics, scope);
+        this.silentLeases = new SilentLeases(poolResolver, dependencies.silentLeases);
+        this.lineLeases = new LineLeaseService(groupAccess, silentLeases, meters, this::recordMetrics, scope);
     }
 
     @Override
@@ -117,7 +120,8 @@ public final class AllocationService implements Scoped<AllocationService> {
                                 router,
                                 scope.restrict(ids),
                                 dependencies.lookups.within(scope),
-                                meters),
+                                meters,
+                                dependencies.silentLeases),
                         scope);
     }
 
@@ -131,7 +135,11 @@ public final class AllocationService implements Scoped<AllocationService> {
         return dryRuns;
     }
 
-    /** The components that the service uses. */
+    /**
+     * The components that the service uses.
+     *
+     * @param silentLeases counts the leases that silent BNGs hold, by pool id; must not block
+     */
     public record Dependencies(
             PoolResolver poolResolver,
 
@@ -139,7 +147,19 @@ public final class AllocationService implements Scoped<AllocationService> {
             CommandRouter router,
             CommandIds ids,
             Lookups lookups,
-            Meters meters) {}
+            Meters meters,
+            ToLongFunction<String> silentLeases) {
+        /** Creates the components of a service that knows of no silent BNG. */
+        public Dependencies(
+                PoolResolver poolResolver,
+                PoolGroupReader groupReader,
+                CommandRouter router,
+                CommandIds ids,
+                Lookups lookups,
+                Meters meters) {
+            this(poolResolver, groupReader, router, ids, lookups, meters, poolId -> 0);
+        }
+    }
 
     /**
      * The result of an allocate or an offer.
@@ -187,7 +207,11 @@ public final class AllocationService implements Scoped<AllocationService> {
 
     private CompletableFuture<Granted> allocate(AllocateRequest request, boolean isOffer, long deadlineNanos) {
         long startNanos = System.nanoTime();
-        return guarded(() -> allocate(AllocationSpec.of(request, isOffer, router.featureLevel()), deadlineNanos))
+        return silentLeases
+                .explain(
+                        request.getPoolId(),
+                        guarded(() ->
+                                allocate(AllocationSpec.of(request, isOffer, router.featureLevel()), deadlineNanos)))
                 .thenApply(granted -> granted.requestedAs(request.getSubscriberId()))
                 .whenComplete((granted, thrown) -> recordMetrics(request.getPoolId(), startNanos, granted, thrown));
     }

@@ -45,6 +45,7 @@ public final class LineLeaseService {
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
     private final PoolGroupAccess access;
+    private final SilentLeases silentLeases;
     private final Meters meters;
     private final AllocationMeter allocationMeter;
     private final Scope scope;
@@ -54,9 +55,15 @@ public final class LineLeaseService {
         void measure(String poolId, long startNanos, @Nullable Granted granted, @Nullable Throwable thrown);
     }
 
-    LineLeaseService(PoolGroupAccess access, Meters meters, AllocationMeter allocationMeter, Scope scope) {
+    LineLeaseService(
+            PoolGroupAccess access,
+            SilentLeases silentLeases,
+            Meters meters,
+            AllocationMeter allocationMeter,
+            Scope scope) {
         this.scope = scope;
         this.access = access;
+        this.silentLeases = silentLeases;
         this.meters = meters;
         this.allocationMeter = allocationMeter;
     }
@@ -131,7 +138,8 @@ public final class LineLeaseService {
         long startNanos = System.nanoTime();
         return Futures.guarded(() -> access.poolResolver()
                         .resolveGroup(request.poolId, deadlineNanos)
-                        .thenCompose(group -> login(request, group, identities.iterator(), deadlineNanos)))
+                        .thenCompose(group -> silentLeases.explain(
+                                request.poolId, login(request, group, identities.iterator(), deadlineNanos))))
                 .whenComplete(
                         (granted, thrown) -> allocationMeter.measure(request.poolId, startNanos, granted, thrown));
     }

@@ -15,6 +15,7 @@ import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.BngReleaseService;
+import io.nexus.api.service.bng.BngQueryService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.PoolService;
@@ -24,6 +25,7 @@ import io.nexus.api.service.status.ClusterService;
 import io.nexus.api.tls.NodeTls;
 import io.nexus.api.transport.http.route.ActivityRoutes;
 import io.nexus.api.transport.http.route.ApiV1Routes;
+import io.nexus.api.transport.http.route.BngRoutes;
 import io.nexus.api.transport.http.route.BodyReader;
 import io.nexus.api.transport.http.route.CatalogueRoutes;
 import io.nexus.api.transport.http.route.Exchange;
@@ -124,6 +126,7 @@ public final class HttpServer implements AutoCloseable {
             Keyspace keyspace,
             AllocationQueryService queries,
             BngReleaseService bngReleases,
+            BngQueryService bngs,
             Watches watches,
             CatalogueServices catalogue,
             Verifications verifications,
@@ -223,6 +226,7 @@ public final class HttpServer implements AutoCloseable {
         new ShortRoutes(services.allocations(), services.lookups()).register(routes);
         QueryRoutes queries = new QueryRoutes(services.queries(), services.bngReleases(), services.pools());
         queries.register(routes);
+        new BngRoutes(services.bngs()).register(routes);
         new ApiV1Routes(services.allocations(), services.lookups(), services.pools(), services.cluster(), queries)
                 .register(routes);
         new HistoryRoutes(services.lookups(), services.allocations().dryRuns()).register(routes);

@@ -46,6 +46,7 @@ final class HttpFixture implements AutoCloseable {
                         cluster.keyspace,
                         cluster.queries,
                         cluster.gateways,
+                        cluster.bngs,
                         cluster.watches,
                         cluster.catalogue,
                         cluster.verifications,

@@ -240,6 +240,8 @@ final class OpenApiAnswersTest {
     private void radius() {
         String packet = "{\"User-Name\":{\"type\":\"string\",\"value\":[\"r\"]},\"NAS-Identifier\":\"bng\"";
         post("/api/v1/radius/access?pool_id=p", packet + "}");
+        get("/api/v1/bngs");
+        get("/api/v1/bngs?name_or_address=bng");
         post("/api/v1/radius/access", packet + "}");
         post("/api/v1/radius/access?unmanaged=accept", packet + "}");
         post("/api/v1/radius/accounting", packet + ",\"Acct-Status-Type\":\"Stop\"}");

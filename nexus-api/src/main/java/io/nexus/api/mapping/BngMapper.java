@@ -1,0 +1,60 @@
+package io.nexus.api.mapping;
+
+import io.nexus.api.service.bng.BngQueryService.Listing;
+import io.nexus.api.service.bng.BngStatus;
+import io.nexus.api.v1.BngIdentity;
+import io.nexus.api.v1.BngPool;
+import io.nexus.api.v1.ListBngsResponse;
+
+/** Converts a list of BNGs to {@code nexus.v1} messages. Stateless. */
+public final class BngMapper {
+    /** With these limits, the longest response stays below the 4 MiB that a gRPC client accepts by default. */
+    private static final int IDENTITIES_MAX = 8;
+
+    private static final int POOLS_MAX = 1_000;
+
+    private BngMapper() {}
+
+    public static ListBngsResponse response(Listing listing) {
+        ListBngsResponse.Builder response = ListBngsResponse.newBuilder()
+                .setTotal(listing.total())
+                .addAllAsOf(ProtoMapper.asOf(listing.asOf()))
+                .setAnsweredBy(listing.answeredBy());
+        listing.bngs().forEach(bng -> response.addBngs(status(bng, listing.withPools())));
+        return response.build();
+    }
+
+    private static io.nexus.api.v1.BngStatus.Builder status(BngStatus bng, boolean withPools) {
+        BngStatus.InPool slowest = bng.slowestPool();
+        io.nexus.api.v1.BngStatus.Builder status = io.nexus.api.v1.BngStatus.newBuilder()
+                .setState(bng.state().name())
+                .setLastReportMs(bng.reportedAtMillis())
+                .setRequestedIntervalSeconds(seconds(slowest.requestedMillis()))
+                .setObservedIntervalSeconds(seconds(slowest.observedMillis()))
+                .setIntervalTooLong(bng.isIntervalTooLong())
+                .setSessions(bng.sessions())
+                .setLeases(bng.leases())
+                .setConflicts(bng.conflicts());
+        bng.identities().stream()
+                .limit(IDENTITIES_MAX)
+                .forEach(identity -> status.addIdentities(BngIdentity.newBuilder()
+                        .setName(identity.name())
+                        .setIpv4(identity.ipv4())
+                        .setIpv6(identity.ipv6())
+                        .setSource(identity.source())));
+        bng.pools().stream()
+                .limit(withPools ? POOLS_MAX : 0)
+                .forEach(part -> status.addPools(BngPool.newBuilder()
+                        .setPoolId(part.pool().spec().id())
+                        .setLeases(part.leases())
+                        .setConflicts(part.conflicts())
+                        .setLastReportMs(part.reportedAtMillis())
+                        .setRequestedIntervalSeconds(seconds(part.requestedMillis()))
+                        .setObservedIntervalSeconds(seconds(part.observedMillis()))));
+        return status;
+    }
+
+    private static long seconds(long millis) {
+        return Math.round(millis / 1e3);
+    }
+}

@@ -1,0 +1,43 @@
+package io.nexus.api.service.allocation;
+
+import io.nexus.api.error.Problem;
+import io.nexus.api.error.Problems;
+import io.nexus.api.service.directory.PoolResolver;
+import io.nexus.statemachine.model.GroupEntry;
+import io.nexus.statemachine.model.Reason;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.ToLongFunction;
+
+/**
+ * Adds to POOL_EXHAUSTED how many leases silent BNGs hold. The node adds this, because the texts of the state machine's
+ * rejections are replicated state and never change.
+ *
+ * @param byPool counts those leases by pool id; must not block
+ */
+record SilentLeases(PoolResolver poolResolver, ToLongFunction<String> byPool) {
+    /** @param id the pool or pool group in which the call allocates */
+    <T> CompletableFuture<T> explain(String id, CompletableFuture<T> call) {
+        return call.exceptionallyCompose(thrown -> {
+            Problem problem = Problems.of(thrown);
+            long leases = problem.reason() == Reason.POOL_EXHAUSTED ? count(id) : 0;
+            if (leases == 0) {
+                return call;
+            }
+            throw new Problem(
+                            problem.reason(),
+                            problem.message() + " Silent BNGs hold " + leases + (leases == 1 ? " lease" : " leases")
+                                    + "; see `nexus bng list`. If a BNG's sessions have ended, run `nexus release"
+                                    + " --gateway BNG --pool " + id + "`.",
+                            problem.field(),
+                            problem.retryAfter())
+                    .exception();
+        });
+    }
+
+    private long count(String id) {
+        GroupEntry group = poolResolver.localGroup(id);
+        return (group == null ? List.of(id) : group.pools())
+                .stream().mapToLong(byPool).sum();
+    }
+}

@@ -1,0 +1,201 @@
+package io.nexus.api.service.bng;
+
+import io.nexus.api.common.concurrent.Threads;
+import io.nexus.api.metrics.Meters;
+import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.service.bng.BngStatus.State;
+import io.nexus.statemachine.model.Bng;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
+
+/**
+ * Surveys the BNGs every few seconds on every node, and logs each change of a BNG's state. The metrics, the node's warnings
+ * and the message of a full pool read the latest survey, so none of them visits the pools. Thread-safe.
+ */
+public final class BngMonitor implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(BngMonitor.class);
+    private static final long INTERVAL_SECONDS = 5;
+
+    /** The number of BNGs that have series of their own. Silent BNGs come first. */
+    private static final int SERIES_MAX = 200;
+
+    private final BngQueryService queries;
+    private final BooleanSupplier isRunning;
+    private final ScheduledExecutorService scheduler =
+            Threads.named("bng-monitor").scheduler();
+    private volatile List<BngStatus> bngs = List.of();
+    private volatile Map<String, Long> silentLeasesByPool = Map.of();
+
+    /** @param isRunning false while the node has not joined a cluster */
+    public BngMonitor(BngQueryService queries, Meters meters, BooleanSupplier isRunning) {
+        this.isRunning = isRunning;
+        this.queries = queries;
+        meters.family(MetricNames.BNGS, samples -> {
+            for (State state : State.values()) {
+                samples.add(
+                        count(bng -> bng.state() == state),
+                        "state",
+                        state.name().toLowerCase(Locale.ROOT));
+            }
+        });
+        register(meters, MetricNames.BNG_SILENT, bng -> bng.state() == State.SILENT ? 1 : 0);
+        register(meters, MetricNames.BNG_LEASES, bng -> (double) bng.leases());
+        register(meters, MetricNames.BNG_LAST_REPORT, bng -> bng.reportedAtMillis() / 1e3);
+    }
+
+    private void register(Meters meters, String name, ToDoubleFunction<BngStatus> value) {
+        meters.family(
+                name,
+                samples -> bngs.stream().limit(SERIES_MAX).forEach(bng -> {
+                    Bng identity = bng.identities().get(0);
+                    samples.add(
+                            value.applyAsDouble(bng),
+                            "bng",
+                            escape(identity.name()),
+                            "address",
+                            addresses(identity),
+                            "source",
+                            escape(identity.source()));
+                }));
+    }
+
+    public void start() {
+        Runnable round = () -> {
+            try {
+                if (isRunning.getAsBoolean()) {
+                    check();
+                }
+            } catch (RuntimeException e) {
+                LOG.atWarn().setCause(e).log("Failed to check the BNGs; the next round will retry");
+            }
+        };
+        ScheduledFuture<?> unused =
+                scheduler.scheduleWithFixedDelay(round, INTERVAL_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Runs one survey. */
+    public synchronized void check() {
+        Map<Bng, BngStatus> before = new HashMap<>();
+        bngs.forEach(bng -> bng.identities().forEach(identity -> before.put(identity, bng)));
+        bngs = queries.survey();
+        silentLeasesByPool = bngs.stream()
+                .filter(bng -> bng.state() == State.SILENT)
+                .flatMap(bng -> bng.pools().stream())
+                .collect(Collectors.toMap(part -> part.pool().spec().id(), BngStatus.InPool::leases, Long::sum));
+        for (BngStatus bng : bngs) {
+            logChange(
+                    bng.identities().stream()
+                            .map(before::get)
+                            .filter(Objects::nonNull)
+                            .findFirst()
+                            .orElse(null),
+                    bng);
+        }
+    }
+
+    private static void logChange(@Nullable BngStatus before, BngStatus bng) {
+        if (bng.state() != (before == null ? State.REPORTING : before.state())) {
+            switch (bng.state()) {
+                case SILENT -> about(bng, LOG.atWarn()).log("BNG is silent, so it keeps its leases");
+                case NO_INTERIM_UPDATES ->
+                    about(bng, LOG.atWarn()).log("BNG sends no Interim-Updates, so its leases cannot expire");
+                case REPORTING -> about(bng, LOG.atInfo()).log("BNG reports again");
+            }
+        }
+        if (bng.isIntervalTooLong() && (before == null || !before.isIntervalTooLong())) {
+            BngStatus.InPool slowest = bng.slowestPool();
+            about(bng, LOG.atWarn())
+                    .addKeyValue("pool", slowest.pool().spec().id())
+                    .addKeyValue("requested_seconds", slowest.requestedMillis() / 1_000)
+                    .addKeyValue("observed_seconds", Math.round(slowest.observedMillis() / 1e3))
+                    .log("BNG reports less often than Acct-Interim-Interval requests");
+        }
+    }
+
+    private static LoggingEventBuilder about(BngStatus bng, LoggingEventBuilder event) {
+        Bng identity = bng.identities().get(0);
+        long reportedAt = bng.reportedAtMillis();
+        return event.addKeyValue("bng", escape(identity.name()))
+                .addKeyValue("address", addresses(identity))
+                .addKeyValue("source", escape(identity.source()))
+                .addKeyValue("leases", bng.leases())
+                .addKeyValue("last_report", reportedAt == 0 ? "never" : Instant.ofEpochMilli(reportedAt));
+    }
+
+    private static String addresses(Bng identity) {
+        return escape((identity.ipv4() + " " + identity.ipv6()).strip());
+    }
+
+    /** Escapes what could end a log field or control a terminal. Different names stay different. */
+    private static String escape(String text) {
+        StringBuilder escaped = new StringBuilder();
+        for (char c : text.toCharArray()) {
+            int type = Character.getType(c);
+            boolean isUnsafe = c == '"'
+                    || c == '\\'
+                    || type == Character.CONTROL
+                    || type == Character.FORMAT
+                    || type == Character.LINE_SEPARATOR
+                    || type == Character.PARAGRAPH_SEPARATOR;
+            escaped.append(isUnsafe ? "\\u" + HexFormat.of().toHexDigits(c) : String.valueOf(c));
+        }
+        return escaped.toString();
+    }
+
+    /** Returns the number of the pool's leases that silent BNGs hold. */
+    public long silentLeases(String poolId) {
+        return silentLeasesByPool.getOrDefault(poolId, 0L);
+    }
+
+    /** Returns the node's warnings. They name no BNG, because {@code /ready} shows them without a credential. */
+    public List<String> warnings() {
+        return Stream.of(
+                        warning(
+                                bng -> bng.state() == State.SILENT,
+                                "is silent and keeps its leases",
+                                "are silent and keep their leases"),
+                        warning(
+                                bng -> bng.state() == State.NO_INTERIM_UPDATES,
+                                "sends no Interim-Updates",
+                                "send no Interim-Updates"),
+                        warning(
+                                BngStatus::isIntervalTooLong,
+                                "reports less often than requested",
+                                "report less often than requested"))
+                .flatMap(warning -> warning)
+                .toList();
+    }
+
+    private Stream<String> warning(Predicate<BngStatus> applies, String singular, String plural) {
+        int count = count(applies);
+        return count == 0
+                ? Stream.empty()
+                : Stream.of((count == 1 ? "1 BNG " + singular : count + " BNGs " + plural) + "; run `nexus bng list`");
+    }
+
+    private int count(Predicate<BngStatus> applies) {
+        return (int) bngs.stream().filter(applies).count();
+    }
+
+    @Override
+    public void close() {
+        scheduler.shutdownNow();
+    }
+}

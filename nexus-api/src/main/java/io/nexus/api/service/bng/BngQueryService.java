@@ -1,0 +1,114 @@
+package io.nexus.api.service.bng;
+
+import static io.nexus.api.common.concurrent.Futures.guarded;
+
+import io.nexus.api.error.Problem;
+import io.nexus.api.service.Requests;
+import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.access.Scoped;
+import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.service.read.ReadPosition;
+import io.nexus.api.service.read.ReplicaFreshness;
+import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.PoolEntry;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Lists the BNGs in this node's replicas. A limited caller's result derives from its own pools only. Thread-safe; never
+ * blocks. Futures fail with a {@code ProblemException}.
+ */
+public final class BngQueryService implements Scoped<BngQueryService> {
+    private static final int LIST_MAX = 1_000;
+
+    /** Lower than {@link #LIST_MAX}, because each match lists its pools. */
+    private static final int MATCHES_MAX = 20;
+
+    private final ReplicaFreshness replicas;
+    private final PoolDirectory directory;
+    private final IntSupplier featureLevel;
+    private final InstantSource clock;
+    private final Executor executor;
+
+    /** @param clock the lease clock */
+    public BngQueryService(
+            ReplicaFreshness replicas,
+            PoolDirectory directory,
+            IntSupplier featureLevel,
+            InstantSource clock,
+            Executor executor) {
+        this.replicas = replicas;
+        this.directory = directory;
+        this.featureLevel = featureLevel;
+        this.clock = clock;
+        this.executor = executor;
+    }
+
+    @Override
+    public BngQueryService within(Scope scope) {
+        return scope.isUnlimited()
+                ? this
+                : new BngQueryService(replicas, scope.restrict(directory), featureLevel, clock, executor);
+    }
+
+    /**
+     * The first of the matching BNGs.
+     *
+     * @param total the number of all matching BNGs
+     * @param withPools whether the response lists each BNG's pools
+     */
+    public record Listing(
+            List<BngStatus> bngs, int total, boolean withPools, List<ReadPosition> asOf, String answeredBy) {}
+
+    /** @param nameOrAddress empty for all BNGs */
+    public CompletableFuture<Listing> list(String nameOrAddress, Requests.Freshness freshness, long deadlineNanos) {
+        return guarded(() -> replicas.await(freshness, true, this::segments, deadlineNanos)
+                .thenApplyAsync(caughtUp -> list(nameOrAddress, caughtUp.positions()), executor));
+    }
+
+    private Set<Integer> segments() {
+        return Stream.concat(
+                        Stream.of(ClusterPlan.META_SEGMENT),
+                        directory.all().stream().map(PoolEntry::segment))
+                .collect(Collectors.toSet());
+    }
+
+    private Listing list(String nameOrAddress, Map<Integer, ReadPosition> positions) {
+        int level = featureLevel.getAsInt();
+        if (level < FeatureLevel.LEVEL_2) {
+            throw Problem.upgradeRequired("The list of BNGs", FeatureLevel.LEVEL_2, level)
+                    .exception();
+        }
+        boolean isSearch = !nameOrAddress.isEmpty();
+        List<PoolEntry> pools = directory.all();
+        List<BngStatus> matches = BngSurvey.of(pools, directory, positions, clock.millis()).stream()
+                .filter(bng -> !isSearch || bng.isKnownAs(nameOrAddress))
+                .toList();
+        return new Listing(
+                matches.stream().limit(isSearch ? MATCHES_MAX : LIST_MAX).toList(),
+                matches.size(),
+                isSearch,
+                ReplicaFreshness.select(positions, pools.stream()),
+                replicas.selfId());
+    }
+
+    /** Returns all BNGs, except in replicas of unknown staleness, whose rows prove no silence. */
+    List<BngStatus> survey() {
+        Map<Integer, ReadPosition> positions = replicas.positions();
+        List<PoolEntry> pools = directory.all().stream()
+                .filter(pool -> {
+                    ReadPosition position = positions.get(pool.segment());
+                    return position != null && position.stalenessMillis() >= 0;
+                })
+                .toList();
+        return BngSurvey.of(pools, directory, positions, clock.millis());
+    }
+}

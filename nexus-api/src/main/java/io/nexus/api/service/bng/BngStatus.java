@@ -1,0 +1,97 @@
+package io.nexus.api.service.bng;
+
+import io.nexus.statemachine.model.AddressText;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Parsed;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.RadiusAttribute;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * One BNG, summed over its pools and identities. An identity is the exact set of attributes by which RADIUS packets name
+ * a BNG.
+ *
+ * @param identities not empty; the first one names the BNG
+ * @param pools not empty; ordered by id
+ */
+public record BngStatus(List<Bng> identities, State state, List<InPool> pools) {
+    /** The state of a BNG's accounting, most urgent first. */
+    public enum State {
+        /** No report has arrived for two intervals. */
+        SILENT,
+        /** Reports arrive, but no Interim-Update did for three intervals, so the BNG's leases cannot expire. */
+        NO_INTERIM_UPDATES,
+        REPORTING
+    }
+
+    /** The BNG's figures in one pool, as {@link io.nexus.statemachine.rows.BngRow} defines them. */
+    public record InPool(
+            PoolEntry pool,
+            long leases,
+            long conflicts,
+            long reportedAtMillis,
+            long requestedMillis,
+            long observedMillis) {
+        /** Adds the figures of another identity in the same pool. */
+        InPool plus(InPool other) {
+            InPool later = other.reportedAtMillis > reportedAtMillis ? other : this;
+            return new InPool(
+                    pool,
+                    leases + other.leases,
+                    conflicts + other.conflicts,
+                    later.reportedAtMillis,
+                    later.requestedMillis,
+                    later.observedMillis > 0 ? later.observedMillis : Math.max(observedMillis, other.observedMillis));
+        }
+    }
+
+    public long leases() {
+        return pools.stream().mapToLong(InPool::leases).sum();
+    }
+
+    /** Estimates the sessions. A session has at most one lease for each RADIUS attribute, such as Framed-IP-Address. */
+    public long sessions() {
+        return Collections.max(pools.stream()
+                .collect(Collectors.groupingBy(
+                        part -> RadiusAttribute.of(part.pool.spec()), Collectors.summingLong(InPool::leases)))
+                .values());
+    }
+
+    public long conflicts() {
+        return pools.stream().mapToLong(InPool::conflicts).sum();
+    }
+
+    /** Returns when the latest report arrived in any pool, or 0 if none has. */
+    public long reportedAtMillis() {
+        return pools.stream().mapToLong(InPool::reportedAtMillis).max().orElse(0);
+    }
+
+    /** Returns the pool whose intervals stand for the BNG: the one whose reports are latest for what it requests. */
+    public InPool slowestPool() {
+        return Collections.max(
+                pools,
+                Comparator.comparingDouble(
+                                (InPool part) -> (double) part.observedMillis / Math.max(1, part.requestedMillis))
+                        .thenComparingLong(part -> -part.requestedMillis));
+    }
+
+    /** True if the BNG ignores Acct-Interim-Interval, as RFC 2869, section 2.1 allows. Jitter stays below the factor 1.5. */
+    public boolean isIntervalTooLong() {
+        InPool slowest = slowestPool();
+        return 2 * slowest.observedMillis > 3 * slowest.requestedMillis;
+    }
+
+    /** True if an identity has this name, or this address in any notation. */
+    boolean isKnownAs(String nameOrAddress) {
+        Parsed<Prefix> parsed = AddressText.parseAddress(nameOrAddress);
+        String address = parsed.isOk() ? parsed.get().address() : nameOrAddress;
+        return identities.stream()
+                .flatMap(bng -> Stream.of(bng.name(), bng.ipv4(), bng.ipv6(), bng.source()))
+                .anyMatch(text -> text.equals(nameOrAddress) || text.equals(address));
+    }
+}

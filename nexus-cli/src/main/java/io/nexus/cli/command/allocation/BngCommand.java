@@ -1,0 +1,205 @@
+package io.nexus.cli.command.allocation;
+
+import io.nexus.api.v1.BngIdentity;
+import io.nexus.api.v1.BngPool;
+import io.nexus.api.v1.BngStatus;
+import io.nexus.api.v1.ListBngsRequest;
+import io.nexus.api.v1.ListBngsResponse;
+import io.nexus.cli.command.option.FreshnessOptions;
+import io.nexus.cli.command.option.NonEmptyConverter;
+import io.nexus.cli.command.option.ServerOptions;
+import io.nexus.cli.command.option.Texts;
+import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.common.TerminalText;
+import io.nexus.cli.output.Table;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Implements the subcommands of {@code nexus bng}, which show the state of each BNG's RADIUS accounting. */
+@Command(
+        name = "bng",
+        description = "Show the BNGs that have RADIUS sessions.",
+        subcommands = {BngCommand.ListAll.class, BngCommand.Show.class},
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus bng list"})
+public final class BngCommand {
+    /** The request and the output that both subcommands share. */
+    abstract static class Query implements Callable<Integer> {
+        @Mixin
+        ServerOptions server = new ServerOptions();
+
+        @Mixin
+        FreshnessOptions freshness = new FreshnessOptions();
+
+        abstract void print(List<BngStatus> bngs);
+
+        /** Prints the matching BNGs, and returns their number. */
+        final int run(String nameOrAddress) {
+            ListBngsResponse response = server.call(client -> client.listBngs(ListBngsRequest.newBuilder()
+                    .setNameOrAddress(nameOrAddress)
+                    .setConsistency(freshness.consistency())
+                    .build()));
+            if (server.json()) {
+                server.show(response);
+                return response.getTotal();
+            }
+            print(response.getBngsList());
+            if (response.getTotal() > response.getBngsCount()) {
+                server.print("These are the first " + response.getBngsCount() + " of " + response.getTotal()
+                        + " BNGs. Select another by its address with `nexus bng show`.");
+            }
+            server.print(Texts.freshness(server.names().of(response.getAnsweredBy()), response.getAsOfList()));
+            return response.getTotal();
+        }
+    }
+
+    @Command(
+            name = "list",
+            description = {
+                "List the BNGs, silent ones first.",
+                "A BNG is listed while it has a RADIUS session or login. LEASES counts all pools, so a dual-stack"
+                        + " session counts more than once. SESSIONS is an estimate. INTERVAL is the observed time between"
+                        + " the reports of a session."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus bng list"})
+    static final class ListAll extends Query {
+        @Override
+        public Integer call() {
+            run("");
+            return ExitCode.OK.code();
+        }
+
+        @Override
+        void print(List<BngStatus> bngs) {
+            if (bngs.isEmpty()) {
+                server.print("No BNG has a RADIUS session.");
+                return;
+            }
+            Table table = new Table(
+                    "BNG", "ADDRESS", "SOURCE", "STATE", "LAST REPORT", "INTERVAL", "SESSIONS", "LEASES", "CONFLICTS");
+            for (BngStatus bng : bngs) {
+                BngIdentity identity = bng.getIdentities(0);
+                table.row(
+                        orDash(identity.getName()),
+                        addresses(identity),
+                        orDash(identity.getSource()),
+                        state(bng),
+                        time(bng.getLastReportMs()),
+                        interval(bng.getObservedIntervalSeconds()),
+                        bng.getSessions(),
+                        bng.getLeases(),
+                        bng.getConflicts());
+            }
+            server.show(table);
+            bngs.stream().filter(BngStatus::getIntervalTooLong).forEach(bng -> server.print(intervalWarning(bng)));
+        }
+    }
+
+    @Command(
+            name = "show",
+            description = {"Show a BNG with its pools.", "If several BNGs match, the command shows each of them."},
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus bng show bng-1", "  nexus bng show 192.0.2.1"})
+    static final class Show extends Query {
+        @Parameters(
+                paramLabel = "NAME_OR_ADDRESS",
+                converter = NonEmptyConverter.class,
+                description = "NAS-Identifier, NAS address, or source address of the BNG's packets.")
+        String nameOrAddress = "";
+
+        @Override
+        public Integer call() {
+            return (run(nameOrAddress) == 0 ? ExitCode.NOT_FOUND : ExitCode.OK).code();
+        }
+
+        @Override
+        void print(List<BngStatus> bngs) {
+            if (bngs.isEmpty()) {
+                server.print("No BNG with the name or address " + TerminalText.quote(nameOrAddress)
+                        + " has a RADIUS session.");
+            }
+            for (BngStatus bng : bngs) {
+                server.show(summary(bng));
+                server.print("");
+                server.show(pools(bng));
+                if (bng.getState().equals("SILENT")) {
+                    server.print("This BNG keeps its leases while it is silent. If its sessions have ended, free them"
+                            + " with `nexus release --all-of-gateway`.");
+                } else if (bng.getState().equals("NO_INTERIM_UPDATES")) {
+                    server.print("This BNG's leases cannot expire. Enable interim accounting on it.");
+                }
+                if (bng.getIntervalTooLong()) {
+                    server.print(intervalWarning(bng));
+                }
+                server.print("");
+            }
+        }
+
+        private static Table summary(BngStatus bng) {
+            Table table = new Table("BNG", describe(bng.getIdentities(0)));
+            bng.getIdentitiesList().stream()
+                    .skip(1)
+                    .forEach(identity -> table.row("also known as", describe(identity)));
+            return table.row("state", state(bng))
+                    .row("last report", time(bng.getLastReportMs()))
+                    .row("requested interval", interval(bng.getRequestedIntervalSeconds()))
+                    .row("observed interval", interval(bng.getObservedIntervalSeconds()))
+                    .row("sessions", "about " + bng.getSessions())
+                    .row("leases", bng.getLeases() + " in all pools")
+                    .row("conflicts", bng.getConflicts());
+        }
+
+        private static Table pools(BngStatus bng) {
+            Table table = new Table("POOL", "LEASES", "CONFLICTS", "LAST REPORT", "REQUESTED", "OBSERVED");
+            for (BngPool pool : bng.getPoolsList()) {
+                table.row(
+                        pool.getPoolId(),
+                        pool.getLeases(),
+                        pool.getConflicts(),
+                        time(pool.getLastReportMs()),
+                        interval(pool.getRequestedIntervalSeconds()),
+                        interval(pool.getObservedIntervalSeconds()));
+            }
+            return table;
+        }
+    }
+
+    private static String intervalWarning(BngStatus bng) {
+        return "warning: " + TerminalText.escape(describe(bng.getIdentities(0))) + " reports every "
+                + interval(bng.getObservedIntervalSeconds()) + " instead of every "
+                + interval(bng.getRequestedIntervalSeconds())
+                + ", so its leases expire late. Shorten its interim interval, or raise the pool's --ttl.";
+    }
+
+    /** Returns a text such as "bng-1 192.0.2.1 from 198.51.100.7". */
+    private static String describe(BngIdentity identity) {
+        String nas = (identity.getName() + " " + (identity.getIpv4() + " " + identity.getIpv6()).strip()).strip();
+        return (nas.isEmpty() ? "unnamed" : nas)
+                + (identity.getSource().isEmpty() ? "" : " from " + identity.getSource());
+    }
+
+    private static String addresses(BngIdentity identity) {
+        return orDash((identity.getIpv4() + " " + identity.getIpv6()).strip());
+    }
+
+    private static String state(BngStatus bng) {
+        return bng.getState().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+
+    private static String time(long unixMillis) {
+        return unixMillis == 0 ? "never" : Texts.time(unixMillis / 1_000);
+    }
+
+    private static String interval(long seconds) {
+        return seconds == 0 ? "-" : seconds + " s";
+    }
+
+    private static String orDash(String text) {
+        return text.isEmpty() ? "-" : text;
+    }
+}
