@@ -35,13 +35,22 @@ final class RadiusLab implements AutoCloseable {
     /** See {@link RadiusServer} for the parameters. A single node takes the place of all three. */
     RadiusLab(LocalCluster cluster, Path dir, Path configuration, String users, Map<String, String> security)
             throws IOException {
+        this(cluster, new RadiusServer(dir, configuration, httpAddresses(cluster), users, security));
+    }
+
+    /** Closing the lab closes the server. */
+    RadiusLab(LocalCluster cluster, RadiusServer server) {
         this.cluster = cluster;
-        this.server = new RadiusServer(dir, configuration, httpAddresses(), users, security);
+        this.server = server;
         this.nexus = new NexusClient(ClientSettings.only(cluster.servers(), Duration.ofSeconds(30))
                 .withSecurity(cluster.nodes().get(0).clientSecurity()));
     }
 
     List<String> httpAddresses() {
+        return httpAddresses(cluster);
+    }
+
+    private static List<String> httpAddresses(LocalCluster cluster) {
         return IntStream.range(0, 3)
                 .mapToObj(i -> cluster.nodes().get(i % cluster.nodes().size()).httpAddress())
                 .toList();

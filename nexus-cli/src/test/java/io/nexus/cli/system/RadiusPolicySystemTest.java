@@ -202,7 +202,7 @@ class RadiusPolicySystemTest {
 
     private void start(UnaryOperator<String> edit) throws IOException {
         List<String> addresses = nodes.stream().map(StubNode::address).toList();
-        server = new RadiusServer(dir, RadiusServer.SHIPPED, addresses, USERS, Map.of(), edit);
+        server = new RadiusServer(dir, RadiusServer.SHIPPED, addresses, USERS, Map.of(), edit, Map.of());
     }
 
     private void respondWith(int... statusOfEachNode) {

@@ -67,17 +67,21 @@ final class RadiusServer implements AutoCloseable {
      */
     RadiusServer(Path dir, Path shipped, List<String> nodes, String users, Map<String, String> security)
             throws IOException {
-        this(dir, shipped, nodes, users, security, text -> text);
+        this(dir, shipped, nodes, users, security, text -> text, Map.of());
     }
 
-    /** @param edit changes the text of each file of the configuration */
+    /**
+     * @param edit changes the text of each file of the configuration
+     * @param environment additional variables for the process
+     */
     RadiusServer(
             Path dir,
             Path shipped,
             List<String> nodes,
             String users,
             Map<String, String> security,
-            UnaryOperator<String> edit)
+            UnaryOperator<String> edit,
+            Map<String, String> environment)
             throws IOException {
         this.dir = dir;
         copyConfiguration(shipped, nodes, edit);
@@ -97,6 +101,7 @@ final class RadiusServer implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(dir.resolve("log").toFile());
         builder.environment().put("TZ", "CST-8"); // rlm_rest prints dates in local time
+        builder.environment().putAll(environment);
         process = builder.start();
         awaitReady();
     }

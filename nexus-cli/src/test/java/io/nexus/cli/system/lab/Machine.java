@@ -27,9 +27,9 @@ public final class Machine {
             }
             return;
         }
-        note(Ability.NAMESPACES, SwitchedNetwork.problem().or(() -> compile("labswitch")));
-        note(Ability.DISKS, compile("labdisk").or(() -> LoopDisk.problem(tool("labdisk"), tools)));
-        note(Ability.CLOCKS, compile("labtime"));
+        note(Ability.NAMESPACES, SwitchedNetwork.problem().or(() -> compile(tools, "labswitch")));
+        note(Ability.DISKS, compile(tools, "labdisk").or(() -> LoopDisk.problem(tool("labdisk"), tools)));
+        note(Ability.CLOCKS, compile(tools, "labtime"));
     }
 
     public boolean can(Ability ability) {
@@ -49,7 +49,7 @@ public final class Machine {
         problem.ifPresent(text -> missing.put(ability, text));
     }
 
-    private Optional<String> compile(String name) {
+    static Optional<String> compile(Path tools, String name) {
         Path source = tools.resolve(name + ".c");
         try (InputStream text = Machine.class.getResourceAsStream(name + ".c")) {
             Files.write(source, Objects.requireNonNull(text, name).readAllBytes());
