@@ -1305,7 +1305,9 @@ paths:
         - name: received_at
           in: query
           schema: {type: integer}
-          description: Time at which the RADIUS server received the packet, in Unix seconds. Defaults to now.
+          description: >-
+            Time at which the RADIUS server received the packet, in Unix seconds. Defaults to now, and is ignored if it is
+            ahead of the lease clock or over two minutes old.
         - name: event_at
           in: query
           schema: {type: integer}
