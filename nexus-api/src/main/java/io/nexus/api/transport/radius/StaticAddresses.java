@@ -32,16 +32,16 @@ record StaticAddresses(PoolService pools, LineLeaseService leases) {
         if (problem != null) {
             throw Problem.field("reply:" + attribute.text(), "%s", problem).exception();
         }
-        return source(attribute, parsed.get(), space);
+        return sourceOf(attribute, parsed.get(), space);
     }
 
     /** Like {@link #source}, for a block that the reply routes to the subscriber. */
     Optional<LeaseSource> routedSource(Prefix block, String space) {
-        return source(null, block, space);
+        return sourceOf(null, block, space);
     }
 
     /** @param attribute null for that of the pool */
-    private Optional<LeaseSource> source(@Nullable RadiusAttribute attribute, Prefix prefix, String space) {
+    private Optional<LeaseSource> sourceOf(@Nullable RadiusAttribute attribute, Prefix prefix, String space) {
         PoolEntry pool = pools.containing(space, prefix).orElse(null);
         OptionalLong unit = pool == null ? OptionalLong.empty() : AddressPlan.unitContaining(pool.spec(), prefix);
         if (pool == null || unit.isEmpty()) {
