@@ -211,7 +211,8 @@ public final class LocalCluster implements AutoCloseable {
         watches = new Watches(
                 new Watches.Sources(changes, new SteadyCluster(NODE, plan()), recordSubtrees), WATCHERS_MAX, meters);
         JsonValues values = new JsonValues();
-        gateways = new BngReleaseService(directory, poolResolver, router, ids);
+        gateways = new BngReleaseService(
+                directory, poolResolver, router, ids, () -> Instant.ofEpochMilli(clockMillis.get()));
         List<Subtree> subtrees = new ArrayList<>(List.of(
                 new PoolsSubtree(store, directory, values),
                 new AllocationsSubtree(store, directory, values, SEGMENTS),

@@ -175,7 +175,11 @@ final class ExpiryGuard {
     /** Stops the proposals to expire a lease that {@link #keeps} has kept. */
     void setAside(UnitState lease) {
         touchBngs(lease.pool(), lease.row());
-        expiry.setAside(lease.pool().instance(), lease.unit());
+        // A heartbeat resumes the leases that the BNG index lists, and it lists no placeholder.
+        if (lease.row().usage().sessions().stream()
+                .noneMatch(session -> session.state() == AccountingSession.State.OVERFLOW)) {
+            expiry.setAside(lease.pool().instance(), lease.unit());
+        }
     }
 
     /* --------------- BNG rows --------------- */

@@ -223,10 +223,11 @@ final class ReportHandler {
         long now = transaction.clockMillis();
         Attachment attached = lease.row().attachment();
         boolean isOwnAttachment = binding.isAt(attached.gateway());
-        // The lease follows the session once no session is left at the BNG of the latest login.
+        // The lease follows the session once the sessions at the BNG of the latest login have ended or are overdue.
+        // A release of that BNG, which may be dead, then leaves the lease alone.
         boolean moves = isOwnAttachment
                 && !sessions.has(session -> session.isUser()
-                        && sessions.isLive(session)
+                        && !session.hasLapsed(now)
                         && session.bng().hasLabel(attached.gateway()));
         RequestedLease requestedLease = new RequestedLease(AllocType.SESSION, deadlineMillis - now, false);
         context.renewHandler.extend(lease, requestedLease, Stage.ACTIVE, moves ? report.attachment() : Attachment.NONE);

@@ -19,14 +19,17 @@ import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Command.ReleaseGateway;
 import io.nexus.statemachine.command.Outcome.ReleasedPart;
+import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.rows.BngRow;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -43,8 +46,20 @@ public final class BngReleaseService implements Scoped<BngReleaseService> {
     private final PoolCommands commands;
     private final CommandIds ids;
     private final CommandRouter router;
+    private final InstantSource clock;
 
     public BngReleaseService(PoolDirectory directory, PoolResolver poolResolver, CommandRouter router, CommandIds ids) {
+        this(directory, poolResolver, router, ids, InstantSource.system());
+    }
+
+    /** @param clock the lease clock */
+    public BngReleaseService(
+            PoolDirectory directory,
+            PoolResolver poolResolver,
+            CommandRouter router,
+            CommandIds ids,
+            InstantSource clock) {
+        this.clock = clock;
         this.pins = new TargetPins(router);
         this.directory = directory;
         this.poolResolver = poolResolver;
@@ -54,7 +69,12 @@ public final class BngReleaseService implements Scoped<BngReleaseService> {
     }
 
     private BngReleaseService(BngReleaseService base, Scope scope) {
-        this(scope.restrict(base.directory), scope.restrict(base.poolResolver), base.router, scope.restrict(base.ids));
+        this(
+                scope.restrict(base.directory),
+                scope.restrict(base.poolResolver),
+                base.router,
+                scope.restrict(base.ids),
+                base.clock);
     }
 
     @Override
@@ -167,7 +187,8 @@ public final class BngReleaseService implements Scoped<BngReleaseService> {
 
         CompletableFuture<PoolRelease> releaseInPool(String poolId) {
             if (idleSinceMillis != 0) {
-                return releaseIdleInPool(poolId, 0);
+                return releaseInParts(
+                        poolId, 0, (pool, from) -> new ReleaseGateway(pool.instance(), bngId, idleSinceMillis, from));
             }
             long commandId = ids.of("release gateway in " + poolId, bngId, idempotency.requestId());
             return commands.submit(
@@ -176,21 +197,42 @@ public final class BngReleaseService implements Scoped<BngReleaseService> {
                             idempotency,
                             pool -> new ReleaseGateway(pool.instance(), bngId),
                             deadlineNanos)
-                    .thenApply(
-                            result -> new PoolRelease(poolId, result.accepted().count(), result.token()));
+                    .thenCompose(result -> endSilentSessions(
+                            result.pool(),
+                            new PoolRelease(poolId, result.accepted().count(), result.token())));
         }
 
-        /** Releases idle leases in chunks, one command each, so that other requests are not delayed for long. */
-        private CompletableFuture<PoolRelease> releaseIdleInPool(String poolId, long fromUnit) {
-            Function<PoolEntry, Command> chunkCommand =
-                    pool -> new ReleaseGateway(pool.instance(), bngId, idleSinceMillis, fromUnit);
-            return commands.submit(poolId, ids.next(), chunkCommand, deadlineNanos)
+        /**
+         * Ends the sessions that a silent BNG of this name or address still has on other leases, such as those of devices
+         * that have moved to another BNG. They would otherwise keep those leases past their Stops.
+         */
+        private CompletableFuture<PoolRelease> endSilentSessions(PoolEntry pool, PoolRelease released) {
+            long now = clock.millis();
+            CompletableFuture<PoolRelease> total = CompletableFuture.completedFuture(released);
+            for (BngRow row : directory.bngsIn(pool.instance())) {
+                if (row.bng().hasLabel(bngId) && row.isSilent(now)) {
+                    total = total.thenCompose(earlier -> releaseInParts(
+                                    pool.spec().id(),
+                                    0,
+                                    (found, from) -> new SessionCommand.EndBngSessions(
+                                            pool.instance(), row.bng(), false, now - row.expectedMillis(), from))
+                            .thenApply(more -> more.plus(earlier)));
+                }
+            }
+            return total;
+        }
+
+        /** Releases leases in chunks, one command each, so that other requests are not delayed for long. */
+        private CompletableFuture<PoolRelease> releaseInParts(
+                String poolId, long fromUnit, BiFunction<PoolEntry, Long, Command> part) {
+            return commands.submit(poolId, ids.next(), pool -> part.apply(pool, fromUnit), deadlineNanos)
                     .thenCompose(result -> {
                         ReleasedPart released = (ReleasedPart) result.rawOutcome();
                         PoolRelease chunk = new PoolRelease(poolId, released.count(), result.token());
                         return released.nextUnit() == 0
                                 ? CompletableFuture.completedFuture(chunk)
-                                : releaseIdleInPool(poolId, released.nextUnit()).thenApply(more -> more.plus(chunk));
+                                : releaseInParts(poolId, released.nextUnit(), part)
+                                        .thenApply(more -> more.plus(chunk));
                     });
         }
 

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -176,6 +177,21 @@ class RadiusSilenceHttpTest extends RadiusHttpTestBase {
         assertThat(http.cluster.directory.bngsIn(
                         http.cluster.directory.byId("short").instance()))
                 .isEmpty();
+    }
+
+    @Test
+    void releaseOfASilentBng_endsItsSessions_butNotTheLeasesThatAnotherBngReports() {
+        RadiusLine gone = user(1).up();
+        RadiusLine takenOver = user(2).up();
+        RadiusLine redialled = user(3).up();
+        pass(4, 60, takenOver.with(SECOND_BNG));
+        redialled.with(SECOND_BNG).with(ID, "R3").up().report("Stop");
+
+        assertThat(http.post("/api/v1/gateways/bng-1/release", "{}").status()).isEqualTo(200);
+        assertThat(Stream.of(gone, takenOver, redialled)
+                        .map(line -> line.leased().get(0)))
+                .containsExactly(false, true, false);
+        assertThat(takenOver.report("Stop").leased()).containsExactly(false);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.nexus.cli.bench.load.FunctionJob;
 import io.nexus.cli.bench.load.Job;
 import io.nexus.cli.bench.load.LoadModel;
 import io.nexus.cli.bench.verify.PoolLedger;
+import io.nexus.cli.bench.verify.Verification;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
@@ -41,7 +42,8 @@ final class SharedNameWorkload implements Workload {
                 context.fleet(),
                 context.pools()
                         .create(1, plan.subscribers() + FEW_LINES + 2 * calls, 1)
-                        .get(0));
+                        .get(0),
+                context.report().verification());
         try {
             context.prepare(
                     "log in " + FEW_LINES + " lines",
@@ -73,9 +75,11 @@ final class SharedNameWorkload implements Workload {
         private final List<FleetNode> nodes;
         private final HttpCalls http;
         private final PoolLedger ledger;
+        private final Verification verification;
         private final Map<String, Long> lineByAddress = new ConcurrentHashMap<>();
 
-        Lines(Fleet fleet, PoolLedger ledger) {
+        Lines(Fleet fleet, PoolLedger ledger, Verification verification) {
+            this.verification = verification;
             this.nodes = fleet.nodes();
             this.http = new HttpCalls(fleet.security(), Duration.ofSeconds(30));
             this.ledger = ledger;
@@ -123,9 +127,10 @@ final class SharedNameWorkload implements Workload {
             if (!address.find()) {
                 throw new IllegalStateException("The Access-Accept has no address");
             }
+            verification.countResponse();
             Long other = lineByAddress.put(address.group(1), line);
             if (other != null && other != line) {
-                ledger.violation("Lines " + other + " and " + line + " both got " + address.group(1));
+                verification.violation("Lines " + other + " and " + line + " both got " + address.group(1));
             }
             return address.group(1);
         }
