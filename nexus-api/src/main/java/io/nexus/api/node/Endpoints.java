@@ -199,7 +199,8 @@ final class Endpoints implements AutoCloseable {
                 catalogueDirectory,
                 gate.clockWithFallback(InstantSource.system()),
                 keyspaceThreads);
-        BngReleaseService bngReleases = new BngReleaseService(base.pools(), poolResolver, gate.router(), ids);
+        BngReleaseService bngReleases = new BngReleaseService(
+                base.pools(), poolResolver, gate.router(), ids, gate.clockWithFallback(InstantSource.system()));
         backups = new BackupEndpoint(base.store(), readView, gate.intact(), base.records());
         RestoreEndpoint restores = new RestoreEndpoint(
                 new PoolRestorer(poolResolver, gate.router(), ids, singleReplicaPools),
