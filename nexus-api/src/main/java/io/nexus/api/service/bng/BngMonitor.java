@@ -111,12 +111,15 @@ public final class BngMonitor implements AutoCloseable {
     }
 
     private static void logChange(@Nullable BngStatus before, BngStatus bng) {
-        if (bng.state() != (before == null ? State.REPORTING : before.state())) {
-            switch (bng.state()) {
-                case SILENT -> about(bng, LOG.atWarn()).log("BNG is silent, so it keeps its leases");
-                case NO_INTERIM_UPDATES ->
-                    about(bng, LOG.atWarn()).log("BNG sends no Interim-Updates, so its leases cannot expire");
-                case REPORTING -> about(bng, LOG.atInfo()).log("BNG reports again");
+        State previous = before == null ? State.REPORTING : before.state();
+        if (bng.state() != previous) {
+            if (previous == State.SILENT || bng.state() == State.REPORTING) {
+                about(bng, LOG.atInfo()).log("BNG reports again");
+            }
+            if (bng.state() == State.SILENT) {
+                about(bng, LOG.atWarn()).log("BNG is silent, so it keeps its leases");
+            } else if (bng.state() == State.NO_INTERIM_UPDATES) {
+                about(bng, LOG.atWarn()).log("BNG sends no regular Interim-Updates, so its leases cannot expire");
             }
         }
         if (bng.isIntervalTooLong() && (before == null || !before.isIntervalTooLong())) {

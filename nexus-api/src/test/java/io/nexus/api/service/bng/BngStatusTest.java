@@ -173,6 +173,17 @@ final class BngStatusTest {
     }
 
     @Test
+    void monitor_logsTheEndOfASilence_alsoWithoutInterimUpdates() {
+        report("a4", EDGE);
+        pass(4 * MINUTE);
+        monitor.check();
+        put("a4", row(EDGE, null, 1, now(), now() - 4 * MINUTE, 0));
+        monitor.check();
+
+        assertThat(log.list).extracting(ILoggingEvent::getLevel).containsExactly(Level.WARN, Level.INFO, Level.WARN);
+    }
+
+    @Test
     void longInterval_causesOneWarning_butJitterDoesNot() {
         put("a4", row(EDGE, null, 1, now(), now(), 90_000));
         monitor.check();

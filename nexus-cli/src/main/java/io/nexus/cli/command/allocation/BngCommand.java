@@ -128,10 +128,11 @@ public final class BngCommand {
                 server.print("");
                 server.show(pools(bng));
                 if (bng.getState().equals("SILENT")) {
-                    server.print("This BNG keeps its leases while it is silent. If its sessions have ended, free them"
-                            + " with `nexus release --all-of-gateway`.");
+                    server.print(
+                            "This BNG keeps its leases while it is silent. If its sessions have ended, free them"
+                                    + " with `nexus release --all-of-gateway NAME`, which also frees the leases of every other BNG with that name.");
                 } else if (bng.getState().equals("NO_INTERIM_UPDATES")) {
-                    server.print("This BNG's leases cannot expire. Enable interim accounting on it.");
+                    server.print("This BNG's leases cannot expire. Check its interim accounting.");
                 }
                 if (bng.getIntervalTooLong()) {
                     server.print(intervalWarning(bng));
