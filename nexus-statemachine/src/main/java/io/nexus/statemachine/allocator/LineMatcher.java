@@ -87,8 +87,7 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
         }
         if (login.login() == 0 && login.sessionId().isEmpty()) {
             // Nothing tells a retransmission of such a request from an equal request.
-            return isEqualToWaitingLogins(other.isUnknown() ? other : line, users)
-                    && users.stream().allMatch(this::isAtLoginBng);
+            return isEqualToWaitingLogins(line, users) && users.stream().allMatch(this::isAtLoginBng);
         }
         // A restarted BNG reuses session ids, and BNGs with factory settings look alike.
         boolean mayBeLine = agree(line.mac(), other.mac())

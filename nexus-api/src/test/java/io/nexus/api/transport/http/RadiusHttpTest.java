@@ -69,7 +69,8 @@ final class RadiusHttpTest {
 
     @Test
     void access_givesAnAddressForEachAttribute_fromThePoolsOfTheRealm() {
-        Answer reply = access("", packet(JANE, "Calling-Station-Id", "AA-BB-CC-DD-EE-FF", "NAS-Port-Id", "1/2/3"));
+        String request = packet(JANE, "Calling-Station-Id", "AA-BB-CC-DD-EE-FF", "NAS-Port-Id", "1/2/3");
+        Answer reply = access("", request);
 
         assertThat(value(reply, "Framed-IP-Address")).startsWith("10.0.0.");
         assertThat(value(reply, "Delegated-IPv6-Prefix"))
@@ -86,7 +87,7 @@ final class RadiusHttpTest {
         assertThat(given.path("mac").asText()).isEqualTo("aa:bb:cc:dd:ee:ff");
         assertThat(given.path("gateway_id").asText()).isEqualTo("bng-1");
         assertThat(given.path("circuit_id").asText()).isEqualTo("1/2/3");
-        assertThat(access("", packet(JANE)).json()).as("repeated").isEqualTo(reply.json());
+        assertThat(access("", request).json()).as("repeated").isEqualTo(reply.json());
     }
 
     @Test

@@ -230,4 +230,11 @@ class RadiusIdentityHttpTest extends RadiusHttpTestBase {
 
         assertThat(line.leased()).containsExactly(isKept);
     }
+
+    @Test
+    void requestThatShowsNothing_doesNotRepeatTheLoginOfAnotherPort() {
+        RadiusLine waiting = bare(1, "NAS-Port", "2").login(ID, "");
+
+        assertThat(bare(2, "NAS-Port", "0").login(ID, "").ip()).isNotEqualTo(waiting.ip());
+    }
 }
