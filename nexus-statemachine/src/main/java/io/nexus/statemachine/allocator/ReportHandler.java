@@ -98,6 +98,10 @@ final class ReportHandler {
 
     private Outcome apply(long commandId) {
         Map<Long, Reference> candidates = candidates();
+        candidates.replaceAll((unit, reference) -> {
+            UnitState unitState = transaction.unit(pool, unit);
+            return unitState.isAllocated() ? matcher.refine(unitState.row(), reference) : reference;
+        });
         boolean isKnown = candidates.entrySet().stream()
                 .anyMatch(candidate -> isOfSession(transaction.unit(pool, candidate.getKey()), candidate.getValue()));
         Rejected recovering = isKnown ? null : context.recovery.rejectionForPool(pool.instance());

@@ -25,6 +25,17 @@ record ReportMatcher(SessionReport report) {
         REPLACED
     }
 
+    /**
+     * Returns REPLACED for a lease that the packet does not name if its Class attribute names another of the same kind. A
+     * link with a login of its own is an exception, because it uses the lease of its bundle.
+     */
+    Reference refine(AllocationRow lease, Reference reference) {
+        boolean isReplaced = report.is(Flag.HAS_TAGGED_LEASE)
+                && (reference == Reference.UNNAMED || reference == Reference.ONLY_LEASE)
+                && lease.usage().sessions().stream().noneMatch(this::isRelative);
+        return isReplaced ? Reference.REPLACED : reference;
+    }
+
     boolean matches(AllocationRow lease, Reference reference) {
         boolean isNamed = reference == Reference.NAMED || reference == Reference.TAGGED;
         LeaseUsage.Binding binding = lease.usage().binding();

@@ -68,7 +68,9 @@ public record SessionReport(
         /** The node knows of other sessions, so this one must not stand for a login that was not recorded. */
         HAS_SIBLINGS,
         /** Another pool knows the session already, so a login that still waits may be a later one. */
-        CONTINUED
+        CONTINUED,
+        /** The Class attribute names a lease of this pool's kind, in this pool or another. Needs feature level 2. */
+        HAS_TAGGED_LEASE
     }
 
     public SessionReport {
@@ -83,7 +85,7 @@ public record SessionReport(
     }
 
     public int requiredFeatureLevel() {
-        return timing == null ? line.requiredFeatureLevel() : FeatureLevel.LEVEL_2;
+        return timing == null && !is(Flag.HAS_TAGGED_LEASE) ? line.requiredFeatureLevel() : FeatureLevel.LEVEL_2;
     }
 
     public boolean is(Flag flag) {
@@ -92,7 +94,11 @@ public record SessionReport(
 
     /** The same report, of a session that another pool knows already. */
     public SessionReport continued() {
-        Set<Flag> more = EnumSet.of(Flag.CONTINUED);
+        return with(Flag.CONTINUED);
+    }
+
+    public SessionReport with(Flag flag) {
+        Set<Flag> more = EnumSet.of(flag);
         more.addAll(flags);
         return new SessionReport(
                 more,

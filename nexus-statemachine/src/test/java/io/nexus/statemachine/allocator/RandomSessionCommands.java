@@ -121,7 +121,7 @@ final class RandomSessionCommands {
     private Command report(Session session, String sessionId, long nowMillis) {
         LoginAttempt attempt = session.attempt;
         Set<Flag> flags = EnumSet.noneOf(Flag.class);
-        for (Flag flag : Flag.values()) {
+        for (Flag flag : EnumSet.range(Flag.STOP, Flag.CONTINUED)) { // those of feature level 1
             if (oneIn(flag == Flag.STOP ? 3 : 10)) {
                 flags.add(flag);
             }

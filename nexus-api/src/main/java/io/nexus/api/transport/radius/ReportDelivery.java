@@ -18,16 +18,19 @@ import io.nexus.statemachine.model.LeaseMatch;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.RadiusAttribute;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.LineKeys;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +58,7 @@ final class ReportDelivery {
     private final long deadlineNanos;
     private final Map<String, List<Prefix>> namedByPool = new LinkedHashMap<>();
     private final Map<Integer, Long> classUnitByInstance = new HashMap<>();
+    private final Set<RadiusAttribute> classKinds = EnumSet.noneOf(RadiusAttribute.class);
     private final Map<String, CompletableFuture<Reported>> sent = new LinkedHashMap<>();
 
     /** A pool that the packet names remembers the Stop of its session, or did not respond. */
@@ -115,6 +119,7 @@ final class ReportDelivery {
             PoolEntry pool = leases.directory().byInstance(lease.instance());
             if (pool != null && lease.unit() < AddressPlan.of(pool.spec()).unitCount()) {
                 classUnitByInstance.put(lease.instance(), lease.unit());
+                classKinds.add(RadiusAttribute.of(pool.spec()));
                 known.put(
                         AddressPlan.prefix(pool.spec(), lease.unit()),
                         pool.spec().id());
@@ -219,9 +224,10 @@ final class ReportDelivery {
 
     private Report command(PoolEntry pool, SessionReport report, List<Prefix> named) {
         long leaseSeconds = RadiusLease.seconds(pool.spec());
+        boolean hasTaggedLease = report.timing() != null && classKinds.contains(RadiusAttribute.of(pool.spec()));
         return new Report(
                 pool.instance(),
-                report,
+                hasTaggedLease ? report.with(Flag.HAS_TAGGED_LEASE) : report,
                 named,
                 classUnitByInstance.getOrDefault(pool.instance(), Report.NO_UNIT),
                 named.isEmpty() && packet.addresses.namesKindOf(pool.spec()),

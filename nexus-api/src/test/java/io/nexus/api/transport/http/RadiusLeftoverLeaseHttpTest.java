@@ -1,0 +1,47 @@
+package io.nexus.api.transport.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Tests a line that has a leftover lease: one that it no longer uses, and that its next login could not take over
+ * because the packets left a doubt.
+ */
+class RadiusLeftoverLeaseHttpTest extends RadiusHttpTestBase {
+    private static final String[] SECOND_BNG = {"NAS-Identifier", "bng-2", "NAS-IP-Address", "192.0.2.2"};
+
+    /** Seed 6109 of the basic simulation model: the redial at the end got the leftover lease. */
+    @Test
+    void reportsWithClass_doNotKeepALeftoverInAnotherPool_andARedialKeepsItsAddress() {
+        http.pool("other", "10.1.0.0/29", "\"ttl\":3600");
+        RadiusLine witness = witness(3600);
+        RadiusLine leftover = line("cpe", 1).query("pool_id=other").login();
+        RadiusLine moved = line("cpe", 1).with(SECOND_BNG).with(ID, "S2").login();
+        String ip = moved.ip();
+        moved.with("Class", moved.classValue());
+
+        for (int i = 0; i < 4; i++) {
+            moved.report(i == 0 ? "Start" : "Interim-Update", "Framed-IP-Address", "");
+            pass(1, 1_200, witness);
+        }
+
+        assertThat(leftover.leased()).containsExactly(false);
+        assertThat(moved.with(ID, "S3", "Class", "").login().ip()).isEqualTo(ip);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Start", "Interim-Update"})
+    void reportWithClass_doesNotKeepTheLeaseOfALookAlike(String type) {
+        String[] constantPort = {"Calling-Station-Id", "", "NAS-Port-Id", "", "NAS-Port", "1"};
+        RadiusLine first = line("cpe", 1).with(constantPort).up();
+        RadiusLine second = line("cpe", 2).with(constantPort).login();
+
+        second.report(type, "Framed-IP-Address", "", "Class", second.classValue());
+
+        assertThat(first.report("Stop").leased()).containsExactly(false);
+        assertThat(second.leased()).containsExactly(true);
+    }
+}
