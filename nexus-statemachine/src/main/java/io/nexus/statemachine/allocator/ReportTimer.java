@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * Applies the timing of one report of feature level 2: to its session, and to the row of its BNG. Lives for one command.
  */
 final class ReportTimer {
+    /** Acct-Delay-Time omits the time that a packet spends in the network, which is less than this. */
+    private static final long TRANSIT_MILLIS_MAX = 30_000;
+
     private final ExpiryGuard guard;
     private final PoolState pool;
     private final ReportTiming timing;
@@ -34,12 +37,16 @@ final class ReportTimer {
     }
 
     /**
-     * True if the report's event is older than a login that it would end. Such a Stop belongs to an earlier session with
-     * the same id, and was held up or comes from a replayed detail file.
+     * True if the report's event is older than a login that it would end, or much older than a report of its session.
+     * Such a Stop belongs to an earlier session with the same id, and was held up or comes from a replayed detail file.
      */
     boolean isOlderThanLogin(SessionTracker.Result result) {
-        long offset = result.previous() == null ? 0 : result.previous().timing().clockOffsetMillis();
-        return timing.latestMillis(nowMillis, offset) < loginAtMillis(result);
+        SessionTiming before = result.previous() == null
+                ? SessionTiming.NONE
+                : result.previous().timing();
+        // A session that could not claim its login has shown no clock offset, so only Acct-Delay-Time dates its Stop.
+        boolean isOlderThanReport = nowMillis - timing.ageMillis() < before.measuredAtMillis() - TRANSIT_MILLIS_MAX;
+        return isOlderThanReport || timing.latestMillis(nowMillis, before.clockOffsetMillis()) < loginAtMillis(result);
     }
 
     private static long loginAtMillis(SessionTracker.Result result) {

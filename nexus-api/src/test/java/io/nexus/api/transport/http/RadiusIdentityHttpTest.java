@@ -237,4 +237,17 @@ class RadiusIdentityHttpTest extends RadiusHttpTestBase {
 
         assertThat(bare(2, "NAS-Port", "0").login(ID, "").ip()).isNotEqualTo(waiting.ip());
     }
+
+    @Test
+    void heldUpStop_doesNotEndASessionThatCouldNotClaimItsLogin() {
+        RadiusLine line = line("jane", 1).query("pool_id=witness");
+        RadiusLine witness = witness(180);
+        line.login(ID, "").report("Start").report("Stop");
+        http.cluster.passSeconds(20);
+        line.login(ID, "").report("Start");
+        pass(5, 60, line, witness);
+
+        assertThat(line.report("Stop", "Acct-Delay-Time", "320").leased()).containsExactly(true);
+        assertThat(line.report("Stop").leased()).containsExactly(false);
+    }
 }
