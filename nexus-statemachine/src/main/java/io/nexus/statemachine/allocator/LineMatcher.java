@@ -133,8 +133,10 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
             return false;
         }
         if (line.hasSameDevice(other)) {
+            // Under the one-line policy, further leases of the name are what earlier doubts have left of this line.
+            boolean isOnlyLine = !isNameShared || login.rejectsSecondLine();
             return agree(line.agentCircuit(), other.agentCircuit())
-                    || (!isSameBng && !isNameShared && !differ(line.agentRemote(), other.agentRemote()));
+                    || (!isSameBng && isOnlyLine && !differ(line.agentRemote(), other.agentRemote()));
         }
         boolean isSamePort = agree(line.nasPort(), other.nasPort())
                 && users.stream().anyMatch(session -> session.isAt(login.bng()))

@@ -44,4 +44,14 @@ class RadiusLeftoverLeaseHttpTest extends RadiusHttpTestBase {
         assertThat(first.report("Stop").leased()).containsExactly(false);
         assertThat(second.leased()).containsExactly(true);
     }
+
+    @Test
+    void oneLinePolicy_acceptsADeviceThatHasLeftLeasesAtTwoBngs() {
+        RadiusLine line = line("jane", 1).query("pool_id=v4&second_line=reject").up();
+        line.with(SECOND_BNG).up();
+
+        line.with("NAS-Identifier", "bng-3", "NAS-IP-Address", "192.0.2.3");
+
+        assertThat(line.access().status()).isEqualTo(200);
+    }
 }
