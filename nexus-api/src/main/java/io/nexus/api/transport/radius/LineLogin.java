@@ -16,6 +16,7 @@ import io.nexus.statemachine.allocator.LineOccupancy;
 import io.nexus.statemachine.allocator.SessionLiveness;
 import io.nexus.statemachine.command.SessionCommand.RollBackLogin;
 import io.nexus.statemachine.model.AccessLine;
+import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.FeatureLevel;
@@ -158,7 +159,7 @@ final class LineLogin implements LoginTransaction {
         List<StoredUnit> units =
                 subscriber.units().stream().filter(unit -> isIn(source, unit)).toList();
         Set<Identity> ordered = new LinkedHashSet<>();
-        for (StoredUnit unit : units) {
+        for (StoredUnit unit : latestFirst(units)) {
             boolean isWanted = source.requested() == null
                     ? is(LineOccupancy.SAME_LINE, unit)
                     : unit.prefix().equals(source.requested())
@@ -202,6 +203,30 @@ final class LineLogin implements LoginTransaction {
             }
         }
         return new ArrayList<>(ordered);
+    }
+
+    /** A line may have leases that earlier doubts have left. The one with the login's session id or the latest one is in use. */
+    private List<StoredUnit> latestFirst(List<StoredUnit> units) {
+        return featureLevel < FeatureLevel.LEVEL_2
+                ? units
+                : units.stream()
+                        .sorted(Comparator.comparingLong(this::lastUseMillis).reversed())
+                        .toList();
+    }
+
+    private long lastUseMillis(StoredUnit unit) {
+        AllocationRow lease = unit.lineLease();
+        return lease == null
+                ? 0
+                : lease.usage().sessions().stream()
+                        .filter(AccountingSession::isUser)
+                        .mapToLong(session -> !session.id().isEmpty()
+                                        && session.id().equals(identity.sessionId())
+                                        && session.isAt(identity.bng())
+                                ? Long.MAX_VALUE
+                                : session.seenAtMillis())
+                        .max()
+                        .orElse(0);
     }
 
     /** The unused leases that an import may have created, first those on the login's circuit, then by IAID. */

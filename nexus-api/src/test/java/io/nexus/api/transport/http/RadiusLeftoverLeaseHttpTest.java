@@ -54,4 +54,19 @@ class RadiusLeftoverLeaseHttpTest extends RadiusHttpTestBase {
 
         assertThat(line.access().status()).isEqualTo(200);
     }
+
+    @Test
+    void reauthenticationAndRedial_getTheLeaseInUse() {
+        RadiusLine line = line("jane", 1).login("Packet-Src-IP-Address", "203.0.113.1");
+        String leftover = line.ip();
+        http.cluster.passSeconds(10);
+        String ip = line.with(ID, "S2")
+                .login("Packet-Src-IP-Address", "203.0.113.2")
+                .ip();
+        line.with("Packet-Src-IP-Address", "203.0.113.1").report("Start");
+
+        assertThat(ip).isNotEqualTo(leftover);
+        assertThat(line.login().ip()).as("the same session").isEqualTo(ip);
+        assertThat(line.login(ID, "S3").ip()).as("a new session").isEqualTo(ip);
+    }
 }
