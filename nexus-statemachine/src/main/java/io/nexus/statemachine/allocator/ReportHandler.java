@@ -248,6 +248,7 @@ final class ReportHandler {
                 && !other.hasLapsed(transaction.clockMillis())
                 && !other.isAt(report.bng())
                 && !other.id().equals(previous.id())
+                && !precedesLogin(previous, other)
                 && other.seenAtMillis() >= previous.seenAtMillis());
         if (!atOtherBngs.isEmpty()) {
             conflicts.add(conflict(lease, atOtherBngs.get(0)));
@@ -267,6 +268,7 @@ final class ReportHandler {
         List<AccountingSession> twins = sessions.matching(other -> isOfOwnLogin(other)
                 && other.timing().hasUpdated()
                 && LOGIN_ORDER.compare(other, session) > 0
+                && !precedesLogin(session, other)
                 && other.seenAtMillis() >= previous.seenAtMillis());
         if (!twins.isEmpty()) {
             conflicts.add(conflict(lease, twins.get(0)));
@@ -274,6 +276,10 @@ final class ReportHandler {
                     .forEach(twin ->
                             sessions.replace(twin, twin.withTiming(twin.timing().withTwin())));
         }
+    }
+
+    private boolean precedesLogin(AccountingSession session, AccountingSession other) {
+        return timer != null && timer.precedesLogin(session, other);
     }
 
     /** False for a service, a link of a bundle, and the session of another address family. */

@@ -49,6 +49,11 @@ final class ReportTimer {
         return isOlderThanReport || timing.latestMillis(nowMillis, before.clockOffsetMillis()) < loginAtMillis(result);
     }
 
+    /** True if the session's report describes a time before the other session's login, as a replayed one may. */
+    boolean precedesLogin(AccountingSession session, AccountingSession other) {
+        return timing.latestMillis(nowMillis, session.timing().clockOffsetMillis()) < other.loginAtMillis();
+    }
+
     private static long loginAtMillis(SessionTracker.Result result) {
         return result.replaced().stream()
                 .mapToLong(AccountingSession::loginAtMillis)

@@ -250,4 +250,20 @@ class RadiusIdentityHttpTest extends RadiusHttpTestBase {
         assertThat(line.report("Stop", "Acct-Delay-Time", "320").leased()).containsExactly(true);
         assertThat(line.report("Stop").leased()).containsExactly(false);
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"bng-1", "bng-2"})
+    void replayedReportOfTheSessionBeforeARedial_isNoConflict(String bng) {
+        RadiusLine before = line("jane", 1).with(CIRCUIT, "olt1 1/1").up();
+        http.cluster.passSeconds(100);
+        RadiusLine line = line("jane", 1)
+                .with(CIRCUIT, "olt1 1/1", ID, "S2", "NAS-Identifier", bng)
+                .up();
+        pass(1, 60, line);
+
+        before.report("Interim-Update", "Acct-Delay-Time", "100");
+
+        assertThat(conflicts()).isZero();
+        assertThat(line.with(ID, "S3").login().ip()).isEqualTo(before.ip());
+    }
 }
