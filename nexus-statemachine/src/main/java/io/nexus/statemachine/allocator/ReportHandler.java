@@ -28,12 +28,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Applies one accounting report to the leases of one pool. Lives for one command. */
 final class ReportHandler {
     private static final long MILLIS_PER_SECOND = 1_000;
+    private static final long RECLAIM_SECONDS_MAX = TimeUnit.DAYS.toSeconds(2);
     /** Spreads the pool instance over the key under which a Stop is remembered. */
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
@@ -300,7 +302,7 @@ final class ReportHandler {
         if (!command.named().contains(prefix) || pool.plan().isWithheld(unit.unit())) {
             return; // a part of a prefix, or a static address that the pool leaves out
         }
-        Rejected refused = context.reclaimer.reclaim(commandId, unit, report, command.leaseSeconds());
+        Rejected refused = context.reclaimer.reclaim(commandId, unit, report, reclaimSeconds(unit));
         if (refused != null) {
             rejection = refused;
             return;
@@ -315,6 +317,21 @@ final class ReportHandler {
                     lease.row().expiresAtMillis()));
         }
         track(lease, sessions, Reference.NAMED);
+    }
+
+    /**
+     * An Interim-Update for a lease that ended during its session shows that the session reports more rarely than the others
+     * of its BNG. The new lease lasts until the next such report, from which the pool learns the interval.
+     */
+    private long reclaimSeconds(UnitState unit) {
+        ReportTiming timing = report.timing();
+        long endedAt =
+                timing != null && timing.isUpdate() ? transaction.history().lastEnd(pool, unit.unit()) : 0;
+        if (endedAt <= report.beganAtMillis()) {
+            return command.leaseSeconds();
+        }
+        long gapSeconds = command.leaseSeconds() + (transaction.clockMillis() - endedAt) / MILLIS_PER_SECOND;
+        return Math.max(command.leaseSeconds(), Math.min(gapSeconds + gapSeconds / 2, RECLAIM_SECONDS_MAX));
     }
 
     /** Lists the other line's session, so that the address is given to no third line when its lease ends. */

@@ -136,6 +136,20 @@ class RadiusSilenceHttpTest extends RadiusHttpTestBase {
     }
 
     @Test
+    void sessionThatIsSlowerThanTheOthers_lapsesOnlyOnce() {
+        RadiusLine fast = user(1).up();
+        RadiusLine slow = user(2).up();
+        pass(10, 60, fast);
+        assertThat(slow.leased()).as("it looks like a lost Stop").containsExactly(false);
+
+        for (int report = 1; report <= 4; report++) {
+            slow.report("Interim-Update", "Acct-Session-Time", "" + 600 * report);
+            pass(10, 60, fast);
+            assertThat(slow.leased()).containsExactly(true);
+        }
+    }
+
+    @Test
     void sessionThatReportsAfterTwoLosses_restartsTheCountForTheOthers() {
         RadiusLine witness = user(1).up();
         RadiusLine lucky = user(2).up();
