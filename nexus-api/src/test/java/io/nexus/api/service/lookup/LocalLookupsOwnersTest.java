@@ -26,6 +26,7 @@ class LocalLookupsOwnersTest extends LookupFixture {
 
     @Test
     void notFound_isSaidOnlyByTheOwners() {
+        bySubscriber(c, "nobody", null, ReadConsistency.LOCAL); // a cold JVM's first call may time out and be repeated
         a.asked = 0;
         b.asked = 0;
         assertThat(bySubscriber(c, "nobody", null, ReadConsistency.LOCAL).allocations())
