@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,6 +97,7 @@ final class ReportDelivery {
                     mayBeLate = sent.values().stream()
                             .anyMatch(result -> result.isCompletedExceptionally()
                                     || result.join().isLate());
+                    tagLeasesOfLogin(holder, anchors);
                     holder.leases().forEach(unit -> sendToOtherLease(unit, anchors));
                     return matches();
                 }))
@@ -147,6 +149,33 @@ final class ReportDelivery {
             return CompletableFuture.completedFuture(reported);
         }
         return Subscriber.read(leases, anchors.get(0).subscriber(), LineKeys.of(resolved(anchors.get(0))));
+    }
+
+    /**
+     * An anchor shows the session's login, so the login's lease of another kind counts as if a Class attribute named it.
+     * The report would otherwise keep the leases of all lines that look the same.
+     */
+    private void tagLeasesOfLogin(Subscriber holder, List<LeaseMatch> anchors) {
+        long login = anchors.isEmpty() ? 0 : anchors.get(0).login();
+        if (login == 0 || packet.report.timing() == null) {
+            return;
+        }
+        Map<RadiusAttribute, List<StoredUnit>> byKind = holder.leases().stream()
+                .filter(unit -> hasLogin(unit.lineLease(), login))
+                .collect(Collectors.groupingBy(
+                        unit -> RadiusAttribute.of(unit.pool().spec())));
+        byKind.forEach((kind, units) -> {
+            PoolEntry pool = units.get(0).pool();
+            if (units.size() == 1 && classKinds.add(kind)) {
+                AddressPlan.unitContaining(pool.spec(), units.get(0).prefix())
+                        .ifPresent(unit -> classUnitByInstance.put(pool.instance(), unit));
+            }
+        });
+    }
+
+    private static boolean hasLogin(@Nullable AllocationRow lease, long login) {
+        return lease != null
+                && lease.usage().sessions().stream().anyMatch(session -> session.isUser() && session.login() == login);
     }
 
     private void sendToOtherLease(StoredUnit unit, List<LeaseMatch> anchors) {

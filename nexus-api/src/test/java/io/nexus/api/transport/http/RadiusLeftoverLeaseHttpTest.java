@@ -69,4 +69,16 @@ class RadiusLeftoverLeaseHttpTest extends RadiusHttpTestBase {
         assertThat(line.login().ip()).as("the same session").isEqualTo(ip);
         assertThat(line.login(ID, "S3").ip()).as("a new session").isEqualTo(ip);
     }
+
+    @Test
+    void reportThatNamesOnlyIpv4_doesNotKeepThePrefixOfALookAlike() {
+        String[] sstp = {"Calling-Station-Id", "pptpd", "NAS-Port-Id", "", "NAS-Port", "1"};
+        RadiusLine first = line("cpe", 1).query("pool_id=v4,pd").with(sstp).up();
+        RadiusLine second = line("cpe", 2).query("pool_id=v4,pd").with(sstp).login();
+
+        second.report("Start", "Delegated-IPv6-Prefix", "");
+
+        assertThat(first.report("Stop").leased()).containsExactly(false, false);
+        assertThat(second.report("Stop", "Delegated-IPv6-Prefix", "").leased()).containsExactly(false, false);
+    }
 }
