@@ -74,6 +74,20 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
         return isSame ? LineOccupancy.SAME_LINE : LineOccupancy.OTHER_LINE;
     }
 
+    /**
+     * True if nothing in a login of feature level 2 could prove its line. The lease of an equal request may then have a
+     * random identity, which a node with a lagging replica cannot find, so the login may take a new one.
+     */
+    boolean isAnonymous() {
+        AccessLine line = login.line();
+        return login.featureLevel() >= FeatureLevel.LEVEL_2
+                && login.login() == 0
+                && login.sessionId().isEmpty()
+                && line.mac() == 0
+                && line.agentCircuit() == 0
+                && line.imsi() == 0;
+    }
+
     private boolean isAtLoginBng(AccountingSession session) {
         return session.state() == AccountingSession.State.INHERITED
                 ? session.isAt(login.bng())

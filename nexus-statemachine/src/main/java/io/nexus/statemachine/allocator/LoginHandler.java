@@ -167,7 +167,9 @@ final class LoginHandler {
                 isOwnUnusable |= occupancy == LineOccupancy.OTHER_LINE || !isWanted;
                 isOwnSameLine |= occupancy == LineOccupancy.SAME_LINE;
             } else {
-                lineHasOtherIdentity |= occupancy == LineOccupancy.SAME_LINE && isWanted;
+                lineHasOtherIdentity |= occupancy == LineOccupancy.SAME_LINE
+                        && isWanted
+                        && (requested != null || !matcher.isAnonymous());
             }
         }
         if (isOwnSameLine && !isOwnUnusable) {
