@@ -132,7 +132,9 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
         return line.hasSameDevice(other)
                 && (isSameBng
                         ? !differ(line.portId(), other.portId())
-                        : !isNameShared && users.stream().allMatch(liveness::isAtSilentBng));
+                        : !isNameShared
+                                && mayHaveMoved(line, users)
+                                && users.stream().allMatch(liveness::isAtSilentBng));
     }
 
     private boolean isLikely(AccessLine line, List<AccountingSession> users, boolean isSameBng) {
@@ -150,13 +152,22 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
             // Under the one-line policy, further leases of the name are what earlier doubts have left of this line.
             boolean isOnlyLine = !isNameShared || login.rejectsSecondLine();
             return agree(line.agentCircuit(), other.agentCircuit())
-                    || (!isSameBng && isOnlyLine && !differ(line.agentRemote(), other.agentRemote()));
+                    || (!isSameBng
+                            && isOnlyLine
+                            && mayHaveMoved(line, users)
+                            && !differ(line.agentRemote(), other.agentRemote()));
         }
         boolean isSamePort = agree(line.nasPort(), other.nasPort())
                 && users.stream().anyMatch(session -> session.isAt(login.bng()))
                 && !line.isContradictedBy(other)
                 && !differ(line.endpoint(), other.endpoint());
         return isSamePort || (agree(line.imsi(), other.imsi()) && !differ(line.bearer(), other.bearer()));
+    }
+
+    /** False for another port of what may be the same BNG behind another proxy. */
+    private boolean mayHaveMoved(AccessLine line, List<AccountingSession> users) {
+        return !differ(line.portId(), login.line().portId())
+                || !users.stream().allMatch(session -> session.isAt(login.bng()));
     }
 
     /** True if an attribute differs that is the same in all sessions of a line, at every BNG. */

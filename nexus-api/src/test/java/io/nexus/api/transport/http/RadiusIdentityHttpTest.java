@@ -266,4 +266,17 @@ class RadiusIdentityHttpTest extends RadiusHttpTestBase {
         assertThat(conflicts()).isZero();
         assertThat(line.with(ID, "S3").login().ip()).isEqualTo(before.ip());
     }
+
+    @Test
+    void clonedMacOnAnotherPort_isNoMove_ifOnlyTheProxyDiffers() {
+        String[] clone = {CALLER, "02:00:00:00:00:01", "Packet-Src-IP-Address", "203.0.113.1"};
+        line("cpe", 1).with(clone).with(STATIC).up();
+        RadiusLine dynamic = line("other", 2).with(clone).up();
+        http.cluster.passSeconds(3_000);
+
+        String[] secondProxy = {"Packet-Src-IP-Address", "203.0.113.2"};
+        assertThat(line("cpe", 3).with(clone).with(STATIC).access(secondProxy).text("reason"))
+                .isEqualTo("ADDRESS_TAKEN");
+        assertThat(line("other", 4).with(clone).login(secondProxy).ip()).isNotEqualTo(dynamic.ip());
+    }
 }
