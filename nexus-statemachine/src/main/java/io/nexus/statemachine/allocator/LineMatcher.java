@@ -113,9 +113,16 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
                 && users.stream()
                         .anyMatch(session -> session.isUser()
                                 && session.isAt(login.bng())
+                                && !isSuperseded(session, users)
                                 && (login.sessionId().isEmpty()
                                         ? session.login() == login.login()
                                         : session.id().equals(login.sessionId())));
+    }
+
+    /** True if a session at another BNG has taken the lease over since. The first BNG may have reused the id by now. */
+    private static boolean isSuperseded(AccountingSession session, List<AccountingSession> users) {
+        return users.stream()
+                .anyMatch(other -> !other.isAt(session.bng()) && other.loginAtMillis() > session.loginAtMillis());
     }
 
     private boolean isProven(AccessLine line, List<AccountingSession> users, boolean isSameBng) {

@@ -279,4 +279,14 @@ class RadiusIdentityHttpTest extends RadiusHttpTestBase {
                 .isEqualTo("ADDRESS_TAKEN");
         assertThat(line("other", 4).with(clone).login(secondProxy).ip()).isNotEqualTo(dynamic.ip());
     }
+
+    @Test
+    void reusedIdOfASupersededSession_provesNothing() {
+        RadiusLine first = bare(1, CALLER, "02:00:00:00:00:01").up();
+        http.cluster.passSeconds(3_000);
+        RadiusLine clone = bare(2, CALLER, "02:00:00:00:00:01").with(SECOND_BNG).up();
+        assertThat(clone.ip()).as("the first BNG is silent").isEqualTo(first.ip());
+
+        assertThat(first.login().ip()).isNotEqualTo(clone.ip());
+    }
 }
