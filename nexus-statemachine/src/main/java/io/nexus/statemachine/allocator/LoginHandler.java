@@ -242,7 +242,9 @@ final class LoginHandler {
             if (existingBinding == null) {
                 sessions.inherit(existing);
                 state = State.PENDING_ADOPTER;
-            } else if (attempt.line().isUnknown() && existing.usage().isInUse(sessions::isLive)) {
+            } else if (attempt.line().isUnknown()
+                    && existing.usage().isInUse(sessions::isLive)
+                    && continuesSession(attempt, sessions)) {
                 binding = existingBinding;
             }
         }
@@ -257,6 +259,15 @@ final class LoginHandler {
                 now,
                 now + attempt.leaseSeconds() * MILLIS_PER_SECOND));
         writer.write(lease, sessions.toUsage(binding.at(lease.row().attachment().gateway())));
+    }
+
+    /** From feature level 2 on, a login without a line may also take over another line's login that never started. */
+    private static boolean continuesSession(LoginAttempt attempt, SessionList sessions) {
+        return attempt.featureLevel() < FeatureLevel.LEVEL_2
+                || (!attempt.sessionId().isEmpty()
+                        && sessions.has(session -> session.isUser()
+                                && session.id().equals(attempt.sessionId())
+                                && session.isAt(attempt.bng())));
     }
 
     /** Removes only this attempt. A retransmission that another node accepted has an entry of its own. */

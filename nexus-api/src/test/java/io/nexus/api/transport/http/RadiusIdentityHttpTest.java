@@ -289,4 +289,13 @@ class RadiusIdentityHttpTest extends RadiusHttpTestBase {
 
         assertThat(first.login().ip()).isNotEqualTo(clone.ip());
     }
+
+    @Test
+    void loginThatNeverStarted_losesItsClaimToALineWithoutIdentity() {
+        RadiusLine failed = line("vpn", 1).with(STATIC).login();
+        http.cluster.passSeconds(30);
+        bare(2).with(STATIC).up();
+
+        assertThat(failed.access(ID, "S3").text("reason")).isEqualTo("ADDRESS_TAKEN");
+    }
 }
