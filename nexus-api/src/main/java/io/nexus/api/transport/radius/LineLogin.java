@@ -127,14 +127,17 @@ final class LineLogin implements LoginTransaction {
                 .thenApply(reserved -> reserved.contains(true) ? new Subscriber(exact, List.of(), false) : found);
     }
 
-    /** The leaders enforce the policy in the login's own pools. For other pools this node's replica has to do. */
+    /**
+     * The leaders enforce the policy in the login's own pools. For other pools this node's replica has to do. So it has
+     * for a lease with an IAID in a pool group, because a group links only the leases of one identity.
+     */
     private void requireNoLineElsewhere(List<LeaseSource> sources) {
-        if (!rejectsSecondLine
-                || subscriber.leases().stream().anyMatch(unit -> is(LineOccupancy.SAME_LINE, unit, true))) {
+        if (!rejectsSecondLine || subscriber.leases().stream().anyMatch(unit -> is(LineOccupancy.SAME_LINE, unit))) {
             return;
         }
         for (StoredUnit unit : subscriber.leases()) {
-            boolean isElsewhere = sources.stream().noneMatch(source -> isIn(source, unit));
+            boolean isElsewhere =
+                    sources.stream().noneMatch(source -> isIn(source, unit) && isSeenByLeader(source, unit));
             if (isElsewhere && is(LineOccupancy.OTHER_LINE, unit, true)) {
                 throw Problem.of(
                                 Reason.SUBSCRIBER_LIMIT,
@@ -143,6 +146,12 @@ final class LineLogin implements LoginTransaction {
                         .exception();
             }
         }
+    }
+
+    private boolean isSeenByLeader(LeaseSource source, StoredUnit unit) {
+        return featureLevel < FeatureLevel.LEVEL_2
+                || source.poolIds().size() == 1
+                || unit.row().owner().equals(Identity.of(subscriber.id()));
     }
 
     @Override

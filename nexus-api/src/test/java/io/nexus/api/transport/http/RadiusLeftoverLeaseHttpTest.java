@@ -81,4 +81,18 @@ class RadiusLeftoverLeaseHttpTest extends RadiusHttpTestBase {
         assertThat(first.report("Stop").leased()).containsExactly(false, false);
         assertThat(second.report("Stop", "Delegated-IPv6-Prefix", "").leased()).containsExactly(false, false);
     }
+
+    @Test
+    void oneLinePolicy_isNotLiftedByALoginThatNeverStarted() {
+        http.pool("other", "10.1.0.0/29", "\"ttl\":3600");
+        line("jane", 1).login();
+        http.cluster.passSeconds(30);
+        line("jane", 2).query("pool_id=other&second_line=reject").up();
+
+        assertThat(line("jane", 3)
+                        .query("pool_id=v4&second_line=reject")
+                        .access()
+                        .text("reason"))
+                .isEqualTo("SUBSCRIBER_LIMIT");
+    }
 }
