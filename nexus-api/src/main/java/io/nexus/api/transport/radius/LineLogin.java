@@ -33,6 +33,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -86,7 +87,7 @@ final class LineLogin implements LoginTransaction {
                                         .count()
                                 > 1);
         this.nowMillis = sessions.nowMillis();
-        this.login = loginNumber(packet, identity, subscriber.id(), featureLevel);
+        this.login = earlierLoginNumber().orElseGet(() -> loginNumber(packet, identity, subscriber.id()));
         this.attempt = leases.uniqueNumber();
     }
 
@@ -99,8 +100,7 @@ final class LineLogin implements LoginTransaction {
         int level = leases.featureLevel();
         PacketIdentity identity = PacketIdentity.of(packet, level);
         String name = Ids.withLowerCaseRealm(Ids.subscriber(packet.subscriber()));
-        LineKeys keys =
-                identity.keys(loginNumber(packet, identity, name, level)).identity(Identity.of(name));
+        LineKeys keys = identity.keys(loginNumber(packet, identity, name)).identity(Identity.of(name));
         for (int probe = 0; probe < PROBES; probe++) {
             keys.identity(identity.line().identity(name, identity.bng(), probe));
         }
@@ -272,22 +272,51 @@ final class LineLogin implements LoginTransaction {
                         : ClassAttribute.of(login, allocations).value());
     }
 
+    /**
+     * The number of the session that this request authenticates again with another remote id. The BNG may go on with the Class
+     * of either answer, so both must carry the same number.
+     */
+    private Optional<Long> earlierLoginNumber() {
+        if (featureLevel < FeatureLevel.LEVEL_2 || identity.sessionId().isEmpty()) {
+            return Optional.empty();
+        }
+        return subscriber.leases().stream()
+                .map(unit -> Objects.requireNonNull(unit.lineLease()).usage())
+                .filter(usage -> usage.binding() != null
+                        && isSameButForRemoteId(usage.binding().line()))
+                .flatMap(usage -> usage.sessions().stream())
+                .filter(session ->
+                        session.isUser() && session.id().equals(identity.sessionId()) && session.isAt(identity.bng()))
+                .map(AccountingSession::login)
+                .filter(number -> number != 0)
+                .findFirst();
+    }
+
+    private boolean isSameButForRemoteId(AccessLine line) {
+        AccessLine own = identity.line();
+        return line.equals(new AccessLine(
+                own.mac(),
+                own.agentCircuit(),
+                line.agentRemote(),
+                own.caller(),
+                own.portId(),
+                own.nasPort(),
+                own.imsi(),
+                own.bearer(),
+                own.endpoint()));
+    }
+
     /** Equal for retransmissions on every node, so that the BNG may use the Class of any of their answers. */
-    private static long loginNumber(RadiusPacket packet, PacketIdentity identity, String subscriber, int featureLevel) {
+    private static long loginNumber(RadiusPacket packet, PacketIdentity identity, String subscriber) {
         String request =
                 identity.sessionId().isEmpty() ? packet.text("Packet-Authentication-Vector") : identity.sessionId();
-        return request.isEmpty()
-                ? 0
-                : identity.hashAtBng(subscriber, request, hashedText(identity.line(), featureLevel));
+        return request.isEmpty() ? 0 : identity.hashAtBng(subscriber, request, hashedText(identity.line()));
     }
 
     /** This text never changes, because nodes of different releases must derive the same login number. */
-    private static String hashedText(AccessLine line, int featureLevel) {
-        if (featureLevel >= FeatureLevel.LEVEL_2) { // without the remote id, which a re-authentication may change
-            return line.mac() + " " + line.agentCircuit() + " " + line.caller() + " " + line.portId() + " "
-                    + line.nasPort() + " " + line.imsi() + " " + line.endpoint();
-        }
-        return "AccessLine[mac=" + line.mac() + ", agentCircuit=" + line.agentCircuit() + ", agentRemote="
+    private static String hashedText(AccessLine line) {
+        String ofLevel2 = line.requiredFeatureLevel() < FeatureLevel.LEVEL_2 ? "" : line.imsi() + " " + line.endpoint();
+        return ofLevel2 + "AccessLine[mac=" + line.mac() + ", agentCircuit=" + line.agentCircuit() + ", agentRemote="
                 + line.agentRemote() + ", caller=" + line.caller() + ", portId=" + line.portId() + ", nasPort="
                 + line.nasPort() + "]";
     }
