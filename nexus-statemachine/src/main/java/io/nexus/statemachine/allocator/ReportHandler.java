@@ -250,7 +250,7 @@ final class ReportHandler {
                 && !other.hasLapsed(transaction.clockMillis())
                 && !other.isAt(report.bng())
                 && !other.id().equals(previous.id())
-                && !precedesLogin(previous, other)
+                && !rulesOutOverlap(previous, other)
                 && other.seenAtMillis() >= previous.seenAtMillis());
         if (!atOtherBngs.isEmpty()) {
             conflicts.add(conflict(lease, atOtherBngs.get(0)));
@@ -270,7 +270,7 @@ final class ReportHandler {
         List<AccountingSession> twins = sessions.matching(other -> isOfOwnLogin(other)
                 && other.timing().hasUpdated()
                 && LOGIN_ORDER.compare(other, session) > 0
-                && !precedesLogin(session, other)
+                && !rulesOutOverlap(session, other)
                 && other.seenAtMillis() >= previous.seenAtMillis());
         if (!twins.isEmpty()) {
             conflicts.add(conflict(lease, twins.get(0)));
@@ -280,8 +280,8 @@ final class ReportHandler {
         }
     }
 
-    private boolean precedesLogin(AccountingSession session, AccountingSession other) {
-        return timer != null && timer.precedesLogin(session, other);
+    private boolean rulesOutOverlap(AccountingSession session, AccountingSession other) {
+        return timer != null && timer.rulesOutOverlap(session, other);
     }
 
     /** False for a service, a link of a bundle, and the session of another address family. */

@@ -22,6 +22,7 @@ final class ReportTimer {
     private final PoolState pool;
     private final ReportTiming timing;
     private final long nowMillis;
+    private final long beganAtMillis;
     private Bng bng;
     private long requestedMillis;
     private long observedMillis;
@@ -32,6 +33,7 @@ final class ReportTimer {
         this.pool = pool;
         this.timing = timing;
         this.nowMillis = transaction.clockMillis();
+        this.beganAtMillis = command.report().beganAtMillis();
         this.bng = command.report().bng();
         this.requestedMillis = TimeUnit.SECONDS.toMillis(command.leaseSeconds()) / SessionLiveness.REPORTS_PER_LEASE;
     }
@@ -49,9 +51,15 @@ final class ReportTimer {
         return isOlderThanReport || timing.latestMillis(nowMillis, before.clockOffsetMillis()) < loginAtMillis(result);
     }
 
-    /** True if the session's report describes a time before the other session's login, as a replayed one may. */
-    boolean precedesLogin(AccountingSession session, AccountingSession other) {
-        return timing.latestMillis(nowMillis, session.timing().clockOffsetMillis()) < other.loginAtMillis();
+    /**
+     * True if the report does not show that its session was up at the same time as the other one. It may be replayed from
+     * before the other's login, or be that of a later session with a reused id.
+     */
+    boolean rulesOutOverlap(AccountingSession session, AccountingSession other) {
+        long sentAt = nowMillis - timing.ageMillis();
+        boolean statesBeginning = !timing.isUpdate() || beganAtMillis < sentAt - SessionTracker.CLOCK_SLACK_MILLIS;
+        return timing.latestMillis(nowMillis, session.timing().clockOffsetMillis()) < other.loginAtMillis()
+                || (statesBeginning && beganAtMillis + SessionTracker.CLOCK_SLACK_MILLIS >= other.seenAtMillis());
     }
 
     private static long loginAtMillis(SessionTracker.Result result) {

@@ -298,4 +298,19 @@ class RadiusIdentityHttpTest extends RadiusHttpTestBase {
 
         assertThat(failed.access(ID, "S3").text("reason")).isEqualTo("ADDRESS_TAKEN");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Start", "Interim-Update"})
+    void sessionThatReusesTheIdOfOneWithALostStop_isNoConflict(String firstReport) {
+        RadiusLine line = line("jane", 1).login(ID, "").report("Start");
+        http.cluster.passSeconds(10);
+        pass(1, 60, line.login(ID, "").with(ID, "S2").report("Start"));
+        http.cluster.passSeconds(10);
+        line.login(ID, "").with(ID, "S1");
+        http.cluster.passSeconds(60);
+
+        line.report(firstReport, "Acct-Session-Time", firstReport.equals("Start") ? "" : "60");
+
+        assertThat(conflicts()).isZero();
+    }
 }
