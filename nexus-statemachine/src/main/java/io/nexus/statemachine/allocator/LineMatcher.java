@@ -119,10 +119,15 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
                                         : session.id().equals(login.sessionId())));
     }
 
-    /** True if a session at another BNG has taken the lease over since. The first BNG may have reused the id by now. */
+    /**
+     * True if the lease belongs to another login than the session's: a later one, or any if only a stray report has listed
+     * the session. The BNG may have given the session's id to another line by now.
+     */
     private static boolean isSuperseded(AccountingSession session, List<AccountingSession> users) {
         return users.stream()
-                .anyMatch(other -> !other.isAt(session.bng()) && other.loginAtMillis() > session.loginAtMillis());
+                .anyMatch(other -> other.loginAtMillis() > session.loginAtMillis()
+                        && !(other.isAt(session.bng())
+                                && (other.id().isEmpty() || other.id().equals(session.id()))));
     }
 
     private boolean isProven(AccessLine line, List<AccountingSession> users, boolean isSameBng) {

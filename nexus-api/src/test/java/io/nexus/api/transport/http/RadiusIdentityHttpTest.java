@@ -313,4 +313,13 @@ class RadiusIdentityHttpTest extends RadiusHttpTestBase {
 
         assertThat(conflicts()).isZero();
     }
+
+    @Test
+    void idThatAStrayReportHasListed_provesNothing() {
+        RadiusLine holder = bare(1, CALLER, "pptpd").up();
+        bare(2, CALLER, "pptpd").report("Interim-Update", "Framed-IP-Address", holder.ip());
+
+        assertThat(bare(2, CALLER, "pptpd").login().ip()).isNotEqualTo(holder.ip());
+        assertThat(holder.ip()).isEqualTo(holder.login().ip());
+    }
 }
