@@ -161,12 +161,16 @@ public final class LocalRouter implements CommandRouter {
     /** Ends the leases that are over, as an owner would. */
     public void expire() {
         for (int segment = 1; segment < engines.size(); segment++) {
-            Engine engine = engines.get(segment);
-            long now = clockMillis.getAsLong();
-            for (Command command :
-                    expiryLimits == null ? engine.due(now, 1_000) : engine.due(now, 1_000, expiryLimits)) {
-                decide(segment, 0, command);
-            }
+            expire(segment);
+        }
+    }
+
+    /** Ends the leases of one segment that are over. */
+    public void expire(int segment) {
+        Engine engine = engines.get(segment);
+        long now = clockMillis.getAsLong();
+        for (Command command : expiryLimits == null ? engine.due(now, 1_000) : engine.due(now, 1_000, expiryLimits)) {
+            decide(segment, 0, command);
         }
     }
 

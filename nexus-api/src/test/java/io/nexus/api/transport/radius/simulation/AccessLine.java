@@ -21,6 +21,10 @@ final class AccessLine {
     private boolean retired;
     private boolean rejected;
     private int requestsInFlight;
+    private int reportsInFile;
+    private boolean drains;
+    private int plan;
+    private long secondProxyMillis;
     private long disturbedMillis;
     private long changedMillis;
     private long lastRequestMillis;
@@ -61,6 +65,24 @@ final class AccessLine {
         return subscriber.staticAddress();
     }
 
+    int number() {
+        return subscriber.line();
+    }
+
+    int device() {
+        return device;
+    }
+
+    /** The access node's remote id, which names the subscriber's plan. */
+    String remoteId() {
+        return this + "-plan" + plan;
+    }
+
+    void changePlan() {
+        plan++;
+        change();
+    }
+
     String mac(int link) {
         return String.format(Locale.ROOT, "02:ab:cd:%02x:%02x:%02x", link, device >> 8, device & 0xff);
     }
@@ -79,7 +101,7 @@ final class AccessLine {
         disturbedMillis = loop.now();
     }
 
-    /** Notes that the line has another device, another BNG, or a further physical line in its bundle. */
+    /** Notes that the line has another device, BNG or remote id, or a further physical line in its bundle. */
     void change() {
         changedMillis = loop.now();
         invariants.forgetAddresses(this);
@@ -93,6 +115,23 @@ final class AccessLine {
     /** The line does not log in until the packets that it has sent so far have left the network. */
     void drainBeforeLogin() {
         quietUntilMillis = loop.now() + Bng.DRAIN_MILLIS;
+        drains = true;
+    }
+
+    /** Counts the line's reports that enter or leave a {@link DetailFile}. */
+    void reportsInFile(int added) {
+        reportsInFile += added;
+        disturb();
+    }
+
+    /** Notes that a packet of the line takes the second proxy, so that it may seem to come from another BNG. */
+    void takeSecondProxy() {
+        secondProxyMillis = loop.now();
+        disturb();
+    }
+
+    boolean hasTakenSecondProxySince(long millis) {
+        return secondProxyMillis >= millis - Bng.DRAIN_MILLIS;
     }
 
     long disturbedMillis() {
@@ -107,12 +146,12 @@ final class AccessLine {
     void request(
             Bng from,
             Map<String, String> attributes,
-            boolean reliable,
+            Packet.Delivery delivery,
             long holdMillis,
             Consumer<@Nullable Answer> done) {
         requestsInFlight++;
         lastRequestMillis = loop.now();
-        from.request(this, attributes, reliable, holdMillis, answer -> {
+        from.request(this, attributes, delivery, holdMillis, answer -> {
             if (answer == null || holdMillis > 0) {
                 disturb();
             }
@@ -142,12 +181,13 @@ final class AccessLine {
             device += 256; // the subscriber replaces the router
             change();
         }
-        if (!bng.admitsLogins() || loop.now() < quietUntilMillis) {
+        if (!bng.admitsLogins() || loop.now() < quietUntilMillis || (drains && reportsInFile > 0)) {
             loop.after(loop.between(1_000, 8_000), this::dial);
             return;
         }
+        drains = false;
         Login login = Login.of(run, this, bng, 0);
-        request(bng, login.accessRequest(), false, 0, answer -> answered(login, answer));
+        request(bng, login.accessRequest(), Packet.Delivery.UNRELIABLE, 0, answer -> answered(login, answer));
     }
 
     private void moveTo(Bng other) {
@@ -163,8 +203,14 @@ final class AccessLine {
         if (rejected) {
             invariants.rejected(this, login, answer);
         }
-        if (answer == null || rejected || answer.addresses().isEmpty()) {
-            if (answer != null && !rejected) {
+        boolean fails = answer != null && !rejected && run.meets(Hazard.LOGINS_WITHOUT_START, 0.2);
+        if (fails) {
+            run.trace().reached(Scenario.LOGIN_WITHOUT_START);
+            run.trace().log(this, () -> "does not start");
+            disturb();
+        }
+        if (answer == null || rejected || fails || answer.addresses().isEmpty()) {
+            if (answer != null && !rejected && !fails) {
                 run.trace().violated(Violation.Kind.UNEXPECTED_ANSWER, this, null, "an Access-Accept has no address");
             }
             bng.closePort(login.unit());
@@ -173,15 +219,20 @@ final class AccessLine {
         }
         Connection accepted = new Connection(run, this, login, answer);
         run.trace().log(this, () -> "is online with " + accepted.addresses().values());
-        invariants.accepted(this, login, accepted.addresses());
+        invariants.accepted(this, login, answer);
         connection = accepted;
         accepted.start();
-        int seconds = loop.oneOf(List.of(1, 8, 100, 100, 700));
+        int seconds = loop.oneOf(run.model().connectionSeconds());
         loop.after(loop.between(1, seconds * 1_000), () -> {
             if (accepted.equals(connection)) {
                 hangUp(loop.chance(0.85));
             }
         });
+    }
+
+    /** The BNG has received the answer to a re-authentication of the current connection. */
+    void reauthenticated(Login login, Answer answer) {
+        invariants.reauthenticated(this, login, answer);
     }
 
     /** Ends the connection, if there is one, and dials again later. */

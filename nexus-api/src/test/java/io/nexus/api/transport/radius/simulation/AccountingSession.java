@@ -13,6 +13,7 @@ final class AccountingSession {
     private boolean open = true;
     private boolean acknowledged;
     private boolean previousWasReliable;
+    private boolean previousWasAnswered;
 
     /**
      * @param attributes those that all reports of the session have
@@ -34,7 +35,7 @@ final class AccountingSession {
         return addresses;
     }
 
-    /** True once the server has answered a report of this session. */
+    /** True once Nexus has answered a report of this session. */
     boolean isAcknowledged() {
         return acknowledged;
     }
@@ -49,10 +50,18 @@ final class AccountingSession {
         }
         boolean reliable =
                 !type.equals("Start") && (!previousWasReliable || run.loop().chance(0.3));
+        Packet.Delivery delivery = reliable ? Packet.Delivery.RELIABLE : Packet.Delivery.UNRELIABLE;
+        if (run.model().isExtended() && !type.equals("Start") && !previousWasAnswered) {
+            delivery = Packet.Delivery.ESSENTIAL;
+        }
         previousWasReliable = reliable;
         connection.keepAliveSent();
-        connection.line().request(connection.bng(), report(type), reliable, 0, answer -> {
-            acknowledged |= answer != null;
+        connection.line().request(connection.bng(), report(type), delivery, 0, answer -> {
+            previousWasAnswered = answer != null && !answer.equals(Answer.BUFFERED);
+            acknowledged |= previousWasAnswered;
+            if (previousWasAnswered) {
+                connection.acknowledge();
+            }
             connection.keepAliveFinished();
         });
         run.loop().after(connection.intervalMillis(), () -> keepAlive("Interim-Update"));
@@ -61,7 +70,9 @@ final class AccountingSession {
     /** @param holdMillis how long the BNG buffers the Stop */
     void stop(long holdMillis) {
         open = false;
-        connection.line().request(connection.bng(), report("Stop"), false, holdMillis, answer -> {});
+        connection
+                .line()
+                .request(connection.bng(), report("Stop"), Packet.Delivery.UNRELIABLE, holdMillis, answer -> {});
     }
 
     /** Ends the session without a Stop. */
@@ -71,6 +82,7 @@ final class AccountingSession {
 
     private Map<String, String> report(String type) {
         Map<String, String> report = new TreeMap<>(attributes);
+        connection.changedAttributes().forEach(report::replace);
         report.put("Acct-Status-Type", type);
         if (!type.equals("Start")) {
             report.put("Acct-Session-Time", Long.toString((run.loop().now() - startMillis) / 1_000));

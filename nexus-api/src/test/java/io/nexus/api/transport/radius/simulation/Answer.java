@@ -19,6 +19,14 @@ record Answer(Map<String, String> attributes, @Nullable Reason refusal) {
     private static final Set<Reason> TRANSIENT = Set.of(
             Reason.NO_LEADER, Reason.OUTCOME_UNKNOWN, Reason.OWNER_UNREACHABLE, Reason.STALE_READ, Reason.OVERLOADED);
 
+    /** FreeRADIUS has written the report to a detail file, so Nexus has not seen it yet. */
+    static final Answer BUFFERED = new Answer(Map.of("Reply-Message", "buffered"), null);
+
+    /** The attribute that carries an address or a prefix. */
+    static String attributeOf(String address) {
+        return address.contains(":") ? PREFIX : IPV4;
+    }
+
     /** True if FreeRADIUS asks the next node after this answer. */
     boolean isTransient() {
         return refusal != null && TRANSIENT.contains(refusal);

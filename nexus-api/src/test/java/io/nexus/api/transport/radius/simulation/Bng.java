@@ -1,13 +1,9 @@
 package io.nexus.api.transport.radius.simulation;
 
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -22,7 +18,12 @@ final class Bng {
     /** Acct-Delay-Time and Event-Timestamp count whole seconds. */
     private static final int FIRST_LOGIN_MILLIS = 2_000;
 
+    static final String REMOTE_ID = "ADSL-Agent-Remote-Id";
+    static final String SECOND_PROXY = "203.0.113.98";
+
     final BngProfile profile;
+    final BngClock clock;
+    final SessionIds sessionIds;
 
     private final Run run;
     private final EventLoop loop;
@@ -31,7 +32,7 @@ final class Bng {
     private final Map<AccessLine, Integer> vlans = new HashMap<>();
     private final BitSet pppUnits = new BitSet();
     private int boots;
-    private int nextSessionId = 1;
+
     private long admitsFromMillis;
 
     /**
@@ -49,19 +50,53 @@ final class Bng {
         this.server = server;
         this.profile = profile;
         this.identity = identity;
+        this.clock = new BngClock(run);
+        this.sessionIds = new SessionIds(run, clock);
+    }
+
+    String name() {
+        return identity.usual().toString();
+    }
+
+    /** The interval of a session is the BNG's own, or a third of the shortest lease time of its login. */
+    long longestIntervalMillis() {
+        return intervalMillis(run.isp().longestLeaseMillis() / 3);
+    }
+
+    long shortestIntervalMillis() {
+        return intervalMillis(run.isp().shortestLeaseMillis() / 3);
+    }
+
+    long intervalMillis(long requestedMillis) {
+        return profile.ownIntervalSeconds() == 0 ? requestedMillis : 1_000L * profile.ownIntervalSeconds();
+    }
+
+    boolean datesReportsCorrectly() {
+        return profile.eventTimestamp() && clock.isAlwaysRight();
+    }
+
+    /** True if the session id of a report always names one login. */
+    boolean tiesReportsToLogins() {
+        return profile.sessionIdInLogin()
+                && profile.sessions() == BngProfile.Sessions.SINGLE
+                && !profile.reusesSessionIds()
+                && !profile.vendor().restartsSessionIds;
     }
 
     boolean admitsLogins() {
         return loop.now() >= admitsFromMillis;
     }
 
-    /** Every BNG counts from 1, so ids repeat across BNGs. */
     String newSessionId() {
-        return String.format(Locale.ROOT, "%08X", nextSessionId++);
+        return sessionIds.fresh();
+    }
+
+    String sessionIdForLogin() {
+        return profile.reusesSessionIds() && loop.chance(0.8) ? sessionIds.reusedOrFresh() : sessionIds.fresh();
     }
 
     boolean hasReusedSessionIds() {
-        return boots > 0 && profile.vendor().restartsSessionIds;
+        return profile.reusesSessionIds() || (boots > 0 && profile.vendor().restartsSessionIds);
     }
 
     int openPort() {
@@ -82,18 +117,26 @@ final class Bng {
     Map<String, String> portAttributes(AccessLine line, int unit, int link) {
         int vlan = vlans.computeIfAbsent(line, added -> 100 + vlans.size()) + 100 * link;
         Map<String, String> attributes = new TreeMap<>(identity.usual());
-        attributes.putAll(profile.vendor().device(line.mac(link)));
-        attributes.put("NAS-Port", Integer.toString(profile.stableNasPort() ? vlan : unit));
-        attributes.put(
-                "NAS-Port-Id",
-                switch (profile.vendor().portId) {
-                    case PER_LINE -> "1/1/1:" + vlan;
-                    case SHARED -> "ether2";
-                    case PER_CONNECTION -> "ppp" + unit;
-                });
+        attributes.putAll(profile.vendor().device(line, link));
+        switch (profile.nasPort()) {
+            case LINE -> attributes.put("NAS-Port", Integer.toString(vlan));
+            case CONNECTION -> attributes.put("NAS-Port", Integer.toString(unit));
+            case ALWAYS_ZERO -> attributes.put("NAS-Port", "0");
+            case ALWAYS_ONE -> attributes.put("NAS-Port", "1");
+            case MISSING -> {}
+        }
+        switch (profile.vendor().portId) {
+            case PER_LINE -> attributes.put("NAS-Port-Id", "1/1/1:" + vlan);
+            case SHARED -> attributes.put("NAS-Port-Id", "ether2");
+            case PER_CONNECTION -> attributes.put("NAS-Port-Id", "ppp" + unit);
+            case NONE -> {}
+        }
         if (profile.circuitId()) {
             byte[] circuit = (line + "/" + link).getBytes(StandardCharsets.UTF_8);
             attributes.put("ADSL-Agent-Circuit-Id", "0x" + HexFormat.of().formatHex(circuit));
+            if (run.model().has(Hazard.REAUTHENTICATION)) {
+                attributes.put(REMOTE_ID, line.remoteId());
+            }
         }
         return attributes;
     }
@@ -101,18 +144,18 @@ final class Bng {
     /**
      * Transmits a request until it is answered, the transmissions are used up, or the BNG reboots.
      *
-     * @param reliable the first transmission reaches the cluster and is processed
+     * @param delivery of the first transmission
      * @param holdMillis how long the BNG buffers the request first
      * @param done called once, with null if no answer came
      */
     void request(
             @Nullable AccessLine line,
             Map<String, String> attributes,
-            boolean reliable,
+            Packet.Delivery delivery,
             long holdMillis,
             Consumer<@Nullable Answer> done) {
         Request request = new Request(line, attributes, done);
-        loop.after(holdMillis, null, () -> request.transmit(TRANSMISSIONS_MAX, reliable));
+        loop.after(holdMillis, null, () -> request.transmit(TRANSMISSIONS_MAX, delivery));
     }
 
     private final class Request {
@@ -120,6 +163,7 @@ final class Bng {
         private final Map<String, String> attributes;
         private final Consumer<@Nullable Answer> done;
         private final long eventMillis = loop.now();
+        private final String timestamp = clock.timestamp();
         private final int boot = boots;
         private boolean finished;
 
@@ -129,7 +173,7 @@ final class Bng {
             this.done = done;
         }
 
-        void transmit(int left, boolean reliable) {
+        void transmit(int left, Packet.Delivery delivery) {
             if (finished) {
                 return;
             }
@@ -145,12 +189,23 @@ final class Bng {
                 sent.put("Acct-Delay-Time", Long.toString((loop.now() - eventMillis) / 1_000));
             }
             if (profile.eventTimestamp() && sent.containsKey("Acct-Status-Type")) {
-                sent.put("Event-Timestamp", DATE.format(Instant.ofEpochMilli(eventMillis)));
+                sent.put("Event-Timestamp", timestamp);
+            }
+            String source = identity.source();
+            if (run.meets(Hazard.SECOND_PROXY, left == TRANSMISSIONS_MAX ? 0.1 : 0.6)) {
+                run.trace().reached(Scenario.PACKET_THROUGH_SECOND_PROXY);
+                source = SECOND_PROXY;
+                if (line != null) {
+                    line.takeSecondProxy();
+                }
+                if (loop.chance(0.5)) {
+                    sent.computeIfPresent("Packet-Authentication-Vector", (name, vector) -> vector + "0" + left);
+                }
             }
             server.send(
-                    new Packet(line, sent, identity.source(), reliable, line == null && !profile.eventTimestamp()),
+                    new Packet(Bng.this, line, sent, source, delivery, line == null && !datesReportsCorrectly()),
                     this::finish);
-            loop.after(RETRANSMIT_MILLIS, null, () -> transmit(left - 1, false));
+            loop.after(RETRANSMIT_MILLIS, null, () -> transmit(left - 1, Packet.Delivery.UNRELIABLE));
         }
 
         private void finish(@Nullable Answer answer) {
@@ -161,11 +216,6 @@ final class Bng {
         }
     }
 
-    /** As FreeRADIUS prints a date. */
-    private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern(
-                    "MMM ppd yyyy HH:mm:ss 'UTC'", Locale.ENGLISH)
-            .withZone(ZoneOffset.UTC);
-
     /**
      * Forgets all requests and comes back later. The caller ends the connections.
      *
@@ -174,16 +224,20 @@ final class Bng {
     void reboot(Runnable announced) {
         run.trace().log(null, () -> identity.usual() + " goes down");
         boots++;
-        if (profile.vendor().restartsSessionIds) {
-            nextSessionId = 1;
-        }
+        sessionIds.reboot(profile.vendor().restartsSessionIds);
+        clock.reboot();
         if (profile.accountingOn() && loop.chance(0.3)) {
-            server.send(new Packet(null, status("Accounting-Off"), identity.source(), false, true), answer -> {});
+            server.send(
+                    new Packet(
+                            this, null, status("Accounting-Off"), identity.source(), Packet.Delivery.UNRELIABLE, true),
+                    answer -> {});
         }
         // Two identical Accounting-On packets may be one that is repeated.
         boolean distinct = boots == 1 || !profile.vendor().restartsSessionIds;
         int downMillis = DRAIN_MILLIS + loop.between(0, 30_000);
-        boolean timed = profile.delayTime() || profile.eventTimestamp();
+        boolean timed = profile.delayTime() || datesReportsCorrectly();
+        // A timestamp from a clock that is somewhat slow looks like that of an old packet.
+        boolean credible = !profile.eventTimestamp() || clock.isAlwaysRight() || clock.isYearsOff();
         admitsFromMillis = loop.now()
                 + downMillis
                 + FIRST_LOGIN_MILLIS
@@ -191,8 +245,8 @@ final class Bng {
         if (profile.accountingOn()) {
             loop.after(
                     downMillis,
-                    () -> request(null, status("Accounting-On"), false, 0, answer -> {
-                        if (answer != null && distinct) {
+                    () -> request(null, status("Accounting-On"), Packet.Delivery.UNRELIABLE, 0, answer -> {
+                        if (answer != null && !answer.equals(Answer.BUFFERED) && distinct && credible) {
                             announced.run();
                         }
                     }));
@@ -208,6 +262,6 @@ final class Bng {
 
     @Override
     public String toString() {
-        return identity.usual() + " " + profile;
+        return identity.usual() + " " + profile + (clock.isAlwaysRight() ? "" : " with a wrong clock");
     }
 }

@@ -7,7 +7,8 @@ import java.util.List;
  *
  * @param sessionIdInLogin the Access-Request carries the Acct-Session-Id of the first accounting session
  * @param circuitId packets carry the access node's ADSL-Agent-Circuit-Id
- * @param stableNasPort false: every connection has another NAS-Port
+ * @param ownIntervalSeconds overrides Acct-Interim-Interval; 0 for none
+ * @param reusesSessionIds a new session may get the id of one that has ended
  */
 record BngProfile(
         Vendor vendor,
@@ -19,8 +20,20 @@ record BngProfile(
         boolean delayTime,
         boolean eventTimestamp,
         boolean circuitId,
-        boolean stableNasPort,
-        boolean accountingOn) {
+        NasPort nasPort,
+        boolean accountingOn,
+        int ownIntervalSeconds,
+        boolean reusesSessionIds) {
+
+    /** What NAS-Port names. */
+    enum NasPort {
+        LINE,
+        /** The PPP interface, whose number the next connection of any line may reuse. */
+        CONNECTION,
+        ALWAYS_ZERO,
+        ALWAYS_ONE,
+        MISSING
+    }
 
     /** The accounting sessions of one connection. */
     enum Sessions {
@@ -51,12 +64,16 @@ record BngProfile(
         MISSING
     }
 
-    static BngProfile random(EventLoop loop) {
-        Vendor vendor = loop.oneOf(List.of(Vendor.values()));
-        Sessions sessions = loop.oneOf(List.of(Sessions.values()));
+    static BngProfile random(Run run) {
+        EventLoop loop = run.loop();
+        boolean isPoor = run.meets(Hazard.POOR_IDENTITIES, 0.75);
+        Vendor vendor = loop.oneOf(isPoor ? Vendor.POOR : Vendor.WIRELINE);
+        Sessions sessions = isPoor || run.meets(Hazard.REUSED_SESSION_IDS, 0.6)
+                ? Sessions.SINGLE
+                : loop.oneOf(List.of(Sessions.values()));
         UserName userName = loop.chance(0.6) ? UserName.AS_LOGIN : loop.oneOf(List.of(UserName.values()));
         boolean echoesClass = loop.chance(0.5);
-        List<Addresses> addresses = echoesClass || userName == UserName.AS_LOGIN
+        List<Addresses> addresses = echoesClass || (userName == UserName.AS_LOGIN && !isPoor)
                 ? List.of(Addresses.values())
                 : List.of(Addresses.ALL, Addresses.IPV4_ONLY);
         return new BngProfile(
@@ -68,19 +85,37 @@ record BngProfile(
                 echoesClass,
                 loop.chance(0.6),
                 loop.chance(0.5),
-                loop.chance(0.4),
-                vendor.portId == Vendor.PortId.PER_LINE && loop.chance(0.5),
-                loop.chance(0.8));
+                loop.chance(0.4) && (!isPoor || vendor == Vendor.L2TP_LNS),
+                nasPort(run, vendor),
+                loop.chance(0.8),
+                run.meets(Hazard.OWN_INTERVALS, 0.7) ? loop.oneOf(List.of(30, 150, 200, 330)) : 0,
+                sessions == Sessions.SINGLE && run.model().has(Hazard.REUSED_SESSION_IDS));
+    }
+
+    private static NasPort nasPort(Run run, Vendor vendor) {
+        if (vendor == Vendor.OCSERV || vendor == Vendor.PORTLESS_PPPOE) {
+            return NasPort.MISSING;
+        }
+        if (run.meets(Hazard.POOR_IDENTITIES, 0.5)) {
+            return run.loop().oneOf(List.of(NasPort.ALWAYS_ZERO, NasPort.ALWAYS_ONE, NasPort.MISSING));
+        }
+        return vendor.portId == Vendor.PortId.PER_LINE && run.loop().chance(0.5) ? NasPort.LINE : NasPort.CONNECTION;
+    }
+
+    /** True if two sessions of one connection may report the same address in turns, as two devices with one MAC address do. */
+    boolean looksLikeTwins() {
+        return sessions == Sessions.PER_FAMILY && userName != UserName.AS_LOGIN && !echoesClass;
     }
 
     /** True if the packets tell apart two lines whose devices have the same MAC address. */
     boolean identifiesLines() {
-        return circuitId || vendor.portId == Vendor.PortId.PER_LINE;
+        return circuitId || vendor.portId == Vendor.PortId.PER_LINE || !vendor.showsMac(false);
     }
 
     /** True if a redial can be told from a login of an identical device on another line. */
     boolean identifiesRedials(boolean releasedConfiguration) {
-        boolean showsDevice = vendor != Vendor.CISCO || !releasedConfiguration;
-        return circuitId || stableNasPort || (showsDevice && vendor.portId != Vendor.PortId.PER_CONNECTION);
+        return circuitId
+                || nasPort == NasPort.LINE
+                || (vendor.showsMac(releasedConfiguration) && vendor.portId != Vendor.PortId.PER_CONNECTION);
     }
 }

@@ -1,5 +1,6 @@
 package io.nexus.api.transport.radius.simulation;
 
+import io.nexus.statemachine.model.LeaseUsage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,9 @@ final class Connection {
     private final Answer accept;
     private final Map<String, String> addresses;
     private final List<AccountingSession> sessions = new ArrayList<>();
+    private final Map<String, String> changedAttributes = new TreeMap<>();
     private final long sinceMillis;
+    private long acknowledgedMillis = Long.MAX_VALUE;
     private boolean up = true;
     private boolean beganWithIpv6;
     private int sessionsOpened;
@@ -54,6 +57,24 @@ final class Connection {
         return sinceMillis;
     }
 
+    Login login() {
+        return login;
+    }
+
+    /** The attributes of the reports to which a re-authentication has given a new value. */
+    Map<String, String> changedAttributes() {
+        return changedAttributes;
+    }
+
+    /** Notes that Nexus has answered a report. */
+    void acknowledge() {
+        acknowledgedMillis = Math.min(acknowledgedMillis, loop.now());
+    }
+
+    boolean wasAcknowledgedBefore(long millis) {
+        return acknowledgedMillis < millis;
+    }
+
     /** How many links the bundle has had; 0 without multilink. */
     int links() {
         return links;
@@ -61,7 +82,7 @@ final class Connection {
 
     long intervalMillis() {
         String seconds = accept.attributes().get("Acct-Interim-Interval");
-        return 1_000L * (seconds == null ? DEFAULT_INTERVAL_SECONDS : Integer.parseInt(seconds));
+        return bng().intervalMillis(1_000L * (seconds == null ? DEFAULT_INTERVAL_SECONDS : Integer.parseInt(seconds)));
     }
 
     void keepAliveSent() {
@@ -83,12 +104,18 @@ final class Connection {
             }
         }
         changeLater();
+        if (intervalMillis() > run.isp().longestLeaseMillis()) {
+            run.trace().reached(Scenario.INTERVAL_LONGER_THAN_LEASE);
+        }
     }
 
     private void changeLater() {
         loop.after(loop.between(1, loop.chance(0.4) ? 2_000 : 120_000), () -> {
             if (up) {
                 change();
+                if (run.meets(Hazard.REAUTHENTICATION, 0.15)) {
+                    reauthenticate();
+                }
                 changeLater();
             }
         });
@@ -129,6 +156,39 @@ final class Connection {
         }
     }
 
+    /** The BNG authenticates the first session again, and keeps its addresses whatever the answer is. */
+    private void reauthenticate() {
+        boolean isRecognizable =
+                bng().profile.sessionIdInLogin() || login.visible().identifiesLine();
+        if (!isRecognizable || links > 0 || !sessions.get(0).id().equals(login.sessionId())) {
+            return;
+        }
+        if (bng().profile.sessionIdInLogin() && loop.chance(0.5)) {
+            line.changePlan();
+            changedAttributes.put(Bng.REMOTE_ID, line.remoteId());
+        }
+        Map<String, String> port = new TreeMap<>(login.port());
+        changedAttributes.forEach(port::replace);
+        Login again = login.repeatedAt(loop.now(), port);
+        keepAliveSent();
+        line.request(bng(), again.accessRequest(), Packet.Delivery.UNRELIABLE, 0, answer -> {
+            keepAliveFinished();
+            if (!bng().profile.sessionIdInLogin()
+                    || addresses.size() < run.isp().families()) {
+                line.disturb(); // no Start follows this login, and it may get an address that the connection does
+                // not use
+            }
+            if (up && answer != null && sessions.get(0).id().equals(login.sessionId())) {
+                line.reauthenticated(again, answer);
+                if (answer.addresses().equals(addresses)
+                        && answer.attributes().containsKey("Class")
+                        && loop.chance(0.5)) {
+                    changedAttributes.put("Class", answer.attributes().get("Class"));
+                }
+            }
+        });
+    }
+
     private void openOtherFamily() {
         Map<String, String> other = new TreeMap<>(addresses);
         other.keySet().removeAll(sessions.get(0).addresses().keySet());
@@ -146,7 +206,7 @@ final class Connection {
         }
         Login own = Login.of(run, line, bng(), links);
         line.disturb(); // the bundle does not use the addresses of this login, so they may stay leased
-        line.request(bng(), own.accessRequest(), false, 0, answer -> {
+        line.request(bng(), own.accessRequest(), Packet.Delivery.UNRELIABLE, 0, answer -> {
             line.disturb();
             if (up && answer != null && answer.refusal() == null) {
                 run.trace().reached(Scenario.LINK_WITH_OWN_LOGIN);
@@ -197,8 +257,8 @@ final class Connection {
         if (keepAlivesInFlight > 0) {
             line.disturb(); // a report that arrives after the Stop may renew the lease
         }
-        boolean buffered =
-                !drainIfAmbiguous(session) && loop.chance(run.faults().loss() / 2);
+        boolean buffered = !drainIfAmbiguous(session)
+                && (loop.chance(run.faults().loss() / 2) || run.meets(Hazard.REUSED_SESSION_IDS, 0.3));
         if (buffered) {
             run.trace().reached(Scenario.BUFFERED_STOP);
             line.disturb();
@@ -211,6 +271,12 @@ final class Connection {
         up = false;
         bng().closePort(login.unit());
         noteDoubt();
+        // Only a date tells the packets of this session from those of the next one with its id.
+        BngProfile profile = bng().profile;
+        if (profile.reusesSessionIds()
+                && (profile.delayTime() || (profile.eventTimestamp() && wasAcknowledgedBefore(loop.now())))) {
+            bng().sessionIds.free(login.sessionId(), sinceMillis);
+        }
         for (AccountingSession session : sessions) {
             if (withStops) {
                 stop(session);
@@ -241,8 +307,24 @@ final class Connection {
      * report names only IPv6, or has an id that stopped before a reboot.
      */
     private void noteDoubt() {
+        BngProfile profile = bng().profile;
+        boolean isTied = !run.isp().releasedConfiguration()
+                || profile.sessionIdInLogin()
+                || profile.echoesClass()
+                || profile.addresses() == BngProfile.Addresses.ALL;
+        if (!isTied
+                && Vendor.POOR.contains(profile.vendor())
+                && !login.visible().identifiesLine()) {
+            line.disturb(); // nothing shows which prefix belongs to the IPv4 address in the reports
+        }
+        if (links >= LeaseUsage.SESSIONS_MAX) {
+            line.disturb(); // a lease cannot list all links, so it cannot tell that each has stopped
+        }
         if ((beganWithIpv6 || bng().hasReusedSessionIds()) && !bng().profile.sessionIdInLogin()) {
             line.disturb();
+        }
+        if (bng().profile.eventTimestamp() && bng().clock.hasJumpedSince(login.sentMillis())) {
+            line.disturb(); // the Stop may look older than the login
         }
     }
 }

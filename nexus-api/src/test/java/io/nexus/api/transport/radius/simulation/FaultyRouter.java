@@ -5,17 +5,22 @@ import io.nexus.api.local.LocalRouter;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.SessionCommand.RollBackLogin;
 import io.nexus.statemachine.model.Reason;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** One node's connection to the Raft leaders. Commands take time, so the commands of concurrent packets interleave. */
 final class FaultyRouter implements CommandRouter {
+    private static final int USUAL_LATENCY_MILLIS_MAX = 10;
+
     private final Run run;
     private final EventLoop loop;
     private final LocalRouter leaders;
+    private final Outages outages;
 
-    FaultyRouter(Run run, LocalRouter leaders) {
+    FaultyRouter(Run run, LocalRouter leaders, Outages outages) {
+        this.outages = outages;
         this.run = run;
         this.loop = run.loop();
         this.leaders = leaders;
@@ -40,7 +45,9 @@ final class FaultyRouter implements CommandRouter {
         };
         Packet packet = loop.cause();
         double rate = packet == null || packet.reliable() ? 0 : run.faults().commandFailure() / 3;
-        if (run.injects(rate, packet, Scenario.COMMAND_FAILED)) {
+        if (outages.stops(segment, packet)) {
+            fail(answer, Reason.NO_LEADER);
+        } else if (run.injects(rate, packet, Scenario.COMMAND_FAILED)) {
             log(command, "fails");
             fail(answer, Reason.NO_LEADER);
         } else if (run.injects(rate, packet, Scenario.COMMAND_UNANSWERED)) {
@@ -54,13 +61,21 @@ final class FaultyRouter implements CommandRouter {
                 loop.after(loop.between(1, Faults.COMMAND_DELAY_MILLIS_MAX), applyAndAnswer);
             });
         } else {
-            loop.after(latency(), applyAndAnswer);
+            int latency = latency();
+            if (packet != null && command instanceof RollBackLogin && latency > USUAL_LATENCY_MILLIS_MAX) {
+                packet.disturbLine(); // the Access-Reject may not wait for it
+            }
+            loop.after(latency, applyAndAnswer);
         }
         return answer;
     }
 
     private int latency() {
-        return loop.between(1, loop.chance(run.faults().commandFailure()) ? Faults.COMMAND_DELAY_MILLIS_MAX : 10);
+        return loop.between(
+                1,
+                loop.chance(run.faults().commandFailure())
+                        ? Faults.COMMAND_DELAY_MILLIS_MAX
+                        : USUAL_LATENCY_MILLIS_MAX);
     }
 
     private void fail(CompletableFuture<CommandResult> answer, Reason reason) {

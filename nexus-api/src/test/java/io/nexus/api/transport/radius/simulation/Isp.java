@@ -63,6 +63,12 @@ record Isp(
         return 1_000L * Math.max(LEASE_SECONDS_MIN, Math.max(ipv4TtlSeconds, ipv6TtlSeconds));
     }
 
+    long shortestLeaseMillis() {
+        return 1_000L
+                * Math.max(
+                        LEASE_SECONDS_MIN, ipv6.isEmpty() ? ipv4TtlSeconds : Math.min(ipv4TtlSeconds, ipv6TtlSeconds));
+    }
+
     /** Creates the pools, the groups and the ISP as an operator would. */
     void provision(Run run, SimulatedCluster cluster) {
         List<String> sources = new ArrayList<>(List.of(source(run, cluster, "v4", ipv4, 0, ipv4TtlSeconds)));

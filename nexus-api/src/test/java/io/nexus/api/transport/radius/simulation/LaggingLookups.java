@@ -1,5 +1,7 @@
 package io.nexus.api.transport.radius.simulation;
 
+import io.nexus.api.error.Problem;
+import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.HistoryQuery;
 import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.access.Scope;
@@ -9,6 +11,7 @@ import io.nexus.api.service.lookup.Lookups;
 import io.nexus.api.service.read.LookupResult;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.Reason;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * The lookups of a node whose replica lags. Like the real ones, they answer from the replica, and ask the leaders if the
@@ -26,8 +30,10 @@ final class LaggingLookups implements Lookups {
     private final Run run;
     private final Lookups replica;
     private final Lookups leaders;
+    private final Outages outages;
 
-    LaggingLookups(Run run, Lookups replica, Lookups leaders) {
+    LaggingLookups(Run run, Lookups replica, Lookups leaders, Outages outages) {
+        this.outages = outages;
         this.run = run;
         this.replica = replica;
         this.leaders = leaders;
@@ -35,7 +41,7 @@ final class LaggingLookups implements Lookups {
 
     @Override
     public Lookups within(Scope scope) {
-        return new LaggingLookups(run, replica.within(scope), leaders.within(scope));
+        return new LaggingLookups(run, replica.within(scope), leaders.within(scope), outages);
     }
 
     private CompletableFuture<LookupResult> look(
@@ -47,6 +53,10 @@ final class LaggingLookups implements Lookups {
             }
         }
         EventLoop loop = run.loop();
+        if (IntStream.rangeClosed(1, LocalCluster.SEGMENTS).anyMatch(segment -> outages.stops(segment, loop.cause()))) {
+            return CompletableFuture.failedFuture(
+                    Problem.of(Reason.OWNER_UNREACHABLE, "injected outage").exception());
+        }
         Executor network = task -> loop.after(loop.between(1, 10), task);
         return CompletableFuture.supplyAsync(() -> lookup.apply(leaders).join(), network)
                 .thenApplyAsync(answer -> answer, network);

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param port the attributes that name the BNG, the line and the device
  * @param sessionId of the first accounting session
  * @param staticAddress what the users file of FreeRADIUS adds to the reply, or null
+ * @param releasedConfiguration see {@link Isp}
  */
 record Login(
         Bng bng,
@@ -21,7 +22,8 @@ record Login(
         String userName,
         String sessionId,
         @Nullable String staticAddress,
-        long sentMillis) {
+        long sentMillis,
+        boolean releasedConfiguration) {
     /** @param link 0, or the number of a further link of a bundle */
     static Login of(Run run, AccessLine line, Bng bng, int link) {
         int unit = bng.openPort();
@@ -31,9 +33,19 @@ record Login(
                 unit,
                 bng.portAttributes(line, unit, link),
                 line.user() + "@" + realm,
-                bng.newSessionId(),
+                bng.sessionIdForLogin(),
                 link == 0 ? line.staticAddress() : null,
-                run.loop().now());
+                run.loop().now(),
+                run.isp().releasedConfiguration());
+    }
+
+    /** The request with which the BNG authenticates the login's session again. */
+    Login repeatedAt(long millis, Map<String, String> currentPort) {
+        return new Login(bng, unit, currentPort, userName, sessionId, staticAddress, millis, releasedConfiguration);
+    }
+
+    VisibleLine visible() {
+        return VisibleLine.of(bng, accessRequest(), releasedConfiguration);
     }
 
     Map<String, String> accessRequest() {

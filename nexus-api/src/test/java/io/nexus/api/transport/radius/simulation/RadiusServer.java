@@ -14,9 +14,13 @@ final class RadiusServer {
     private final SimulatedCluster cluster;
     private final Invariants invariants;
     private final List<RadiusEndpoint> nodes;
+    private final Outages outages;
+    private final DetailFile detailFile;
     private int nextNode;
 
-    RadiusServer(Run run, SimulatedCluster cluster, Invariants invariants) {
+    RadiusServer(Run run, SimulatedCluster cluster, Invariants invariants, Outages outages) {
+        this.outages = outages;
+        this.detailFile = new DetailFile(run, this::forward);
         this.invariants = invariants;
         this.run = run;
         this.loop = run.loop();
@@ -24,6 +28,10 @@ final class RadiusServer {
         this.nodes = cluster.nodes().stream()
                 .map(node -> new RadiusEndpoint(loop, node, run.isp()))
                 .toList();
+    }
+
+    DetailFile detailFile() {
+        return detailFile;
     }
 
     /** @param bng receives no answer, one answer, or two if the packet is duplicated */
@@ -48,7 +56,22 @@ final class RadiusServer {
     }
 
     private void receive(Packet packet, Consumer<Answer> bng) {
-        run.trace().log(packet.line(), () -> "-> " + packet.attributes());
+        if (outages.drops(packet)) {
+            return;
+        }
+        if (!packet.isAccessRequest() && detailFile.takes(packet)) {
+            reply(packet, Answer.BUFFERED, bng);
+        } else {
+            forward(packet, answer -> reply(packet, answer, bng));
+        }
+    }
+
+    private void forward(Packet packet, Consumer<Answer> done) {
+        run.trace()
+                .log(
+                        packet.line(),
+                        () -> "-> " + packet.attributes()
+                                + (packet.isThroughSecondProxy() ? " through the second proxy" : ""));
         invariants.received(packet);
         ask(packet, loop.now(), nextNode++, nodes.size(), answer -> {
             String type = packet.attributes().getOrDefault("Acct-Status-Type", "Access-Request");
@@ -60,11 +83,16 @@ final class RadiusServer {
             if (answer.refusal() == Reason.INVARIANT_BROKEN || answer.refusal() == Reason.INVALID_FIELD) {
                 run.trace().violated(Violation.Kind.UNEXPECTED_ANSWER, packet.line(), null, type + " failed");
             }
-            boolean unanswered = answer.isTransient() && !packet.isAccessRequest();
-            if (!unanswered && !run.injects(run.faults().loss(), packet, Scenario.ANSWER_LOST)) {
-                loop.after(transit(packet), null, () -> bng.accept(answer));
-            }
+            invariants.answered(packet, answer);
+            done.accept(answer);
         });
+    }
+
+    private void reply(Packet packet, Answer answer, Consumer<Answer> bng) {
+        boolean unanswered = answer.isTransient() && !packet.isAccessRequest();
+        if (!unanswered && !run.injects(run.faults().loss(), packet, Scenario.ANSWER_LOST)) {
+            loop.after(transit(packet), null, () -> bng.accept(answer));
+        }
     }
 
     private void ask(Packet packet, long receivedMillis, int node, int nodesLeft, Consumer<Answer> done) {

@@ -1,5 +1,8 @@
 package io.nexus.api.transport.radius.simulation;
 
+import java.util.EnumSet;
+import java.util.Set;
+
 /** The situations that the runs must reach; a test fails if one of them never occurs. */
 enum Scenario {
     SHARED_NAME_ON_TWO_LIVE_LINES,
@@ -34,5 +37,29 @@ enum Scenario {
     COMMAND_FAILED,
     COMMAND_UNANSWERED,
     COMMAND_REPLAYED,
-    PACKET_AT_LAGGING_NODE
+    PACKET_AT_LAGGING_NODE,
+    CLUSTER_OUTAGE,
+    SEGMENT_OUTAGE,
+    RADIUS_SERVER_OUTAGE,
+    ACCOUNTING_OUTAGE,
+    BNG_ACCOUNTING_OUTAGE,
+    FLAPPING,
+    OUTAGE_LONGER_THAN_LEASE,
+    LEASE_OF_SILENT_BNG_EXPIRED,
+    LOOKALIKES_ON_TWO_LIVE_LINES,
+    INTERVAL_LONGER_THAN_LEASE,
+    PACKET_THROUGH_SECOND_PROXY,
+    REAUTHENTICATION,
+    LOGIN_WITHOUT_START,
+    SESSION_ID_REUSED,
+    REPLAY_WITH_DELAY_TIME,
+    REPLAY_WITHOUT_DELAY_TIME,
+    CLOCK_RESET;
+
+    /** The scenarios from {@link #CLUSTER_OUTAGE} on need the extended {@link Model}. */
+    static Set<Scenario> of(boolean extendedModel) {
+        return extendedModel
+                ? EnumSet.range(CLUSTER_OUTAGE, CLOCK_RESET)
+                : EnumSet.range(SHARED_NAME_ON_TWO_LIVE_LINES, PACKET_AT_LAGGING_NODE);
+    }
 }

@@ -9,6 +9,8 @@ import io.nexus.api.service.record.RecordService;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.NexusIndexRule;
@@ -17,6 +19,7 @@ import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.InMemoryNodeStore;
 import io.nexus.statemachine.storage.RowUpdate;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -26,10 +29,14 @@ final class SimulatedCluster implements AutoCloseable {
     private static final int NODES = 3;
     private static final int EXPIRY_PERIOD_MILLIS = 3_000;
 
+    private static final int TICK_PERIOD_MILLIS = 60_000;
+
     private final Run run;
     private final InMemoryNodeStore store = emptyStore();
     private final LocalDirectory directory = new LocalDirectory(store, LocalCluster.SEGMENTS);
     private final LocalRouter leaders;
+    private final Outages outages;
+
     private final List<LockstepRecords> records = new ArrayList<>();
     private final List<SimulatedNode> nodes = new ArrayList<>();
 
@@ -40,8 +47,9 @@ final class SimulatedCluster implements AutoCloseable {
         void leaseEnded(String address);
     }
 
-    SimulatedCluster(Run run, int featureLevel) {
+    SimulatedCluster(Run run, int featureLevel, Outages outages) {
         this.run = run;
+        this.outages = outages;
         leaders = new LocalRouter(store, LocalCluster.SEGMENTS, run.loop()::now, Runnable::run);
         leaders.featureLevel(featureLevel);
         leaders.listen(directory::learn);
@@ -51,12 +59,15 @@ final class SimulatedCluster implements AutoCloseable {
                 records.add(new LockstepRecords(run.loop()));
             }
             RecordService service = records.get(records.size() - 1).service();
-            nodes.add(new SimulatedNode(run, node, leaders, directory, atLeaders, service));
+            nodes.add(new SimulatedNode(run, node, leaders, directory, atLeaders, service, outages));
         }
         leaders.steps(step -> nodes.forEach(node -> node.replicate(step)));
         Command bootstrap = new Command.FoundCluster(LocalCluster.plan().withFeatureLevel(featureLevel));
         await(leaders.submit(0, 1, bootstrap, LocalCluster.deadline()));
         expireLeases();
+        if (run.model().isExtended()) {
+            tick();
+        }
     }
 
     static InMemoryNodeStore emptyStore() {
@@ -76,6 +87,15 @@ final class SimulatedCluster implements AutoCloseable {
         run.loop().run(millis, () -> records.forEach(LockstepRecords::flush));
     }
 
+    /** Shortens the time for which a silent BNG keeps its leases, as an operator may. */
+    void limitSilence(long millis) {
+        leaders.expiryLimits(new ExpiryLimits(millis, ExpiryLimits.DEFAULT.graceMillis()));
+    }
+
+    Collection<PoolEntry> pools() {
+        return directory.all();
+    }
+
     /** Runs until an operator's call is done and every replica has its result. */
     <T> T await(CompletableFuture<T> call) {
         do {
@@ -86,9 +106,24 @@ final class SimulatedCluster implements AutoCloseable {
     }
 
     private void expireLeases() {
-        leaders.expire();
+        for (int segment = 1; segment <= LocalCluster.SEGMENTS; segment++) {
+            if (!outages.stops(segment, null)) {
+                leaders.expire(segment);
+            }
+        }
         leaders.drainSubmitted();
         run.loop().after(EXPIRY_PERIOD_MILLIS, null, this::expireLeases);
+    }
+
+    /** A leader proposes a tick in an idle segment, so that the log shows a long gap only for an outage. */
+    private void tick() {
+        for (int segment = 1; segment <= LocalCluster.SEGMENTS; segment++) {
+            if (!outages.stops(segment, null)) {
+                leaders.submit(segment, 0, new Command.Tick(), LocalCluster.deadline())
+                        .join();
+            }
+        }
+        run.loop().after(TICK_PERIOD_MILLIS, null, this::tick);
     }
 
     void listen(LeaseListener listener) {
@@ -96,13 +131,17 @@ final class SimulatedCluster implements AutoCloseable {
             for (RowUpdate update : updates) {
                 Allocation before = lease(update.key(), update.before());
                 Allocation after = lease(update.key(), update.after());
-                if (before != null && after != null && before.causalLength() == after.causalLength()) {
-                    continue;
-                }
-                if (before != null) {
+                boolean isSame = before != null && after != null && before.causalLength() == after.causalLength();
+                if (before != null && !isSame) {
                     listener.leaseEnded(text(before.prefix()));
                 }
                 if (after != null) {
+                    run.trace()
+                            .stored(
+                                    text(after.prefix()),
+                                    AllocationRow.decode(update.after()).usage());
+                }
+                if (after != null && !isSame) {
                     listener.leaseBegan(text(after.prefix()));
                 }
             }

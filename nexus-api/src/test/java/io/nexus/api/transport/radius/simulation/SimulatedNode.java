@@ -54,14 +54,15 @@ final class SimulatedNode {
             LocalRouter leaders,
             LocalDirectory allPools,
             Lookups atLeaders,
-            RecordService records) {
+            RecordService records,
+            Outages outages) {
         this.run = run;
         this.records = records;
-        CommandRouter router = new FaultyRouter(run, leaders);
+        CommandRouter router = new FaultyRouter(run, leaders, outages);
         Meters meters = new Meters(MetricNames.base());
         directory.start();
         Lookups lagging = new LaggingLookups(
-                run, new ScanningLookups(replica, allPools, leaders, LocalCluster.SEGMENTS), atLeaders);
+                run, new ScanningLookups(replica, allPools, leaders, LocalCluster.SEGMENTS), atLeaders, outages);
         LongSupplier nanoClock = () -> TimeUnit.MILLISECONDS.toNanos(run.loop().now());
         SteadyCluster view = new SteadyCluster(LocalCluster.NODE, LocalCluster.plan());
         CommandIds ids = new CommandIds((number + 1L) << 48);

@@ -1,5 +1,6 @@
 package io.nexus.api.transport.radius.simulation;
 
+import io.nexus.statemachine.model.LeaseUsage;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -7,8 +8,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** What happened in one run: the events, the scenarios that occurred, and the violations. */
@@ -23,12 +26,19 @@ final class Trace {
     private final Set<Scenario> scenarios = EnumSet.noneOf(Scenario.class);
     private final Map<Violation.Kind, Violation> firstOfKind = new LinkedHashMap<>();
 
+    private final Map<String, LeaseUsage> stored = new TreeMap<>();
+
     Trace(EventLoop loop) {
         this.loop = loop;
     }
 
     void log(@Nullable AccessLine line, Supplier<String> text) {
         entries.add(new Entry(loop.now(), line, text));
+    }
+
+    /** Notes what the leader stores about the latest lease of an address. Only the description of a violation uses it. */
+    void stored(String address, LeaseUsage usage) {
+        stored.put(address, usage);
     }
 
     void reached(Scenario scenario) {
@@ -48,8 +58,17 @@ final class Trace {
                     .toList();
             List<String> latest = events.subList(Math.max(0, events.size() - EVENTS_SHOWN), events.size());
             return new Violation(
-                    kind, kind + " at " + time(loop.now()) + ": " + what + "\n" + String.join("\n", latest));
+                    kind,
+                    kind + " at " + time(loop.now()) + ": " + what + "\n" + String.join("\n", latest)
+                            + sessionsOf(address));
         });
+    }
+
+    private String sessionsOf(@Nullable String address) {
+        return stored.getOrDefault(address == null ? "" : address, LeaseUsage.NONE).sessions().stream()
+                .map(session -> "\nstored: " + session.state() + " " + session.id() + " at " + session.bng() + ", seen "
+                        + time(session.seenAtMillis()) + ", deadline " + time(session.expiresAtMillis()))
+                .collect(Collectors.joining());
     }
 
     private static String time(long millis) {

@@ -9,7 +9,9 @@ record Violation(Kind kind, String description) {
         REJECT_KEPT_LEASE,
         STOP_KEPT_LEASE,
         REBOOT_KEPT_LEASE,
+        ABANDONED_LEASE_KEPT,
         LEASE_NEVER_ENDED,
+        VALID_LOGIN_REFUSED,
         POLICY_IGNORED,
         UNEXPECTED_ANSWER
     }
