@@ -121,6 +121,13 @@ final class AnswersToPeopleTest {
                 .contains("warning: " + option + " is ignored, because");
     }
 
+    @Test
+    void bngCommands_sayThatNoBngHasSessions() {
+        assertThat(run(ExitCode.OK, "bng", "list")).contains("No BNG has a RADIUS session.");
+        assertThat(run(ExitCode.NOT_FOUND, "bng", "show", "edge")).contains("No BNG with the name or address 'edge'");
+        assertThat(run(ExitCode.OK, "bng", "list", "--output", "json")).contains("\"total\" : 0");
+    }
+
     private static String token(String written) {
         return written.lines()
                 .filter(line -> line.startsWith("token "))

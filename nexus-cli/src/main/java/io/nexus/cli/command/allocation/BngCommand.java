@@ -1,5 +1,7 @@
 package io.nexus.cli.command.allocation;
 
+import io.grpc.Status;
+import io.nexus.api.client.NexusClientException;
 import io.nexus.api.v1.BngIdentity;
 import io.nexus.api.v1.BngPool;
 import io.nexus.api.v1.BngStatus;
@@ -9,6 +11,7 @@ import io.nexus.cli.command.option.FreshnessOptions;
 import io.nexus.cli.command.option.NonEmptyConverter;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.output.Table;
@@ -37,12 +40,26 @@ public final class BngCommand {
 
         abstract void print(List<BngStatus> bngs);
 
-        /** Prints the matching BNGs, and returns their number. */
-        final int run(String nameOrAddress) {
-            ListBngsResponse response = server.call(client -> client.listBngs(ListBngsRequest.newBuilder()
+        private ListBngsResponse fetch(String nameOrAddress) {
+            ListBngsRequest request = ListBngsRequest.newBuilder()
                     .setNameOrAddress(nameOrAddress)
                     .setConsistency(freshness.consistency())
-                    .build()));
+                    .build();
+            try {
+                return server.call(client -> client.listBngs(request));
+            } catch (NexusClientException e) {
+                if (e.code() != Status.Code.UNIMPLEMENTED) {
+                    throw e;
+                }
+                throw new CommandException(
+                        ExitCode.REFUSED,
+                        "The node runs an older version that does not list BNGs. Upgrade every node, then run `nexus upgrade finalize`.");
+            }
+        }
+
+        /** Prints the matching BNGs, and returns their number. */
+        final int run(String nameOrAddress) {
+            ListBngsResponse response = fetch(nameOrAddress);
             if (server.json()) {
                 server.show(response);
                 return response.getTotal();
