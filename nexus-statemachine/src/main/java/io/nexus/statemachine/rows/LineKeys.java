@@ -72,7 +72,7 @@ public final class LineKeys {
     public LineKeys identity(Identity holder) {
         return add(
                 Kind.IDENTITY,
-                31L * Arrays.hashCode(holder.duid()) << Integer.SIZE | Integer.toUnsignedLong(holder.iaid()),
+                ((long) Arrays.hashCode(holder.duid()) << Integer.SIZE) | Integer.toUnsignedLong(holder.iaid()),
                 true);
     }
 
@@ -99,7 +99,7 @@ public final class LineKeys {
         return add(Kind.CIRCUIT_TEXT, attachment.circuit().isEmpty() ? 0 : hash(attachment.circuit()));
     }
 
-    /** @param login 0 for none */
+    /** Adds a session id, which may be empty, and a login number, which may be 0. */
     public LineKeys session(Bng bng, String id, long login) {
         String at = bng.name().isEmpty() ? bng.describe() : bng.name();
         return add(Kind.SESSION, id.isEmpty() ? 0 : hash(at + '\0' + id)).add(Kind.LOGIN, login);
