@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps its own record of which line uses which address, and checks the cluster's leases and answers against it. It sees
- * only when a lease begins and ends, and knows nothing of the sessions that Nexus stores.
+ * only when a lease begins and ends, and knows nothing of the sessions that Nexus stores. In the extended model,
+ * {@link Refusals} and {@link AbandonedLeases} add their checks.
  */
 final class Invariants implements SimulatedCluster.LeaseListener {
     /** A redial this soon after the release is well within the pool's default hold time. */
@@ -60,6 +61,7 @@ final class Invariants implements SimulatedCluster.LeaseListener {
 
     private final boolean isExtended;
     private final HeardBngs heard;
+    private final Lookalikes lookalikes;
     private final Refusals refusals;
     private final AbandonedLeases abandoned;
 
@@ -67,6 +69,7 @@ final class Invariants implements SimulatedCluster.LeaseListener {
     Invariants(Run run, Map<String, Long> capacities) {
         this.isExtended = run.model().isExtended();
         this.heard = new HeardBngs(run);
+        this.lookalikes = new Lookalikes(run.isp(), heard);
         this.refusals = new Refusals(run, capacities, heard);
         this.abandoned = new AbandonedLeases(run, users::containsKey, heard);
         this.loop = run.loop();
@@ -154,7 +157,6 @@ final class Invariants implements SimulatedCluster.LeaseListener {
         Map<String, String> addresses = answer.addresses();
         if (isExtended) {
             refusals.check(line, login, answer);
-
             endIndistinguishableConnections(line, login, addresses);
         }
         checkPolicies(line, login, addresses);
@@ -174,7 +176,9 @@ final class Invariants implements SimulatedCluster.LeaseListener {
                 trace.violated(Kind.LEASE_ENDED_IN_USE, line, address, line + " got " + address + " without a lease");
             }
         }
-        previous.computeIfPresent(line, (key, earlier) -> isExtended ? null : earlier);
+        if (isExtended) {
+            forgetAddresses(line);
+        }
         if (isExtended
                 ? login.visible().identifiesLine() && !login.bng().profile.looksLikeTwins()
                 : login.bng().profile.identifiesRedials(isp.releasedConfiguration())) {
@@ -191,38 +195,13 @@ final class Invariants implements SimulatedCluster.LeaseListener {
     private void endIndistinguishableConnections(AccessLine line, Login login, Map<String, String> addresses) {
         for (String address : addresses.values()) {
             AccessLine other = users.get(address);
-            if (other != null
-                    && other.user().equals(line.user())
-                    && (hasMovedFromSilentBng(login, other.connection())
-                            || looksRetransmitted(login, other.connection())
-                            || ((line.staticAddress() != null || other.staticAddress() != null)
-                                    && isLikelyRedial(login, other.connection())))) {
+            if (other != null && lookalikes.areIndistinguishable(line, login, other.connection())) {
                 trace.log(other, () -> "cannot be told from " + line);
                 other.hangUp(false);
                 line.disturb();
                 leases.get(address).disputed = true;
             }
         }
-    }
-
-    private boolean hasMovedFromSilentBng(Login login, Connection earlier) {
-        return login.visible().mayHaveMovedFrom(earlier.login().visible())
-                && !heard.isRegularSince(earlier.bng(), login.sentMillis());
-    }
-
-    /** The released configuration passes on no Request Authenticator. */
-    private boolean looksRetransmitted(Login login, Connection earlier) {
-        return isp.releasedConfiguration()
-                && login.visible().equals(earlier.login().visible())
-                && !earlier.wasAcknowledgedBefore(login.sentMillis());
-    }
-
-    /** A server that refused such a login would lock out subscribers who redial. */
-    private static boolean isLikelyRedial(Login login, Connection earlier) {
-        VisibleLine now = login.visible();
-        VisibleLine before = earlier.login().visible();
-        boolean seemsUnstarted = !earlier.wasAcknowledgedBefore(login.sentMillis()) && !now.hasOtherCircuit(before);
-        return now.isLikelySame(before) || now.mayHaveMovedFrom(before) || seemsUnstarted;
     }
 
     /** The line's BNG has received the answer to a re-authentication, which must confirm the addresses in use. */
@@ -291,7 +270,8 @@ final class Invariants implements SimulatedCluster.LeaseListener {
             // Two lines that have passed the policy in a doubt may both redial.
             boolean hadLease = addresses.values().stream()
                     .anyMatch(own -> isLeased(own) && leases.get(own).beganMillis < login.sentMillis());
-            boolean mayBeRedial = cloned || (isExtended && (hadLease || isLikelyRedial(login, other.connection())));
+            boolean mayBeRedial =
+                    cloned || (isExtended && (hadLease || Lookalikes.isLikelyRedial(login, other.connection())));
             boolean wasOnline = other.connection().sinceMillis() < login.sentMillis() - (isExtended ? lagMillisMax : 0);
             // A partial login goes on without a pool whose leader failed to answer, and that pool may know the other
             // line.
