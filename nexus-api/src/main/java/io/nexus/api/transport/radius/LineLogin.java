@@ -202,8 +202,10 @@ final class LineLogin implements LoginTransaction {
             ordered.add(identity.line().identity(subscriber.id(), identity.bng(), (int) login & Integer.MAX_VALUE));
         }
         ordered.add(identity.line().identity(subscriber.id(), identity.bng(), (int) attempt & Integer.MAX_VALUE));
-        if (source.requested() == null && featureLevel >= FeatureLevel.LEVEL_2) {
-            // Each wrong identity costs a log entry, so those of other lines go last.
+        if (source.requested() == null && featureLevel >= FeatureLevel.LEVEL_2 && !rejectsSecondLine) {
+            // Each wrong identity costs a log entry, so those of other lines go last. The one-line policy needs the
+            // plain
+            // one first, which leads to the other line's pool in a group.
             for (StoredUnit unit : units) {
                 if (is(LineOccupancy.OTHER_LINE, unit)
                         && ordered.remove(unit.row().owner())) {

@@ -322,4 +322,21 @@ class RadiusIdentityHttpTest extends RadiusHttpTestBase {
         assertThat(bare(2, CALLER, "pptpd").login().ip()).isNotEqualTo(holder.ip());
         assertThat(holder.ip()).isEqualTo(holder.login().ip());
     }
+
+    @Test
+    void oneLinePolicy_holdsAcrossThePoolsOfAGroup() {
+        http.pool("tiny", "10.1.0.0/30", "\"ttl\":3600");
+        assertThat(http.post("/api/v1/groups", "{\"id\":\"all\",\"pools\":[\"tiny\",\"v4\"]}")
+                        .status())
+                .isEqualTo(201);
+        line("jane", 1).query("pool_id=all&second_line=reject").up();
+
+        for (int number = 2; number <= 9; number++) {
+            assertThat(line("jane", number)
+                            .query("pool_id=all&second_line=reject")
+                            .access()
+                            .text("reason"))
+                    .isEqualTo("SUBSCRIBER_LIMIT");
+        }
+    }
 }
