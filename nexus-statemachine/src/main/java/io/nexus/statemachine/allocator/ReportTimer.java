@@ -53,12 +53,13 @@ final class ReportTimer {
 
     /**
      * True if the report does not show that its session was up at the same time as the other one. It may be replayed from
-     * before the other's login, or be that of a later session with a reused id.
+     * before the other's login or latest report, or be that of a later session with a reused id.
      */
     boolean rulesOutOverlap(AccountingSession session, AccountingSession other) {
         long sentAt = nowMillis - timing.ageMillis();
         boolean statesBeginning = !timing.isUpdate() || beganAtMillis < sentAt - SessionTracker.CLOCK_SLACK_MILLIS;
-        return timing.latestMillis(nowMillis, session.timing().clockOffsetMillis()) < other.loginAtMillis()
+        long otherUpAt = Math.max(other.loginAtMillis(), other.timing().measuredAtMillis() - TRANSIT_MILLIS_MAX);
+        return timing.latestMillis(nowMillis, session.timing().clockOffsetMillis()) < otherUpAt
                 || (statesBeginning && beganAtMillis + SessionTracker.CLOCK_SLACK_MILLIS >= other.seenAtMillis());
     }
 

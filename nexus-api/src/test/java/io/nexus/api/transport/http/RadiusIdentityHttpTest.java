@@ -339,4 +339,15 @@ class RadiusIdentityHttpTest extends RadiusHttpTestBase {
                     .isEqualTo("SUBSCRIBER_LIMIT");
         }
     }
+
+    @Test
+    void replayedReportFromJustAfterTheNextLogin_isNoConflict() {
+        RadiusLine before = line("jane", 1).up();
+        http.cluster.passSeconds(10);
+        pass(2, 60, line("jane", 1).with(ID, "S2").up());
+
+        before.report("Interim-Update", "Acct-Delay-Time", "118");
+
+        assertThat(conflicts()).isZero();
+    }
 }
