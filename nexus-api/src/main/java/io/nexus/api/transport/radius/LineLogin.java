@@ -231,7 +231,8 @@ final class LineLogin implements LoginTransaction {
                 ? 0
                 : lease.usage().sessions().stream()
                         .filter(AccountingSession::isUser)
-                        .mapToLong(session -> !session.id().isEmpty()
+                        .mapToLong(session -> session.loginAtMillis() != 0
+                                        && !session.id().isEmpty()
                                         && session.id().equals(identity.sessionId())
                                         && session.isAt(identity.bng())
                                 ? Long.MAX_VALUE

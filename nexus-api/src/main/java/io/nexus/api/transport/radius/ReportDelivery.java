@@ -173,9 +173,11 @@ final class ReportDelivery {
         });
     }
 
+    /** False if only a report has listed the session in the lease. */
     private static boolean hasLogin(@Nullable AllocationRow lease, long login) {
         return lease != null
-                && lease.usage().sessions().stream().anyMatch(session -> session.isUser() && session.login() == login);
+                && lease.usage().sessions().stream()
+                        .anyMatch(session -> session.loginAtMillis() != 0 && session.login() == login);
     }
 
     private void sendToOtherLease(StoredUnit unit, List<LeaseMatch> anchors) {

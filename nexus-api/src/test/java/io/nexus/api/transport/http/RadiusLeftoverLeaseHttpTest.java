@@ -95,4 +95,20 @@ class RadiusLeftoverLeaseHttpTest extends RadiusHttpTestBase {
                         .text("reason"))
                 .isEqualTo("SUBSCRIBER_LIMIT");
     }
+
+    @Test
+    void reauthentication_doesNotGetALeftoverInWhichItsReportsAreListed() {
+        String[] sstp = {"Calling-Station-Id", "pptpd", "NAS-Port-Id", "", "NAS-Port", "1"};
+        line("cpe", 1).with(sstp).login();
+        RadiusLine line = line("cpe", 2).with(sstp).login();
+        String ip = line.ip();
+
+        line.report("Start", "Framed-IP-Address", "");
+        for (int i = 0; i < 5; i++) {
+            http.cluster.passSeconds(1_200);
+            line.report("Interim-Update", "Framed-IP-Address", "");
+        }
+
+        assertThat(line.login().ip()).isEqualTo(ip);
+    }
 }
