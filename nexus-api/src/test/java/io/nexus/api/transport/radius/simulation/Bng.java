@@ -34,6 +34,8 @@ final class Bng {
     private int boots;
 
     private long admitsFromMillis;
+    /** The latest boot whose Accounting-On took the second proxy, and so may seem to be that of another BNG. */
+    private int bootOfSecondProxy;
 
     /**
      * How a BNG names itself.
@@ -197,6 +199,8 @@ final class Bng {
                 source = SECOND_PROXY;
                 if (line != null) {
                     line.takeSecondProxy();
+                } else {
+                    bootOfSecondProxy = boots;
                 }
                 if (loop.chance(0.5)) {
                     sent.computeIfPresent("Packet-Authentication-Vector", (name, vector) -> vector + "0" + left);
@@ -246,7 +250,11 @@ final class Bng {
             loop.after(
                     downMillis,
                     () -> request(null, status("Accounting-On"), Packet.Delivery.UNRELIABLE, 0, answer -> {
-                        if (answer != null && !answer.equals(Answer.BUFFERED) && distinct && credible) {
+                        if (answer != null
+                                && !answer.equals(Answer.BUFFERED)
+                                && distinct
+                                && credible
+                                && bootOfSecondProxy != boots) {
                             announced.run();
                         }
                     }));

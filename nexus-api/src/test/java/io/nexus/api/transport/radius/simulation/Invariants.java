@@ -399,6 +399,10 @@ final class Invariants implements SimulatedCluster.LeaseListener {
         requireNoLease(line, Kind.REBOOT_KEPT_LEASE);
     }
 
+    boolean hasLeases() {
+        return leases.values().stream().anyMatch(Lease::isActive);
+    }
+
     /** All lines have been silent for longer than any lease may be kept. */
     void finished() {
         leases.forEach((address, lease) -> {

@@ -68,7 +68,8 @@ import java.util.stream.Stream;
  *   <li>A line's leases may outlast its last Stop after a doubt: a fault hit the line, a Stop was missing or overtook a
  *       report, a login had no Start, the bundle had more links than a lease lists, the BNG's clock jumped, the first
  *       session named only IPv6 or may have reused an id, or nothing tied a prefix to the reports. They may outlast an
- *       Accounting-On that is identical to an earlier one, or whose clock is minutes or hours off.
+ *       Accounting-On that is identical to an earlier one, that took the second proxy, or whose clock is minutes
+ *       or hours off.
  *   <li>An unused lease may last four lease times instead of 1.5 if its last use was soon after an outage. It has no
  *       limit if one of its packets took the second proxy, which looks like another BNG with the same names.
  *   <li>A partial login may pass the second-line policy if a fault kept it from a pool. In the extended model, so may a
@@ -82,6 +83,9 @@ final class RadiusSimulation {
 
     /** Replaces the default of seven days once all lines are offline. */
     private static final int SILENCE_LIMIT_MILLIS = 300_000;
+
+    /** Flapping can make Nexus expect reports at long intervals, which moves the deadlines far beyond a lease time. */
+    private static final int DRAIN_LEASES_MILLIS_MAX = 4 * 3_600_000;
 
     private final Run run;
     private final EventLoop loop;
@@ -134,12 +138,11 @@ final class RadiusSimulation {
         cluster.run(WIND_DOWN_MILLIS + isp.longestLeaseMillis());
         if (run.model().isExtended()) {
             cluster.limitSilence(SILENCE_LIMIT_MILLIS);
-            cluster.run(SILENCE_LIMIT_MILLIS
-                    + 15
-                            * bngs.stream()
-                                    .mapToLong(Bng::longestIntervalMillis)
-                                    .max()
-                                    .orElseThrow());
+            for (long left = DRAIN_LEASES_MILLIS_MAX;
+                    left > 0 && invariants.hasLeases();
+                    left -= SILENCE_LIMIT_MILLIS) {
+                cluster.run(SILENCE_LIMIT_MILLIS);
+            }
         }
         invariants.finished();
         String setup = Stream.concat(Stream.of(run.model(), run.faults(), isp), bngs.stream())
