@@ -46,9 +46,11 @@ final class ReportTimer {
         SessionTiming before = result.previous() == null
                 ? SessionTiming.NONE
                 : result.previous().timing();
-        // A session that could not claim its login has shown no clock offset, so only Acct-Delay-Time dates its Stop.
-        boolean isOlderThanReport = nowMillis - timing.ageMillis() < before.measuredAtMillis() - TRANSIT_MILLIS_MAX;
-        return isOlderThanReport || timing.latestMillis(nowMillis, before.clockOffsetMillis()) < loginAtMillis(result);
+        long latest = timing.latestMillis(nowMillis, before.clockOffsetMillis());
+        long loginAt = loginAtMillis(result);
+        // With a login to compare with, a clock that was set back during the session should not delay the release.
+        long eventAt = loginAt == 0 ? latest : nowMillis - timing.ageMillis();
+        return latest < loginAt || eventAt < before.measuredAtMillis() - TRANSIT_MILLIS_MAX;
     }
 
     /**

@@ -238,8 +238,9 @@ class RadiusIdentityHttpTest extends RadiusHttpTestBase {
         assertThat(bare(2, "NAS-Port", "0").login(ID, "").ip()).isNotEqualTo(waiting.ip());
     }
 
-    @Test
-    void heldUpStop_doesNotEndASessionThatCouldNotClaimItsLogin() {
+    @ParameterizedTest
+    @ValueSource(strings = {"Acct-Delay-Time", "Event-Timestamp"})
+    void heldUpStop_doesNotEndASessionThatCouldNotClaimItsLogin(String attribute) {
         RadiusLine line = line("jane", 1).query("pool_id=witness");
         RadiusLine witness = witness(180);
         line.login(ID, "").report("Start").report("Stop");
@@ -247,7 +248,9 @@ class RadiusIdentityHttpTest extends RadiusHttpTestBase {
         line.login(ID, "").report("Start");
         pass(5, 60, line, witness);
 
-        assertThat(line.report("Stop", "Acct-Delay-Time", "320").leased()).containsExactly(true);
+        assertThat(line.report("Stop", attribute, attribute.equals("Acct-Delay-Time") ? "320" : secondsAgo(320))
+                        .leased())
+                .containsExactly(true);
         assertThat(line.report("Stop").leased()).containsExactly(false);
     }
 
