@@ -119,7 +119,12 @@ final class Invariants implements SimulatedCluster.LeaseListener {
         }
         AccessLine user = users.get(address);
         if (user != null) {
-            trace.violated(Kind.LEASE_ENDED_IN_USE, user, address, user + " still uses " + address);
+            // The same command may pass the address to a session that has reported it.
+            loop.after(0, () -> {
+                if (!(isExtended && isLeased(address) && leases.get(address).line == null)) {
+                    trace.violated(Kind.LEASE_ENDED_IN_USE, user, address, user + " still uses " + address);
+                }
+            });
         }
     }
 
