@@ -183,8 +183,17 @@ final class SessionTracker {
         }
         return isAnonymousLogin(session)
                 && !report.is(Flag.CONTINUED)
+                && !isUntiedStop()
                 && (report.login() == 0 || session.login() == 0)
                 && report.beganAtMillis() + CLOCK_SLACK_MILLIS >= session.seenAtMillis();
+    }
+
+    /**
+     * True for a Stop of feature level 2 that only a lease in another pool ties to this one. The session's login may have
+     * got no lease here, so a waiting login may be the line's next one.
+     */
+    private boolean isUntiedStop() {
+        return report.timing() != null && report.is(Flag.STOP) && report.is(Flag.RESOLVED) && report.login() == 0;
     }
 
     private AccountingSession merge(List<AccountingSession> replaced) {

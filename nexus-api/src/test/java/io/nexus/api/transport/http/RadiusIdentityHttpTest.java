@@ -353,4 +353,13 @@ class RadiusIdentityHttpTest extends RadiusHttpTestBase {
 
         assertThat(conflicts()).isZero();
     }
+
+    @Test
+    void stopThatOvertakesItsStart_leavesALeaseThatOnlyTheNextLoginHas() {
+        RadiusLine line = line("jane", 1).login(ID, "");
+
+        line.query("pool_id=v4,pd").login(ID, "").report("Stop", "Delegated-IPv6-Prefix", "");
+
+        assertThat(line.leased()).containsExactly(true, true);
+    }
 }
