@@ -46,6 +46,9 @@ final class LineLogin implements LoginTransaction {
     /** Identities that one line tries beyond the plain one. Two lines share a 31-bit IAID only by chance. */
     private static final int PROBES = 3;
 
+    /** Added to a time, puts it after every other. */
+    private static final long SAME_SESSION_RANK = Long.MAX_VALUE / 2;
+
     private final LineLeaseService leases;
     private final RadiusSessions sessions;
     private final RadiusPacket packet;
@@ -235,7 +238,7 @@ final class LineLogin implements LoginTransaction {
                                         && !session.id().isEmpty()
                                         && session.id().equals(identity.sessionId())
                                         && session.isAt(identity.bng())
-                                ? Long.MAX_VALUE
+                                ? SAME_SESSION_RANK + session.loginAtMillis()
                                 : session.seenAtMillis())
                         .max()
                         .orElse(0);

@@ -111,4 +111,17 @@ class RadiusLeftoverLeaseHttpTest extends RadiusHttpTestBase {
 
         assertThat(line.login().ip()).isEqualTo(ip);
     }
+
+    @Test
+    void reauthentication_getsTheLaterOfTwoLeasesWithItsSessionId() {
+        RadiusLine line =
+                line("jane", 1).with("Packet-Src-IP-Address", "203.0.113.1").up();
+        http.cluster.passSeconds(10);
+        String leftover = line.login(ID, "S2").ip();
+        http.cluster.passSeconds(10);
+        String ip = line.login("Packet-Src-IP-Address", "203.0.113.2").ip();
+
+        assertThat(ip).isNotEqualTo(leftover);
+        assertThat(line.login().ip()).isEqualTo(ip);
+    }
 }
