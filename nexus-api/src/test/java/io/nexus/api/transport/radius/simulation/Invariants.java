@@ -138,12 +138,26 @@ final class Invariants implements SimulatedCluster.LeaseListener {
             return;
         }
         refusals.received(packet);
+        if (isExtended
+                && isp.admitsPartially()
+                && Vendor.POOR.contains(packet.bng().profile.vendor())) {
+            disturbLookalikesOfPartialLogin(packet.line());
+        }
         for (String attribute : List.of(Answer.IPV4, Answer.PREFIX)) {
             Lease lease = leases.get(packet.attributes().getOrDefault(attribute, ""));
             if (lease != null
                     && (!packet.line().equals(lease.line) || packet.line().hasChangedRecently())) {
                 lease.disputed = true;
             }
+        }
+    }
+
+    /** The reports of a session without one address family may mean the lease of that family of any look-alike line. */
+    private void disturbLookalikesOfPartialLogin(AccessLine line) {
+        if (line.connection() == null || line.connection().addresses().size() < isp.families()) {
+            users.values().stream()
+                    .filter(other -> !other.equals(line) && other.user().equals(line.user()))
+                    .forEach(AccessLine::disturb);
         }
     }
 
