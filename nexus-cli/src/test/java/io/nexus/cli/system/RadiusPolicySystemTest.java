@@ -76,7 +76,7 @@ class RadiusPolicySystemTest {
                     .as("login after %d", denial)
                     .isTrue();
         }
-        assertThat(requestCounts()).containsExactly(9, 10, 5);
+        assertThat(requestCounts()).containsExactly(10, 10, 5);
     }
 
     @Test
@@ -124,7 +124,7 @@ class RadiusPolicySystemTest {
     @Test
     void failedNodes_occupyOneThreadEach() throws IOException {
         start(text -> text.replace("timeout = 6.0", "timeout = 25.0"));
-        respondWith(503, 503, 503);
+        respondWith(StubNode.NO_ANSWER, StubNode.NO_ANSWER, StubNode.NO_ANSWER);
         server.assertIgnoresLogin(PACKET);
         nodes.forEach(StubNode::freeze);
 
@@ -139,6 +139,17 @@ class RadiusPolicySystemTest {
 
         respondWith(204, 204, 204);
         assertThat(waiting).allMatch(login -> login.join().isAccept());
+    }
+
+    @Test
+    void nodeThatCannotServeOnePool_isStillAskedFirst() throws IOException {
+        start(text -> text);
+        respondWith(503, 204, 204);
+        assertThat(server.access(PACKET).isAccept()).isTrue();
+        respondWith(204, 204, 204);
+
+        assertThat(server.access(PACKET).isAccept()).isTrue();
+        assertThat(requestCounts()).containsExactly(2, 1, 0);
     }
 
     @Test

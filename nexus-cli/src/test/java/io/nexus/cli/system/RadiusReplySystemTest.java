@@ -73,6 +73,7 @@ class RadiusReplySystemTest {
             outside@bare.example | Framed-IP-Address = 203.0.113.10
             unseen | Framed-IP-Address = 203.0.113.11
             inside | Framed-IP-Address = 10.5.0.201
+            ciscoStatic | Cisco-AVPair = "ip:addr=10.5.0.202"
             """.replace(" | ", "\n\t");
 
     private Path dir;
@@ -204,6 +205,12 @@ class RadiusReplySystemTest {
         assertThat(lab.line("excluded").login().address()).isEqualTo("10.5.0.137");
         assertThat(lab.line("both").login().get(PREFIX)).isEqualTo("2001:db8:5:f000::/56");
         assertThat(lab.leasesOf("both")).hasSize(1);
+    }
+
+    @Test
+    void staticAddressInAVendorsForm_isLeased() {
+        assertThat(lab.line("ciscoStatic").login().address()).isEqualTo("10.5.0.202");
+        assertThat(lab.leasesOf("ciscoStatic")).hasSize(1);
     }
 
     @Test

@@ -70,9 +70,13 @@ abstract class RadiusSessionCases {
         pool.assertUsedOnlyBy(again);
     }
 
-    /** The released configuration sends the vendor's MAC attribute in reports, but not at the login. */
+    /** False for the first release's configuration, which sends a vendor's MAC attribute only in reports. */
+    boolean sendsVendorMacAtLogin() {
+        return true;
+    }
+
     @Test
-    void redialWithTheMacInAVendorAttribute_keepsTheAddress() {
+    void redialWithTheMacInAVendorAttribute_keepsTheAddress_ifTheLoginShowsIt() {
         Pool pool = lab().pool();
         RadiusLine line = pool.line(pool.user("cpe"))
                 .with(CALLER, "#bng#1/1/1#100")
@@ -82,7 +86,7 @@ abstract class RadiusSessionCases {
         RadiusLine again = line.redial().up(false);
         line.stop();
 
-        assertThat(again.address()).isEqualTo(line.address());
+        assertThat(again.address().equals(line.address())).isEqualTo(sendsVendorMacAtLogin());
         pool.assertUsedOnlyBy(again);
     }
 

@@ -167,4 +167,9 @@ class RadiusUpgradeSystemTest extends RadiusSessionCases {
 
         restarting.pool.assertUsedOnlyBy();
     }
+
+    @Override
+    boolean sendsVendorMacAtLogin() {
+        return release.featureLevel() > 0;
+    }
 }

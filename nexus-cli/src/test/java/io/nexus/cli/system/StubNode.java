@@ -14,6 +14,9 @@ import java.util.concurrent.Executors;
 
 /** An HTTP server on loopback that takes the place of a node, and answers every request with one status. Thread-safe. */
 final class StubNode implements AutoCloseable {
+    /** In place of a status: the node closes the connection. */
+    static final int NO_ANSWER = 0;
+
     private final HttpServer server;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<String> requests = new CopyOnWriteArrayList<>();
@@ -51,6 +54,9 @@ final class StubNode implements AutoCloseable {
         try (exchange) {
             requests.add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.ISO_8859_1));
             int code = status.join();
+            if (code == NO_ANSWER) {
+                return;
+            }
             if (code == 204) {
                 exchange.sendResponseHeaders(code, -1);
                 return;

@@ -173,7 +173,10 @@ final class BatchTransaction implements AutoCloseable {
                 : units(pool, lines.units());
     }
 
-    /** True if the subscriber has so many rows in the pool that commands of feature level 2 search them by key. Call it after {@link #rowsLike}, which indexes such a subscriber. */
+    /**
+     * True if the subscriber has so many rows in the pool that commands of feature level 2 search them by key. Call it only
+     * after {@link #rowsLike}, which indexes such a subscriber.
+     */
     boolean isCrowded(PoolState pool, String subscriber) {
         CrowdedNames.Lines lines = crowds.of(pool, subscriber);
         return lines != null && lines.rows() > IndexRule.CROWDED_ROWS;

@@ -80,13 +80,21 @@ final class BngTable {
         }
     }
 
-    /** Records that one session was stored with one identity of a BNG and now reports with another. */
+    /**
+     * Records that one session was stored with one identity of a BNG and now reports with another. Both rows record it,
+     * because a row goes with its last session, as does that of a proxy which passes on only logins.
+     */
     void alias(Bng earlier, Bng later) {
-        BngRow row = rows.get(earlier);
-        if (row != null && !earlier.equals(later) && !later.equals(row.alias())) {
+        setAlias(earlier, later);
+        setAlias(later, earlier);
+    }
+
+    private void setAlias(Bng bng, Bng alias) {
+        BngRow row = rows.get(bng);
+        if (row != null && !bng.equals(alias) && !alias.equals(row.alias())) {
             put(new BngRow(
-                    earlier,
-                    later,
+                    bng,
+                    alias,
                     row.leases(),
                     row.conflicts(),
                     row.reportedAtMillis(),
@@ -117,14 +125,20 @@ final class BngTable {
         long pause = atMillis - heard.untilMillis();
         boolean isOutage = !ReportInterval.isWithin(pause, Math.max(row.expectedMillis(), heartbeat.intervalMillis()));
         long wait = Math.max(heartbeat.isOwnInterval() ? heartbeat.intervalMillis() : 0, isOutage ? 0 : pause);
-        wait = ReportInterval.exceeds(wait, row.requestedMillis()) ? wait : 0;
+        // The sessions of one pool may have different intervals, so a pause counts even if it fits the latest one's.
+        wait = ReportInterval.exceeds(wait, ReportInterval.STANDARD_MILLIS_MIN) ? wait : 0;
         long longest = heard.longestWaitMillis();
         long sinceLongest = atMillis - heard.longestWaitAtMillis();
         // The longest wait counts until it has not recurred for as long as a lease of that interval would last.
         boolean recurs = wait > 0 && !ReportInterval.exceeds(longest, wait);
         boolean isOver = longest > 0 && sinceLongest > SessionLiveness.REPORTS_PER_LEASE * longest;
         boolean isNews = ReportInterval.exceeds(wait, longest) || (recurs && sinceLongest >= BngRow.PRECISION_MILLIS);
-        if (pause < BngRow.PRECISION_MILLIS && !isNews) {
+        // A first Interim-Update does not show that the BNG reports regularly, so it cannot complete the evidence.
+        boolean isTooWeak = heartbeat.isFirst()
+                && !isOutage
+                && atMillis - heard.sinceMillis()
+                        >= SessionLiveness.evidenceMillis(Math.min(row.requestedMillis(), heartbeat.intervalMillis()));
+        if (isTooWeak || (pause < BngRow.PRECISION_MILLIS && !isNews)) {
             return heard;
         }
         long until = Math.max(atMillis, heard.untilMillis());
@@ -146,11 +160,17 @@ final class BngTable {
         }
     }
 
-    /** Returns the BNG's row, and the rows of which it is the alias. */
+    /** Returns the BNG's row, that of its alias, and the rows of which it is the alias. */
     private List<BngRow> identitiesOf(Bng bng) {
-        return Stream.concat(Stream.of(bng), withAlias.stream().filter(other -> !other.equals(bng)))
+        BngRow own = rows.get(bng);
+        return Stream.concat(
+                        Stream.of(bng, own == null ? null : own.alias()),
+                        withAlias.stream()
+                                .filter(other -> bng.equals(
+                                        Objects.requireNonNull(rows.get(other)).alias())))
+                .distinct()
                 .map(rows::get)
-                .filter(row -> row != null && (row.bng().equals(bng) || bng.equals(row.alias())))
+                .filter(Objects::nonNull)
                 .toList();
     }
 

@@ -9,6 +9,7 @@ import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.ExpiryGuardRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.UnitRow;
@@ -132,7 +133,8 @@ final class ExpiryGuard {
         ExpiryGuardRow current = Invariant.present(row, "the expiry guard is not active");
         if (command instanceof ExpiryCommand.RelayHeartbeat relay) {
             PoolState pool = pools.get(relay.instance());
-            if (pool != null) {
+            BngRow bng = pool == null ? null : pool.bngTable().get(relay.bng());
+            if (pool != null && bng != null && bng.acceptsRelays()) {
                 heard(pool, relay.bng(), relay.heartbeat());
             }
             return Outcome.Accepted.UNCHANGED;

@@ -34,7 +34,7 @@ import java.util.List;
  *
  * <ol>
  *   <li>The name's only line has this MAC address, and is at another BNG or has this circuit id.
- *   <li>The line has this IMSI, or this NAS-Port at the same BNG.
+ *   <li>The line has this IMSI, or at the same BNG this NAS-Port, or both this NAS-Port-Id and this line label.
  *   <li>The lease has only logins that are equal to this one, as when a request comes again through another proxy.
  *   <li>The lease has only logins that have not started for {@value #START_MILLIS_MAX} ms, and their BNG is not known to
  *       have lost its accounting. A line with another circuit id stays refused.
@@ -86,6 +86,15 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
                 && line.mac() == 0
                 && line.agentCircuit() == 0
                 && line.imsi() == 0;
+    }
+
+    /**
+     * True if the lease counts against the one-line policy. An overdue lease only keeps its address: a gateway that has lost
+     * the Stop of its last session would otherwise lock the subscriber out for days.
+     */
+    public boolean isOtherLineOnline(AllocationRow lease) {
+        boolean isOverdue = lease.usage().binding() != null && !lease.usage().isInUse(liveness.nowMillis());
+        return !isOverdue && occupancy(lease, true) == LineOccupancy.OTHER_LINE;
     }
 
     private boolean isAtLoginBng(AccountingSession session) {
@@ -169,7 +178,8 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
                             && mayHaveMoved(line, users)
                             && !differ(line.agentRemote(), other.agentRemote()));
         }
-        boolean isSamePort = agree(line.nasPort(), other.nasPort())
+        boolean isSamePort = (agree(line.nasPort(), other.nasPort())
+                        || (agree(line.portId(), other.portId()) && agree(line.caller(), other.caller())))
                 && users.stream().anyMatch(session -> session.isAt(login.bng()))
                 && !line.isContradictedBy(other)
                 && !differ(line.endpoint(), other.endpoint());

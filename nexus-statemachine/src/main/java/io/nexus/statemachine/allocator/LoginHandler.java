@@ -159,9 +159,7 @@ final class LoginHandler {
             boolean isWanted = requested == null
                     ? !isDisputed(unitState)
                     : requested.equals(unitState.pool().plan().prefix(unitState.unit()));
-            otherLines += occupancy == LineOccupancy.OTHER_LINE && matcher.occupancy(unitState.row(), true) == occupancy
-                    ? 1
-                    : 0;
+            otherLines += matcher.isOtherLineOnline(unitState.row()) ? 1 : 0;
             if (unitState.row().owner().equals(holder)) {
                 holdsLease = true;
                 isOwnUnusable |= occupancy == LineOccupancy.OTHER_LINE || !isWanted;

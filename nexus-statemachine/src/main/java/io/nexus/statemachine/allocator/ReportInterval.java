@@ -13,7 +13,10 @@ import io.nexus.statemachine.model.SessionTiming;
  * @param millis the time since the report from which the session's interval is measured
  */
 record ReportInterval(Kind kind, long millis) {
-    /** Below the 60 s of RFC 2869, section 5.16, a report may be a retransmission or may be triggered by an event. */
+    /** The shortest interval that RFC 2869, section 5.16, allows. */
+    static final long STANDARD_MILLIS_MIN = 60_000;
+
+    /** After a shorter time, a report may be a retransmission or may be triggered by an event. */
     private static final long MILLIS_MIN = 45_000;
 
     enum Kind {

@@ -106,7 +106,8 @@ final class ReportTimer {
                 && (previous == null || !timing.isUpdate())
                 && loginAt > before.loginAtMillis()
                 && nowMillis - loginAt < LineMatcher.START_MILLIS_MAX;
-        long ownMillis = Objects.requireNonNull(bngs.get(bng)).heard().longestWaitMillis();
+        long waitMillis = Objects.requireNonNull(bngs.get(bng)).heard().longestWaitMillis();
+        long ownMillis = ReportInterval.exceeds(waitMillis, requestedMillis) ? waitMillis : 0;
         return result.session()
                 .lastingUntil(nowMillis + SessionLiveness.REPORTS_PER_LEASE * ownMillis)
                 .withTiming(new SessionTiming(
@@ -125,7 +126,8 @@ final class ReportTimer {
                 heartbeat = new Heartbeat(
                         timing.ageMillis(),
                         measured.millis(),
-                        !ReportInterval.isAbout(measured.millis(), requestedMillis));
+                        !ReportInterval.isAbout(measured.millis(), requestedMillis),
+                        previous.timing().intervalMillis() == 0);
                 guard.heard(pool, bng, heartbeat);
                 observedMillis = nowMillis - previous.seenAtMillis();
             }

@@ -33,10 +33,13 @@ final class ExpiryCommandCodec {
     }
 
     static void writeHeartbeat(ByteWriter writer, Heartbeat heartbeat) {
-        writer.vint(heartbeat.ageMillis()).vint(heartbeat.intervalMillis()).bool(heartbeat.isOwnInterval());
+        writer.vint(heartbeat.ageMillis())
+                .vint(heartbeat.intervalMillis())
+                .bool(heartbeat.isOwnInterval())
+                .bool(heartbeat.isFirst());
     }
 
     static Heartbeat readHeartbeat(ByteReader reader) {
-        return new Heartbeat(reader.vint(), reader.vint(), reader.bool());
+        return new Heartbeat(reader.vint(), reader.vint(), reader.bool(), reader.bool());
     }
 }

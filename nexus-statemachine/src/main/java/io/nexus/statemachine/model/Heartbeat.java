@@ -7,8 +7,9 @@ package io.nexus.statemachine.model;
  * @param ageMillis how long ago the BNG sent it
  * @param intervalMillis the time since the session's previous report
  * @param isOwnInterval that time is not the interval that the session's pool asks for
+ * @param isFirst it is the session's first Interim-Update, which an event may have triggered
  */
-public record Heartbeat(long ageMillis, long intervalMillis, boolean isOwnInterval) {
+public record Heartbeat(long ageMillis, long intervalMillis, boolean isOwnInterval, boolean isFirst) {
     public Heartbeat {
         if (ageMillis < 0
                 || ageMillis > Expiry.MILLIS_MAX

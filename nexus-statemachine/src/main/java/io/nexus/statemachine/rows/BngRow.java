@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param bng exactly as the sessions store it, so a BNG behind two proxies has two rows
- * @param alias how a later packet of one of these sessions identified the BNG, if that differs; null otherwise
+ * @param alias how another packet of one of these sessions identified the BNG, if that differs; null otherwise
  * @param leases the leases with a session or a login at the BNG
  * @param conflicts the reports from the BNG that showed two sessions on one address
  * @param reportedAtMillis when the BNG's latest report arrived; 0 if none has arrived since the row was created
@@ -37,6 +37,7 @@ public record BngRow(
     public static final long PRECISION_MILLIS = 5_000;
 
     private static final int VERSION = 1;
+    private static final int RELAY_LEASES_MAX = 32;
 
     /**
      * The latest period in which Interim-Updates of the BNG arrived without an outage. A new row starts a period.
@@ -50,6 +51,14 @@ public record BngRow(
     /** The time within which a live session of the pool is expected to report. */
     public long expectedMillis() {
         return Math.max(requestedMillis, heard.longestWaitMillis);
+    }
+
+    /**
+     * True if the BNG's reports in other pools count as evidence in this one. If many sessions fall silent together, their
+     * accounting is more likely down, as for one realm, than that all their Stops were lost.
+     */
+    public boolean acceptsRelays() {
+        return leases <= RELAY_LEASES_MAX;
     }
 
     /** True if the BNG has sent no report for two intervals. */

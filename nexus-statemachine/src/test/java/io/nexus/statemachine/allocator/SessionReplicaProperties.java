@@ -107,7 +107,7 @@ final class SessionReplicaProperties {
                 return new ExpiryCommand.RelayHeartbeat(
                         report.instance(),
                         r.bng(),
-                        new Heartbeat(random.nextInt(9_000), 100_000, random.nextBoolean()));
+                        new Heartbeat(random.nextInt(9_000), 100_000, random.nextBoolean(), random.nextBoolean()));
             }
             ReportTiming timing = new ReportTiming(
                     random.nextInt(4) == 0 ? random.nextInt(200_000) : 0, eventMillis, random.nextBoolean());

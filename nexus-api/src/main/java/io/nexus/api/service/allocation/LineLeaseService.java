@@ -106,7 +106,10 @@ public final class LineLeaseService {
         return CommandIds.after(access.ids().next());
     }
 
-    /** Reads the subscriber's allocations and held addresses from the local replicas. From feature level 2 on, the keys select among those of a crowded name. */
+    /**
+     * Reads the subscriber's allocations and held addresses from the local replicas. From feature level 2 on, the keys select
+     * among those of a crowded name.
+     */
     public CompletableFuture<StoredUnits> unitsOf(String subscriber, LineKeys keys) {
         return Futures.guarded(
                 () -> access.reader().unitsOf(subscriber, featureLevel() < FeatureLevel.LEVEL_2 ? null : keys));

@@ -116,7 +116,10 @@ final class BngSurvey {
             return State.SILENT;
         }
         return rows.stream()
-                        .anyMatch(row -> row.asOfMillis - heardUntil
+                        .anyMatch(row -> row.asOfMillis
+                                        - (row.value.acceptsRelays()
+                                                ? heardUntil
+                                                : row.value.heard().untilMillis())
                                 > INTERVALS_WITHOUT_INTERIM_UPDATE * row.value.expectedMillis())
                 ? State.NO_INTERIM_UPDATES
                 : State.REPORTING;

@@ -37,14 +37,27 @@ final class HeartbeatRelay {
             checkedAtMillis.clear();
         }
         checkedAtMillis.put(origin, nowMillis);
-        leases.directory().poolsOf(bng).forEach((other, row) -> {
+        Map<Integer, BngRow> rows = leases.directory().poolsOf(bng);
+        send(leases, instance, rows, heartbeat, nowMillis);
+        BngRow own = rows.get(instance);
+        if (own != null && own.alias() != null) {
+            send(leases, instance, leases.directory().poolsOf(own.alias()), heartbeat, nowMillis);
+        }
+    }
+
+    private static void send(
+            LineLeaseService leases, int instance, Map<Integer, BngRow> rows, Heartbeat heartbeat, long nowMillis) {
+        rows.forEach((other, row) -> {
             PoolEntry pool = leases.directory().byInstance(other);
             long unheardMillis = nowMillis - heartbeat.ageMillis() - row.heard().untilMillis();
-            if (other != instance && pool != null && unheardMillis >= row.requestedMillis() / RELAYS_PER_INTERVAL) {
+            if (other != instance
+                    && pool != null
+                    && row.acceptsRelays()
+                    && unheardMillis >= row.requestedMillis() / RELAYS_PER_INTERVAL) {
                 // A failure only keeps leases longer, so the report does not wait for the relay.
                 var unused = leases.submit(
                         pool.spec().id(),
-                        found -> new ExpiryCommand.RelayHeartbeat(other, bng, heartbeat),
+                        found -> new ExpiryCommand.RelayHeartbeat(other, row.bng(), heartbeat),
                         System.nanoTime() + TIMEOUT_NANOS);
             }
         });

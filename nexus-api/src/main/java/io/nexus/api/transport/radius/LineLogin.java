@@ -141,7 +141,7 @@ final class LineLogin implements LoginTransaction {
         for (StoredUnit unit : subscriber.leases()) {
             boolean isElsewhere =
                     sources.stream().noneMatch(source -> isIn(source, unit) && isSeenByLeader(source, unit));
-            if (isElsewhere && is(LineOccupancy.OTHER_LINE, unit, true)) {
+            if (isElsewhere && matcher(unit).isOtherLineOnline(Objects.requireNonNull(unit.lineLease()))) {
                 throw Problem.of(
                                 Reason.SUBSCRIBER_LIMIT,
                                 "Subscriber %s is online on another line, and the policy allows one line for each user name.",
@@ -340,20 +340,17 @@ final class LineLogin implements LoginTransaction {
     }
 
     private boolean is(LineOccupancy occupancy, StoredUnit unit) {
-        return is(occupancy, unit, unit.row() instanceof AllocationRow lease && lease.type() == AllocType.PERMANENT);
+        AllocationRow lease = unit.lineLease();
+        return lease != null && matcher(unit).occupancy(lease, lease.type() == AllocType.PERMANENT) == occupancy;
     }
 
-    private boolean is(LineOccupancy occupancy, StoredUnit unit, boolean acceptsLikely) {
-        AllocationRow lease = unit.lineLease();
+    private LineMatcher matcher(StoredUnit unit) {
         SessionLiveness liveness = featureLevel < FeatureLevel.LEVEL_2
                 ? SessionLiveness.byClock(nowMillis)
                 : SessionLiveness.estimate(
                         nowMillis,
                         bng -> leases.directory().poolsOf(bng).get(unit.pool().instance()));
-        return lease != null
-                && new LineMatcher(attempt(1), identity.attachment(), isNameShared, liveness)
-                                .occupancy(lease, acceptsLikely)
-                        == occupancy;
+        return new LineMatcher(attempt(1), identity.attachment(), isNameShared, liveness);
     }
 
     private static boolean isIn(LeaseSource source, StoredUnit unit) {

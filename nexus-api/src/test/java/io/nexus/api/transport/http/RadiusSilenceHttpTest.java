@@ -136,6 +136,82 @@ class RadiusSilenceHttpTest extends RadiusHttpTestBase {
     }
 
     @Test
+    void updateThatAnEventTriggersAfterEachStart_isNoEvidence() {
+        RadiusLine live = user(1).up();
+        for (int number = 0; number < 11; number++) {
+            RadiusLine brief = user(2).with(ID, "B" + number).up();
+            pass(1, 50, brief);
+            brief.report("Stop");
+        }
+
+        assertThat(live.leased()).containsExactly(true);
+    }
+
+    @Test
+    void loginWithoutAStart_lapsesAlthoughAccountingTakesAnotherProxy() {
+        String[] loginProxy = {"Packet-Src-IP-Address", "203.0.113.1"};
+        RadiusLine live = user(1).with("Packet-Src-IP-Address", "203.0.113.2")
+                .login(loginProxy)
+                .report("Start");
+        RadiusLine failed = user(2).login(loginProxy);
+        pass(5, 60, live);
+
+        assertThat(failed.leased()).containsExactly(false);
+    }
+
+    @Test
+    void outageBetweenTwoReportsOfASlowerIsp_doesNotCountForTheFasterSessions() {
+        http.send(
+                "PUT",
+                "/api/v1/isps/slow",
+                "{\"realm\":\"slow.example\",\"pools\":[\"short\"],\"radius_attributes\":{\"Acct-Interim-Interval\":\"200\"}}");
+        RadiusLine[] fast = {user(1).up(), user(2).up()};
+        RadiusLine slow = line("joe@slow.example", 3).query("").up();
+        for (int round = 0; round < 3; round++) {
+            pass(3, 60, fast);
+            pass(1, 20, slow);
+        }
+        pass(1, 200, slow);
+        pass(2, 6, fast[0]);
+
+        assertThat(fast[1].leased()).containsExactly(true);
+    }
+
+    @Test
+    void manySessionsThatFallSilentTogether_areNotJudgedByAnotherPool() {
+        http.pool("realm", "10.2.0.0/26", "\"ttl\":180");
+        RadiusLine witness = witness(180);
+        List<RadiusLine> lines = IntStream.range(0, 33)
+                .mapToObj(number -> user(number).query("pool_id=realm").up())
+                .toList();
+        pass(10, 60, witness);
+
+        assertThat(lines).allMatch(line -> line.leased().get(0));
+    }
+
+    @Test
+    void onlySessionInAPool_lapsesAfterItsBngHasMovedToAnotherProxy() {
+        RadiusLine lost = user(1).with("Packet-Src-IP-Address", "203.0.113.1").up();
+        http.pool("other", "10.2.0.0/29", "\"ttl\":180");
+        RadiusLine live = user(2).query("pool_id=other")
+                .with("Packet-Src-IP-Address", "203.0.113.1")
+                .up();
+        pass(5, 60, live.with("Packet-Src-IP-Address", "203.0.113.2"));
+
+        assertThat(lost.leased()).containsExactly(false);
+    }
+
+    @Test
+    void overdueSession_keepsItsAddress_butDoesNotCountAgainstTheOneLinePolicy() {
+        RadiusLine lost = user(1).up();
+        RadiusLine next = line("user1", 2).query("pool_id=short&second_line=reject");
+        assertThat(next.access().text("reason")).isEqualTo("SUBSCRIBER_LIMIT");
+        http.cluster.passSeconds(181);
+
+        assertThat(next.up().ip()).isNotEqualTo(lost.ip());
+    }
+
+    @Test
     void sessionThatIsSlowerThanTheOthers_lapsesOnlyOnce() {
         RadiusLine fast = user(1).up();
         RadiusLine slow = user(2).up();

@@ -22,6 +22,7 @@ import io.nexus.cli.transfer.export.LeaseFormat;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -201,7 +202,9 @@ public final class ExportCommand implements Callable<Integer> {
         public void forEachAllocation(String poolId, Consumer<Allocation> visitor) {
             ListAllocationsRequest all =
                     ListAllocationsRequest.newBuilder().setPoolId(poolId).build();
-            requireFresh(new AllocationPages(client).forEach(all, 0, visitor).getAsOfList());
+            requireFresh(new AllocationPages(client)
+                    .forEach(all, 0, found -> visitor.accept(LeaseExport.withKeptLeaseExtended(found, Instant.now())))
+                    .getAsOfList());
         }
     }
 

@@ -13,6 +13,7 @@ import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.PoolRange;
 import io.nexus.statemachine.model.Prefix;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -25,6 +26,9 @@ import java.util.function.Consumer;
  * that the other server gives none of them to a new subscriber.
  */
 public final class LeaseExport {
+    /** The cluster ends a lease that it does not keep within this time. */
+    private static final long EXPIRY_DELAY_SECONDS = 5;
+
     /** Reads the contents of pools. */
     public interface Source {
         List<Reservation> reservations(String poolId);
@@ -163,5 +167,18 @@ public final class LeaseExport {
 
     private String familyName() {
         return format.family() == Family.IPV4 ? "IPv4" : "IPv6";
+    }
+
+    /**
+     * Returns the allocation as an export writes it. A lease that the cluster keeps past its expiry time may be in use, so it
+     * gets one more lease time; whoever reads the export would otherwise drop it.
+     */
+    public static Allocation withKeptLeaseExtended(Allocation allocation, Instant now) {
+        long expiresAt = allocation.getExpiresAt();
+        return expiresAt == 0 || expiresAt > now.getEpochSecond() - EXPIRY_DELAY_SECONDS
+                ? allocation
+                : allocation.toBuilder()
+                        .setExpiresAt(now.getEpochSecond() + expiresAt - allocation.getLastRenewed())
+                        .build();
     }
 }

@@ -9,6 +9,7 @@ import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.Reservation;
 import io.nexus.cli.transfer.export.RadippoolFormat.PoolKey;
 import io.nexus.statemachine.model.Family;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
@@ -158,5 +159,19 @@ final class LeaseExportTest implements LeaseExport.Source {
         return Pool.newBuilder()
                 .setSpec(PoolSpec.newBuilder().setId(id).setCidr("10.1.0.0/24").setRange(range))
                 .build();
+    }
+
+    @Test
+    void leaseThatIsKeptPastItsExpiryTime_getsOneMoreLeaseTime() {
+        Allocation lease = Allocation.newBuilder()
+                .setLastRenewed(1_000)
+                .setExpiresAt(1_180)
+                .build();
+
+        assertThat(LeaseExport.withKeptLeaseExtended(lease, Instant.ofEpochSecond(1_181)))
+                .isEqualTo(lease);
+        assertThat(LeaseExport.withKeptLeaseExtended(lease, Instant.ofEpochSecond(5_000))
+                        .getExpiresAt())
+                .isEqualTo(5_180);
     }
 }
