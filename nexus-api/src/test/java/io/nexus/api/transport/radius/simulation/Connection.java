@@ -24,6 +24,7 @@ final class Connection {
     private final Map<String, String> changedAttributes = new TreeMap<>();
     private final long sinceMillis;
     private long acknowledgedMillis = Long.MAX_VALUE;
+    private long lastAcknowledgedMillis;
     private boolean up = true;
     private boolean beganWithIpv6;
     private int sessionsOpened;
@@ -69,6 +70,12 @@ final class Connection {
     /** Notes that Nexus has answered a report. */
     void acknowledge() {
         acknowledgedMillis = Math.min(acknowledgedMillis, loop.now());
+        lastAcknowledgedMillis = loop.now();
+    }
+
+    /** True if the shortest lease may have run out since the server last answered for this connection. */
+    boolean mayBeOverdue() {
+        return loop.now() - Math.max(sinceMillis, lastAcknowledgedMillis) > 180_000 - Bng.DRAIN_MILLIS;
     }
 
     boolean wasAcknowledgedBefore(long millis) {

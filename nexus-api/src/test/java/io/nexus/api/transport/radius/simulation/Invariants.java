@@ -286,11 +286,14 @@ final class Invariants implements SimulatedCluster.LeaseListener {
                     && visible.portId().isEmpty()) {
                 trace.reached(Scenario.LOOKALIKES_ON_TWO_LIVE_LINES);
             }
-            // Two lines that have passed the policy in a doubt may both redial.
+            // Two lines that have passed the policy in a doubt may both redial. An overdue line does not count.
             boolean hadLease = addresses.values().stream()
                     .anyMatch(own -> isLeased(own) && leases.get(own).beganMillis < login.sentMillis());
-            boolean mayBeRedial =
-                    cloned || (isExtended && (hadLease || Lookalikes.isLikelyRedial(login, other.connection())));
+            boolean mayBeRedial = cloned
+                    || (isExtended
+                            && (hadLease
+                                    || other.connection().mayBeOverdue()
+                                    || Lookalikes.isLikelyRedial(login, other.connection())));
             boolean wasOnline = other.connection().sinceMillis() < login.sentMillis() - (isExtended ? lagMillisMax : 0);
             // A partial login goes on without a pool whose leader failed to answer, and that pool may know the other
             // line.

@@ -74,7 +74,8 @@ import java.util.stream.Stream;
  *   <li>An unused lease may last four lease times instead of 1.5 if its last use was soon after an outage. It has no
  *       limit if one of its packets took the second proxy, which looks like another BNG with the same names.
  *   <li>A partial login may pass the second-line policy if a fault kept it from a pool. In the extended model, so may a
- *       line that has a lease already, and one whose node has not yet learnt of the other line.
+ *       line that has a lease already, one whose node has not yet learnt of the other line, and one whose other line is
+ *       overdue.
  * </ul>
  */
 final class RadiusSimulation {
