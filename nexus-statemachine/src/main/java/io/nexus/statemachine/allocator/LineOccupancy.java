@@ -25,6 +25,11 @@ public enum LineOccupancy {
      *
      * @param isNameShared the user name has further leases in the pool
      */
+    public static LineOccupancy of(
+            AllocationRow lease, LoginAttempt login, Attachment attachment, boolean isNameShared, long nowMillis) {
+        return of(lease, login, attachment, isNameShared, SessionLiveness.byClock(nowMillis));
+    }
+
     static LineOccupancy of(
             AllocationRow lease,
             LoginAttempt login,
