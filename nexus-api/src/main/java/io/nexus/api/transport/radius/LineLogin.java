@@ -313,7 +313,7 @@ final class LineLogin implements LoginTransaction {
     }
 
     /** Equal for retransmissions on every node, so that the BNG may use the Class of any of their answers. */
-    private static long loginNumber(RadiusPacket packet, PacketIdentity identity, String subscriber) {
+    static long loginNumber(RadiusPacket packet, PacketIdentity identity, String subscriber) {
         String request =
                 identity.sessionId().isEmpty() ? packet.text("Packet-Authentication-Vector") : identity.sessionId();
         return request.isEmpty() ? 0 : identity.hashAtBng(subscriber, request, hashedText(identity.line()));

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -65,8 +66,10 @@ final class ReportDelivery {
     /** A pool that the packet names remembers the Stop of its session, or did not respond. */
     private boolean mayBeLate;
 
+    /** @param ownLogin for a holder's name, the number of a login that had the report's session id; 0 without an id */
     record Packet(
             SessionReport report,
+            ToLongFunction<String> ownLogin,
             ReportedAddresses addresses,
             ClassAttribute classAttribute,
             long delaySeconds,
@@ -153,11 +156,12 @@ final class ReportDelivery {
 
     /**
      * An anchor shows the session's login, so the login's lease of another kind counts as if a Class attribute named it.
-     * The report would otherwise keep the leases of all lines that look the same.
+     * The report would otherwise keep the leases of all lines that look the same. A login without a session id does not
+     * count, because the session may have claimed an earlier login of its line, which got other leases.
      */
     private void tagLeasesOfLogin(Subscriber holder, List<LeaseMatch> anchors) {
         long login = anchors.isEmpty() ? 0 : anchors.get(0).login();
-        if (login == 0 || packet.report.timing() == null) {
+        if (login == 0 || packet.report.timing() == null || login != packet.ownLogin.applyAsLong(holder.id())) {
             return;
         }
         Map<RadiusAttribute, List<StoredUnit>> byKind = holder.leases().stream()

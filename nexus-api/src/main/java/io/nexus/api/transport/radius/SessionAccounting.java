@@ -69,6 +69,7 @@ final class SessionAccounting {
             SessionReport report = report(packet, identity, flags, subscriber, classAttribute, timing);
             ReportDelivery.Packet delivered = new ReportDelivery.Packet(
                     report,
+                    holder -> identity.sessionId().isEmpty() ? 0 : LineLogin.loginNumber(packet, identity, holder),
                     addresses,
                     classAttribute,
                     seconds(packet, "Acct-Delay-Time"),

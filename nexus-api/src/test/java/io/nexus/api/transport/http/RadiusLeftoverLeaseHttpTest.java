@@ -124,4 +124,30 @@ class RadiusLeftoverLeaseHttpTest extends RadiusHttpTestBase {
         assertThat(ip).isNotEqualTo(leftover);
         assertThat(line.login().ip()).isEqualTo(ip);
     }
+
+    @Test
+    void sessionThatClaimsAnEarlierLogin_keepsThePrefixOfItsOwn() {
+        String vector = "Packet-Authentication-Vector";
+        RadiusLine line = line("cpe", 1)
+                .query("pool_id=v4,pd")
+                .with(
+                        "Calling-Station-Id",
+                        "pptpd",
+                        "reply:Framed-IP-Address",
+                        "10.0.0.3",
+                        "Framed-IP-Address",
+                        "10.0.0.3");
+        String unused = line.login(ID, "", vector, "0x01").prefix();
+        http.cluster.passSeconds(10);
+        assertThat(line.login(ID, "", vector, "0x02").prefix()).isNotEqualTo(unused);
+
+        line.report("Start", "Delegated-IPv6-Prefix", "");
+        RadiusLine witness = line("witness", 9).query("pool_id=v4").up();
+        for (int i = 0; i < 5; i++) {
+            pass(1, 1_200, witness);
+            line.report("Interim-Update", "Delegated-IPv6-Prefix", "");
+        }
+
+        assertThat(RadiusLine.holder(http, line.prefix())).isEqualTo("cpe");
+    }
 }
