@@ -70,7 +70,8 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
         boolean hasTwin = users.stream().anyMatch(session -> session.timing().hasTwin());
         boolean isSame = isSameSession(line, users)
                 || ((acceptsLikely || !hasTwin) && isProven(line, users, isSameBng))
-                || (acceptsLikely && isLikely(line, users, isSameBng));
+                || (acceptsLikely && isLikely(line, users, isSameBng))
+                || (acceptsLikely && isAbandoned(lease, line, users));
         return isSame ? LineOccupancy.SAME_LINE : LineOccupancy.OTHER_LINE;
     }
 
@@ -163,7 +164,7 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
         if (differ(line.agentCircuit(), other.agentCircuit())) {
             return false;
         }
-        if (users.stream().allMatch(this::isAbandonedLogin) || isEqualToWaitingLogins(line, users)) {
+        if (isEqualToWaitingLogins(line, users)) {
             return true;
         }
         if (isOtherLine(line)) {
@@ -215,6 +216,13 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
                 && bng.name().equals(login.bng().name())
                 && bng.hasLabel(bng.source())
                 && login.bng().hasLabel(login.bng().source());
+    }
+
+    /** A report under another name may be the Start of the login, so an address that any session reports is not abandoned. */
+    private boolean isAbandoned(AllocationRow lease, AccessLine line, List<AccountingSession> users) {
+        return !differ(line.agentCircuit(), login.line().agentCircuit())
+                && users.stream().allMatch(this::isAbandonedLogin)
+                && liveness.foreignSessions(lease).isEmpty();
     }
 
     private boolean isAbandonedLogin(AccountingSession session) {

@@ -362,4 +362,12 @@ class RadiusIdentityHttpTest extends RadiusHttpTestBase {
 
         assertThat(line.leased()).containsExactly(true, true);
     }
+
+    @Test
+    void loginWhoseStartHasAnotherName_isNotTakenForOneThatNeverStarted() {
+        bare(1).with(STATIC).login(ID, "").accounting("Start", "User-Name", "wholesale");
+        http.cluster.passSeconds(30);
+
+        assertThat(bare(2, "NAS-Port", "2").with(STATIC).access().status()).isEqualTo(409);
+    }
 }
