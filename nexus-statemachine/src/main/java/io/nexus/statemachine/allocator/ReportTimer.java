@@ -102,10 +102,12 @@ final class ReportTimer {
         }
         long loginAt = loginAtMillis(result);
         // Only a report right after the login is known to be new, so that its timestamp shows the BNG's clock.
-        boolean showsClock = timing.eventMillis() != 0
-                && (previous == null || !timing.isUpdate())
+        // A session without a login, such as a service, has only its Start.
+        boolean followsLogin = (previous == null || !timing.isUpdate())
                 && loginAt > before.loginAtMillis()
                 && nowMillis - loginAt < LineMatcher.START_MILLIS_MAX;
+        boolean startsWithoutLogin = loginAt == 0 && previous == null && !timing.isUpdate();
+        boolean showsClock = timing.eventMillis() != 0 && (followsLogin || startsWithoutLogin);
         long waitMillis = Objects.requireNonNull(bngs.get(bng)).heard().longestWaitMillis();
         long ownMillis = ReportInterval.exceeds(waitMillis, requestedMillis) ? waitMillis : 0;
         return result.session()

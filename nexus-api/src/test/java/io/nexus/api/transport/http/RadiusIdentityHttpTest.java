@@ -370,4 +370,12 @@ class RadiusIdentityHttpTest extends RadiusHttpTestBase {
 
         assertThat(bare(2, "NAS-Port", "2").with(STATIC).access().status()).isEqualTo(409);
     }
+
+    @Test
+    void stopFromASlowClock_endsASessionThatHasNoLoginOfItsOwn() {
+        RadiusLine line =
+                line("jane", 1).with("Event-Timestamp", secondsAgo(900)).up().report("Start", ID, "H1");
+
+        assertThat(line.report("Stop").report("Stop", ID, "H1").leased()).containsExactly(false);
+    }
 }
