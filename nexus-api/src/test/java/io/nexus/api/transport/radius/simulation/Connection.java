@@ -315,14 +315,14 @@ final class Connection {
      */
     private void noteDoubt() {
         BngProfile profile = bng().profile;
-        boolean isTied = !run.isp().releasedConfiguration()
-                || profile.sessionIdInLogin()
-                || profile.echoesClass()
-                || profile.addresses() == BngProfile.Addresses.ALL;
+        boolean isTied = profile.sessionIdInLogin()
+                || (profile.echoesClass() && !run.isp().releasedConfiguration())
+                || (profile.userName() != BngProfile.UserName.REPLACED
+                        && (profile.echoesClass() || profile.addresses() == BngProfile.Addresses.ALL));
         if (!isTied
                 && Vendor.POOR.contains(profile.vendor())
                 && !login.visible().identifiesLine()) {
-            line.disturb(); // nothing shows which prefix belongs to the IPv4 address in the reports
+            line.disturb(); // nothing shows that the reports belong to the login, or which prefix it has
         }
         if (links >= LeaseUsage.SESSIONS_MAX) {
             line.disturb(); // a lease cannot list all links, so it cannot tell that each has stopped

@@ -67,7 +67,7 @@ import java.util.stream.Stream;
  *       release has not reached every replica.
  *   <li>A line's leases may outlast its last Stop after a doubt: a fault hit the line, a Stop was missing or overtook a
  *       report, a login had no Start, the bundle had more links than a lease lists, the BNG's clock jumped, the first
- *       session named only IPv6 or may have reused an id, or nothing tied a prefix to its reports or
+ *       session named only IPv6 or may have reused an id, or nothing tied a lease to its reports or
  *       ruled it out for a look-alike's. They may outlast an
  *       Accounting-On that is identical to an earlier one, that took the second proxy, or whose clock is minutes
  *       or hours off.
