@@ -78,7 +78,7 @@ record ReportMatcher(SessionReport report) {
                     : isAtBng && isOnLine(line, reference);
         }
         if (isAtBng) {
-            return isRelatedName(lease) || line.isConfirmedBy(report.line());
+            return isRelatedName(lease) || line.isConfirmedBy(report.line()) || startsAnonymousLogin(line, own);
         }
         // A standby BNG continues a session under the same id, without a login.
         return isSameName
@@ -147,6 +147,21 @@ record ReportMatcher(SessionReport report) {
     private static String withoutRealm(String name) {
         int at = name.lastIndexOf('@');
         return at > 0 ? name.substring(0, at) : name.substring(name.indexOf('\\') + 1);
+    }
+
+    /**
+     * From feature level 2 on, a session that began after a login without any identity, and that names its address, is that
+     * login's session under any user name.
+     */
+    private boolean startsAnonymousLogin(AccessLine line, List<AccountingSession> own) {
+        return report.timing() != null
+                && line.isUnknown()
+                && !own.isEmpty()
+                && own.stream()
+                        .allMatch(session -> session.isPending() && session.id().isEmpty() && session.login() == 0)
+                && own.stream()
+                        .anyMatch(session ->
+                                report.beganAtMillis() + SessionTracker.CLOCK_SLACK_MILLIS >= session.seenAtMillis());
     }
 
     private boolean isRelative(AccountingSession session) {

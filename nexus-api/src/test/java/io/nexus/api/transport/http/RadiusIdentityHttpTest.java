@@ -365,7 +365,7 @@ class RadiusIdentityHttpTest extends RadiusHttpTestBase {
 
     @Test
     void loginWhoseStartHasAnotherName_isNotTakenForOneThatNeverStarted() {
-        bare(1).with(STATIC).login(ID, "").accounting("Start", "User-Name", "wholesale");
+        bare(1).with(STATIC).login(ID, "", VECTOR, "0x01").accounting("Start", "User-Name", "wholesale");
         http.cluster.passSeconds(30);
 
         assertThat(bare(2, "NAS-Port", "2").with(STATIC).access().status()).isEqualTo(409);
@@ -377,5 +377,14 @@ class RadiusIdentityHttpTest extends RadiusHttpTestBase {
                 line("jane", 1).with("Event-Timestamp", secondsAgo(900)).up().report("Start", ID, "H1");
 
         assertThat(line.report("Stop").report("Stop", ID, "H1").leased()).containsExactly(false);
+    }
+
+    @Test
+    void reportUnderAnotherName_belongsToTheLoginWithoutIdentityWhoseAddressItNames() {
+        RadiusLine line = bare(1).query("pool_id=v4,pd").login(ID, "").with("User-Name", "wholesale");
+
+        line.report("Start", "Delegated-IPv6-Prefix", "");
+
+        assertThat(line.report("Stop", "Delegated-IPv6-Prefix", "").leased()).containsExactly(false, false);
     }
 }
