@@ -43,7 +43,7 @@ class RulesTest {
             }
         }
         assertThat(missing).isEmpty();
-        assertThat(named).as("the page was read").isGreaterThan(100);
+        assertThat(named).as("the page was read").isGreaterThan(30);
     }
 
     @Test

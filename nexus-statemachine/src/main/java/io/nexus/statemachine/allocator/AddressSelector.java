@@ -10,7 +10,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the unit that a subscriber gets from a pool, or the reason why it gets none. It changes no state and lives
- * for one batch.
+ * for one batch. The first rule that applies decides:
+ *
+ * <ol>
+ *   <li>A subscriber that holds a unit keeps it, so a repeated request never takes a second one.
+ *   <li>A draining pool, or the pool's limit for one subscriber, refuses the request.
+ *   <li>A requested unit is granted or refused, and no other is offered in its place.
+ *   <li>The subscriber's reserved unit, unless it is quarantined or another of the subscriber's clients uses it.
+ *   <li>The unit that the subscriber had before, so that a redial keeps its address.
+ *   <li>The next free unit by the pool's policy.
+ *   <li>The unit whose soft hold is oldest, once its quarantine is over; then one whose strict hold has ended.
+ *   <li>An expired lease that the {@link ExpiryGuard} does not keep, so that late expiry refuses nobody.
+ * </ol>
  */
 final class AddressSelector {
     /** The number of expired leases that are examined when the pool has no other unit. Expire commands end the rest. */

@@ -32,7 +32,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Applies one accounting report to the leases of one pool. Lives for one command. */
+/**
+ * Applies one accounting report to the leases of one pool. Lives for one command.
+ *
+ * <p>The candidates are the units that the packet names by address or Class, and the leases of its user name. For each, the
+ * first rule that applies decides:
+ *
+ * <ol>
+ *   <li>If the lease is the session's ({@link ReportMatcher}), a Start or Interim-Update extends it and a Stop ends the
+ *       session. A Stop of an earlier session with the same id changes nothing, because the address is in use again.
+ *   <li>If the packet does not name the address, nothing happens.
+ *   <li>If the address has no lease, the report gets one, so that no other line gets the address. A report that is older
+ *       than a lease time, or follows its Stop, shows no use and gets none.
+ *   <li>Otherwise two lines use the address. The lease lists the reporting session as foreign, which keeps a third line out.
+ * </ol>
+ */
 final class ReportHandler {
     private static final long MILLIS_PER_SECOND = 1_000;
     private static final long RECLAIM_SECONDS_MAX = TimeUnit.DAYS.toSeconds(2);

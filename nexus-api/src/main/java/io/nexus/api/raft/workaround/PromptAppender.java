@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  *       {@code TruncatedFollowerLogIntegrationTest} covers this.
  *   <li>It sends nothing while the disk is stalled; see {@link ElectionGuard}.
  * </ul>
+ *
+ * <p>This class can go when the classes above have gone, and {@code RaftBench} shows no gain over Ratis' appender.
  */
 public final class PromptAppender extends GrpcLogAppender {
     private static final long STALL_POLL_MILLIS = 100;

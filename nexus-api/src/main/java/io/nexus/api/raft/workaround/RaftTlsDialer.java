@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A Raft configuration can name a node that is no member: a node that lost its disk stays in it until each group has
  * added the replacement. No certificate would pass for that node, so it gets a client whose channels are already closed.
  * Ratis then treats it like any unreachable peer, and the replacement at the same address sees no failed handshakes.
- * Thread-safe.
+ *
+ * <p>This class can go when Ratis accepts a TLS context for each peer. Thread-safe.
  */
 public final class RaftTlsDialer {
     private final PeerTls tls;

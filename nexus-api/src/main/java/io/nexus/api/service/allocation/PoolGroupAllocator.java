@@ -44,6 +44,26 @@ import org.jspecify.annotations.Nullable;
  * pool has left the pool group. Every step may therefore be repeated, also by a concurrent request of the same holder.
  * An instance has one command in flight at a time, so its fields need no lock.
  *
+ * <p>Each state is a method that sends one command. A <em>claim</em> is the home segment's record of a binding elsewhere.
+ *
+ * <pre>
+ * State               Response                          Next state
+ * start               the replica shows a claim         confirmClaim
+ *                     it shows an allocation elsewhere  claim
+ *                     it shows a hold elsewhere         reclaimHeldAddress, then claim
+ *                     anything else                     tryPool
+ * tryPool, at home    a binding in the home segment     done
+ *                     a claim                           confirmClaim
+ *                     the pool is full or draining      tryPool with the next pool
+ * tryPool, elsewhere  (checkHome first) an offer        claim
+ * claim               the claim is stored               confirmClaim
+ *                     another binding exists            withdrawOffer, then that binding
+ * confirmClaim        the claimed generation            done
+ *                     an offer of the held address      claim
+ *                     the allocation has ended          removeClaim, then tryPool
+ * any at home         the pool group has changed        start
+ * </pre>
+ *
  * <p>A request with a request id pins its allocation. It sends {@code KeepSeat} only for an allocation that the home
  * segment has named under the same command id, and both segments remember their responses. If that allocation has
  * ended, the allocator continues under the next id ({@link CommandIds#after}). A retry follows the same ids to the
