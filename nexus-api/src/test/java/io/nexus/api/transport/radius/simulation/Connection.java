@@ -25,6 +25,7 @@ final class Connection {
     private final long sinceMillis;
     private long acknowledgedMillis = Long.MAX_VALUE;
     private long lastAcknowledgedMillis;
+    private long lastOverdueMillis;
     private boolean up = true;
     private boolean beganWithIpv6;
     private int sessionsOpened;
@@ -70,12 +71,16 @@ final class Connection {
     /** Notes that Nexus has answered a report. */
     void acknowledge() {
         acknowledgedMillis = Math.min(acknowledgedMillis, loop.now());
+        if (mayBeOverdueSince(Long.MAX_VALUE)) {
+            lastOverdueMillis = loop.now();
+        }
         lastAcknowledgedMillis = loop.now();
     }
 
-    /** True if the shortest lease may have run out since the server last answered for this connection. */
-    boolean mayBeOverdue() {
-        return loop.now() - Math.max(sinceMillis, lastAcknowledgedMillis) > 180_000 - Bng.DRAIN_MILLIS;
+    /** True if, at some time since then, the server had not answered for this connection for about the shortest lease. */
+    boolean mayBeOverdueSince(long millis) {
+        return lastOverdueMillis >= millis
+                || loop.now() - Math.max(sinceMillis, lastAcknowledgedMillis) > 180_000 - Bng.DRAIN_MILLIS;
     }
 
     boolean wasAcknowledgedBefore(long millis) {

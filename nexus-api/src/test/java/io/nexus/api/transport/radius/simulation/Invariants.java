@@ -292,7 +292,7 @@ final class Invariants implements SimulatedCluster.LeaseListener {
             boolean mayBeRedial = cloned
                     || (isExtended
                             && (hadLease
-                                    || other.connection().mayBeOverdue()
+                                    || other.connection().mayBeOverdueSince(login.sentMillis())
                                     || Lookalikes.isLikelyRedial(login, other.connection())));
             boolean wasOnline = other.connection().sinceMillis() < login.sentMillis() - (isExtended ? lagMillisMax : 0);
             // A partial login goes on without a pool whose leader failed to answer, and that pool may know the other
