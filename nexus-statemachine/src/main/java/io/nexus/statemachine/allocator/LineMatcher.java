@@ -123,7 +123,7 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
                 && users.stream()
                         .anyMatch(session -> session.isUser()
                                 && session.isAt(login.bng())
-                                && !isSuperseded(session, users)
+                                && (agree(line.agentCircuit(), other.agentCircuit()) || !isSuperseded(session, users))
                                 && (login.sessionId().isEmpty()
                                         ? session.login() == login.login()
                                         : session.id().equals(login.sessionId())));
@@ -131,7 +131,7 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
 
     /**
      * True if the lease belongs to another login than the session's: a later one, or any if only a stray report has listed
-     * the session. The BNG may have given the session's id to another line by now.
+     * the session. The BNG may have given the session's id to another line by now, unless the circuit ids agree.
      */
     private static boolean isSuperseded(AccountingSession session, List<AccountingSession> users) {
         return users.stream()

@@ -48,8 +48,10 @@ final class ReportTimer {
                 : result.previous().timing();
         long latest = timing.latestMillis(nowMillis, before.clockOffsetMillis());
         long loginAt = loginAtMillis(result);
-        // With a login to compare with, a clock that was set back during the session should not delay the release.
-        long eventAt = loginAt == 0 ? latest : nowMillis - timing.ageMillis();
+        // A clock that was set back during the session should not delay the release. Acct-Session-Time then fits the
+        // login.
+        boolean fitsLogin = loginAt != 0 && Math.abs(beganAtMillis - loginAt) < TRANSIT_MILLIS_MAX;
+        long eventAt = fitsLogin ? nowMillis - timing.ageMillis() : latest;
         return latest < loginAt || eventAt < before.measuredAtMillis() - TRANSIT_MILLIS_MAX;
     }
 

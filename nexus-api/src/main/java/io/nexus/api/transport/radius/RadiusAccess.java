@@ -9,6 +9,7 @@ import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.AllocationService.Granted;
+import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.transport.radius.RadiusReply.GrantedLease;
@@ -141,6 +142,7 @@ public final class RadiusAccess implements Scoped<RadiusAccess> {
         boolean isUnavailable() {
             return problem != null
                     && source.requested() == null
+                    && !LineLeaseService.isReplicaBehind(problem)
                     && (problem.reason() == Reason.POOL_EXHAUSTED
                             || problem.reason() == Reason.POOL_DRAINING
                             || StatusTable.row(problem.reason()).retryable());

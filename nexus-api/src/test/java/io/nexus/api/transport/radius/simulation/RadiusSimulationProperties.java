@@ -11,6 +11,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the {@link RadiusSimulation}. {@code -Dseed=N} repeats one run; {@code -Dnexus.seeds=N} sets the number of runs.
@@ -30,6 +31,15 @@ class RadiusSimulationProperties {
     @Test
     void extendedModel_holdsAtTheHighestLevel() {
         check(FeatureLevel.HIGHEST, Model::random, Scenario.of(true), EXTENDED_SEEDS);
+    }
+
+    /** These runs reach orders of packets that fewer than one run in a hundred reaches. */
+    @ParameterizedTest
+    @ValueSource(longs = {10059, 10293, 10361, 10412})
+    void extendedModel_holdsInRareRuns(long seed) {
+        assertThat(RadiusSimulation.run(seed, FeatureLevel.HIGHEST, Model::random, Faults::random)
+                        .violations())
+                .isEmpty();
     }
 
     private static void check(int featureLevel, Function<EventLoop, Model> model, Set<Scenario> expected, int seeds) {
