@@ -160,7 +160,9 @@ final class Refusals implements SimulatedCluster.LeaseListener {
             return true;
         }
         VisibleLine visible = login.visible();
-        if (line.hasTakenSecondProxySince(lease.beganMillis) && !line.hasOwnName()) {
+        // Behind another proxy may be another BNG, where a MAC address identifies only the single line of a user name.
+        boolean isOnlyLine = line.hasOwnName() && (run.isp().rejectsSecondLine() || isOnlyLease(lease, line, login));
+        if (line.hasTakenSecondProxySince(lease.beganMillis) && !isOnlyLine) {
             return !visible.isProvablySameAtAnyBng(earlier.visible());
         }
         boolean isUnreported = lease.reportedMillis < lease.beganMillis;
@@ -171,9 +173,7 @@ final class Refusals implements SimulatedCluster.LeaseListener {
                 && !visible.hasOtherCircuit(earlier.visible());
         boolean isRepeated =
                 isUnreported && earlier.sinceMillis() >= login.sentMillis() && visible.equals(earlier.visible());
-        boolean hasMoved = line.hasOwnName()
-                && (run.isp().rejectsSecondLine() || isOnlyLease(lease, line, login))
-                && visible.mayHaveMovedFrom(earlier.visible());
+        boolean hasMoved = isOnlyLine && visible.mayHaveMovedFrom(earlier.visible());
         return !neverStarted && !isRepeated && !hasMoved && !visible.isLikelySame(earlier.visible());
     }
 }
