@@ -18,6 +18,9 @@ final class ReportTimer {
     /** Acct-Delay-Time omits the time that a packet spends in the network, which is less than this. */
     private static final long TRANSIT_MILLIS_MAX = 30_000;
 
+    /** Covers a session time in whole seconds. */
+    private static final long ROUNDING_MILLIS = 2_000;
+
     private final ExpiryGuard guard;
     private final PoolState pool;
     private final ReportTiming timing;
@@ -52,7 +55,20 @@ final class ReportTimer {
         // login.
         boolean fitsLogin = loginAt != 0 && Math.abs(beganAtMillis - loginAt) < TRANSIT_MILLIS_MAX;
         long eventAt = fitsLogin ? nowMillis - timing.ageMillis() : latest;
-        return latest < loginAt || eventAt < before.measuredAtMillis() - TRANSIT_MILLIS_MAX;
+        return latest < loginAt
+                || eventAt < before.measuredAtMillis() - TRANSIT_MILLIS_MAX
+                || beganBeforeLease(result, loginAt);
+    }
+
+    /** A session's first report cannot be dated by a wrong clock, but Acct-Session-Time may show that it precedes the lease. */
+    private boolean beganBeforeLease(SessionTracker.Result result, long loginAt) {
+        boolean hasWrongClock = timing.eventMillis() != 0
+                && Math.abs(nowMillis - timing.ageMillis() - timing.eventMillis()) > TRANSIT_MILLIS_MAX;
+        return hasWrongClock
+                && beganAtMillis + ROUNDING_MILLIS < loginAt
+                && result.previous() == null
+                && result.replaced().stream()
+                        .anyMatch(entry -> entry.state() == AccountingSession.State.PENDING_CREATOR);
     }
 
     /**

@@ -49,6 +49,9 @@ final class LineLogin implements LoginTransaction {
     /** Added to a time, puts it after every other. */
     private static final long SAME_SESSION_RANK = Long.MAX_VALUE / 2;
 
+    /** Of the leases that a request and its retransmissions got within this time, the BNG uses the one that it reports. */
+    private static final long RETRANSMISSION_MILLIS_MAX = 30_000;
+
     private final LineLeaseService leases;
     private final RadiusSessions sessions;
     private final RadiusPacket packet;
@@ -238,7 +241,9 @@ final class LineLogin implements LoginTransaction {
                                         && !session.id().isEmpty()
                                         && session.id().equals(identity.sessionId())
                                         && session.isAt(identity.bng())
-                                ? SAME_SESSION_RANK + session.loginAtMillis()
+                                ? SAME_SESSION_RANK
+                                        + session.loginAtMillis()
+                                        + (session.isPending() ? 0 : RETRANSMISSION_MILLIS_MAX)
                                 : session.seenAtMillis())
                         .max()
                         .orElse(0);
