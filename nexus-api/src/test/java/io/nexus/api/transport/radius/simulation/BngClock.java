@@ -3,6 +3,7 @@ package io.nexus.api.transport.radius.simulation;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -24,6 +25,7 @@ final class BngClock {
     private final EventLoop loop;
     private final boolean resetsAtBoot;
     private final boolean startsWrong;
+    private final List<Long> earlierOffsets = new ArrayList<>();
     private long offsetMillis;
     private long changedMillis;
 
@@ -48,9 +50,14 @@ final class BngClock {
         return !startsWrong && !resetsAtBoot;
     }
 
-    /** True if the clock is so far off that a server can tell from one timestamp. */
+    /**
+     * True if the clock is so far off that a server can tell from one timestamp. A clock that starts in 1970 twice is
+     * not: its second Accounting-On looks like a replay of the first.
+     */
     boolean isYearsOff() {
-        return Math.abs(offsetMillis) >= YEAR;
+        return Math.abs(offsetMillis) >= YEAR
+                && earlierOffsets.stream()
+                        .noneMatch(earlier -> earlier > offsetMillis && earlier - offsetMillis < YEAR);
     }
 
     boolean hasJumpedSince(long millis) {
@@ -67,6 +74,7 @@ final class BngClock {
 
     private void set(long offset) {
         run.trace().log(null, () -> "a BNG's clock is now off by " + offset / 1_000 + " s");
+        earlierOffsets.add(offsetMillis);
         offsetMillis = offset;
         changedMillis = loop.now();
     }
