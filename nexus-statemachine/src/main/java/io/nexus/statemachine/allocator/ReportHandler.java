@@ -73,6 +73,7 @@ final class ReportHandler {
     private final List<LeaseMatch> matches = new ArrayList<>();
     private final List<AddressConflict> conflicts = new ArrayList<>();
     private @Nullable Rejected rejection;
+    private boolean isPortShared;
 
     /** The parts of the batch that a report uses. */
     record Context(
@@ -124,6 +125,12 @@ final class ReportHandler {
         if (recovering != null) {
             return recovering; // the session's lease may still be on its way into the pool
         }
+        isPortShared = timer != null
+                && candidates.entrySet().stream()
+                                .filter(candidate -> candidate.getValue() == Reference.UNNAMED
+                                        && fitsWithoutAddress(candidate.getKey()))
+                                .count()
+                        > 1;
         candidates.forEach((unit, reference) -> apply(commandId, transaction.unit(pool, unit), reference));
         if (report.is(Flag.STOP) && report.sessionKey() != 0 && !hasStopped) {
             context.deduplicator.remember(new RecentRow.Refused(stopKey, seconds(transaction.clockMillis())));
@@ -172,6 +179,13 @@ final class ReportHandler {
         return isLineLease(unitState) && matcher.matches(unitState.row(), reference);
     }
 
+    private boolean fitsWithoutAddress(long unit) {
+        UnitState lease = transaction.unit(pool, unit);
+        Binding binding =
+                isOfSession(lease, Reference.UNNAMED) ? lease.row().usage().binding() : null;
+        return binding != null && matcher.singlesOut(binding.line(), Reference.UNNAMED, false);
+    }
+
     private void apply(long commandId, UnitState unitState, Reference reference) {
         if (isOfSession(unitState, reference)) {
             if (reference != Reference.REPLACED || report.is(Flag.STOP)) {
@@ -211,8 +225,8 @@ final class ReportHandler {
         if (isStoppedId && (isStop || !(beganAfterStop || tracker.hasAnonymousLogin()))) {
             return;
         }
-        SessionTracker.Result result =
-                tracker.open(!isStoppedId && (timer == null || matcher.singlesOut(binding.line(), reference)));
+        SessionTracker.Result result = tracker.open(
+                !isStoppedId && (timer == null || matcher.singlesOut(binding.line(), reference, isPortShared)));
         String subscriber = row.owner().subscriber();
         if (isStop && timer != null && timer.isOlderThanLogin(result)) {
             matches.add(new LeaseMatch(subscriber, binding, result.session().login(), false, true));

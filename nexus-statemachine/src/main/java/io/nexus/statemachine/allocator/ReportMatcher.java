@@ -91,8 +91,10 @@ record ReportMatcher(SessionReport report) {
     /**
      * True if the packet cannot just as well be about another line of the user name. Otherwise it keeps the lease alive, but
      * must not claim a login, because its Stop would then free the address of that other line.
+     *
+     * @param isPortShared the packet fits another lease of the pool by its port or bearer too
      */
-    boolean singlesOut(AccessLine line, Reference reference) {
+    boolean singlesOut(AccessLine line, Reference reference, boolean isPortShared) {
         AccessLine other = report.line();
         if ((reference != Reference.UNNAMED && reference != Reference.ONLY_LEASE)
                 || line.hasSameDevice(other)
@@ -104,6 +106,7 @@ record ReportMatcher(SessionReport report) {
                 || AccessLine.differ(line.endpoint(), other.endpoint())
                 || AccessLine.differ(line.bearer(), other.bearer());
         return !differs
+                && !isPortShared
                 && (reference == Reference.ONLY_LEASE
                         || AccessLine.agree(line.nasPort(), other.nasPort())
                         || AccessLine.agree(line.bearer(), other.bearer()));
