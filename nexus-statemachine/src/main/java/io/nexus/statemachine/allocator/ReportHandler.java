@@ -74,6 +74,8 @@ final class ReportHandler {
     private final List<AddressConflict> conflicts = new ArrayList<>();
     private @Nullable Rejected rejection;
     private boolean isPortShared;
+    /** From feature level 2 on: a lease of the pool lists the session as open. */
+    private boolean isSessionOpen;
 
     /** The parts of the batch that a report uses. */
     record Context(
@@ -131,6 +133,7 @@ final class ReportHandler {
                                         && fitsWithoutAddress(candidate.getKey()))
                                 .count()
                         > 1;
+        isSessionOpen = timer != null && candidates.keySet().stream().anyMatch(this::listsSession);
         candidates.forEach((unit, reference) -> apply(commandId, transaction.unit(pool, unit), reference));
         if (report.is(Flag.STOP) && report.sessionKey() != 0 && !hasStopped) {
             context.deduplicator.remember(new RecentRow.Refused(stopKey, seconds(transaction.clockMillis())));
@@ -179,6 +182,13 @@ final class ReportHandler {
         return isLineLease(unitState) && matcher.matches(unitState.row(), reference);
     }
 
+    private boolean listsSession(long unit) {
+        UnitState lease = transaction.unit(pool, unit);
+        return isOfSession(lease, Reference.UNNAMED)
+                && lease.row().usage().sessions().stream()
+                        .anyMatch(session -> session.state() == State.OPEN && matcher.isSameSession(session));
+    }
+
     private boolean fitsWithoutAddress(long unit) {
         UnitState lease = transaction.unit(pool, unit);
         Binding binding =
@@ -225,8 +235,11 @@ final class ReportHandler {
         if (isStoppedId && (isStop || !(beganAfterStop || tracker.hasAnonymousLogin()))) {
             return;
         }
-        SessionTracker.Result result = tracker.open(
-                !isStoppedId && (timer == null || matcher.singlesOut(binding.line(), reference, isPortShared)));
+        // A session has one login in a pool, so a login that waits in another lease is the line's next one.
+        boolean hasOtherLease = isSessionOpen && reference == Reference.UNNAMED && !tracker.isListed();
+        SessionTracker.Result result = tracker.open(!isStoppedId
+                && !hasOtherLease
+                && (timer == null || matcher.singlesOut(binding.line(), reference, isPortShared)));
         String subscriber = row.owner().subscriber();
         if (isStop && timer != null && timer.isOlderThanLogin(result)) {
             matches.add(new LeaseMatch(subscriber, binding, result.session().login(), false, true));
