@@ -242,8 +242,9 @@ final class LineLogin implements LoginTransaction {
                                         && session.id().equals(identity.sessionId())
                                         && session.isAt(identity.bng())
                                 ? SAME_SESSION_RANK
-                                        + session.loginAtMillis()
-                                        + (session.isPending() ? 0 : RETRANSMISSION_MILLIS_MAX)
+                                        + Math.min(
+                                                session.seenAtMillis(),
+                                                session.loginAtMillis() + RETRANSMISSION_MILLIS_MAX)
                                 : session.seenAtMillis())
                         .max()
                         .orElse(0);
