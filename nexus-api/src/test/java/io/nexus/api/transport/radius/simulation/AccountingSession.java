@@ -40,6 +40,10 @@ final class AccountingSession {
         return acknowledged;
     }
 
+    boolean isOpen() {
+        return open;
+    }
+
     void start() {
         keepAlive("Start");
     }
@@ -60,7 +64,7 @@ final class AccountingSession {
             previousWasAnswered = answer != null && !answer.equals(Answer.BUFFERED);
             acknowledged |= previousWasAnswered;
             if (previousWasAnswered) {
-                connection.acknowledge();
+                connection.acknowledge(this);
             }
             connection.keepAliveFinished();
         });

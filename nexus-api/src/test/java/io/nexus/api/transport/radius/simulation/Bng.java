@@ -231,10 +231,11 @@ final class Bng {
         sessionIds.reboot(profile.vendor().restartsSessionIds);
         clock.reboot();
         if (profile.accountingOn() && loop.chance(0.3)) {
-            server.send(
-                    new Packet(
-                            this, null, status("Accounting-Off"), identity.source(), Packet.Delivery.UNRELIABLE, true),
-                    answer -> {});
+            Map<String, String> off = status("Accounting-Off");
+            if (datesReportsCorrectly()) {
+                off.put("Event-Timestamp", clock.timestamp());
+            }
+            server.send(new Packet(this, null, off, identity.source(), Packet.Delivery.UNRELIABLE, true), answer -> {});
         }
         // Two identical Accounting-On packets may be one that is repeated.
         boolean distinct = boots == 1 || !profile.vendor().restartsSessionIds;

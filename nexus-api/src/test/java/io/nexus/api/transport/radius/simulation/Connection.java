@@ -2,6 +2,7 @@ package io.nexus.api.transport.radius.simulation;
 
 import io.nexus.statemachine.model.LeaseUsage;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,7 +25,7 @@ final class Connection {
     private final Map<String, String> changedAttributes = new TreeMap<>();
     private final long sinceMillis;
     private long acknowledgedMillis = Long.MAX_VALUE;
-    private long lastAcknowledgedMillis;
+    private final Map<AccountingSession, Long> lastAcknowledgedMillis = new LinkedHashMap<>();
     private long lastOverdueMillis;
     private boolean up = true;
     private boolean beganWithIpv6;
@@ -69,18 +70,23 @@ final class Connection {
     }
 
     /** Notes that Nexus has answered a report. */
-    void acknowledge() {
+    void acknowledge(AccountingSession session) {
         acknowledgedMillis = Math.min(acknowledgedMillis, loop.now());
         if (mayBeOverdueSince(Long.MAX_VALUE)) {
             lastOverdueMillis = loop.now();
         }
-        lastAcknowledgedMillis = loop.now();
+        lastAcknowledgedMillis.put(session, loop.now());
     }
 
-    /** True if, at some time since then, the server had not answered for this connection for about the shortest lease. */
+    /** True if, at some time since then, the server had answered for no open session for about the shortest lease. */
     boolean mayBeOverdueSince(long millis) {
+        long answeredMillis = lastAcknowledgedMillis.entrySet().stream()
+                .filter(entry -> entry.getKey().isOpen())
+                .mapToLong(Map.Entry::getValue)
+                .max()
+                .orElse(0);
         return lastOverdueMillis >= millis
-                || loop.now() - Math.max(sinceMillis, lastAcknowledgedMillis) > 180_000 - Bng.DRAIN_MILLIS;
+                || loop.now() - Math.max(sinceMillis, answeredMillis) > 180_000 - Bng.DRAIN_MILLIS;
     }
 
     boolean wasAcknowledgedBefore(long millis) {
