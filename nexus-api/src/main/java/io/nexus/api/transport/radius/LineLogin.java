@@ -183,6 +183,7 @@ final class LineLogin implements LoginTransaction {
                 ordered.add(unit.row().owner());
             }
         }
+        Set<Identity> wanted = Set.copyOf(ordered);
         List<AllocationRow> vacant = source.requested() == null ? vacantLeases(units, plain) : List.of();
         vacant.stream()
                 .filter(lease -> ImportedLeases.recordsLineOf(lease, attempt(1), identity.attachment()))
@@ -209,11 +210,11 @@ final class LineLogin implements LoginTransaction {
         }
         ordered.add(identity.line().identity(subscriber.id(), identity.bng(), (int) attempt & Integer.MAX_VALUE));
         if (source.requested() == null && featureLevel >= FeatureLevel.LEVEL_2 && !rejectsSecondLine) {
-            // Each wrong identity costs a log entry, so those of other lines go last. The one-line policy needs the
-            // plain
-            // one first, which leads to the other line's pool in a group.
+            // Each wrong identity costs a log entry, so those of other lines go last. The one-line policy
+            // needs the plain one first, which leads to the other line's pool in a group.
             for (StoredUnit unit : units) {
                 if (is(LineOccupancy.OTHER_LINE, unit)
+                        && !wanted.contains(unit.row().owner())
                         && ordered.remove(unit.row().owner())) {
                     ordered.add(unit.row().owner());
                 }
