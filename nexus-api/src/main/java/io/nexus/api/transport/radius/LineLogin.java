@@ -162,9 +162,46 @@ final class LineLogin implements LoginTransaction {
 
     @Override
     public CompletableFuture<Granted> allocate(LeaseSource source, long deadlineNanos) {
-        LineLeaseService.Request request = new LineLeaseService.Request(
-                source.id(), source.ip(), identity.mac(), identity.attachment(), attempt(source.leaseSeconds()));
-        return leases.login(request, identities(source), deadlineNanos);
+        StoredUnit own = leaseWithSharedIdentity(source);
+        if (own == null) {
+            return leases.login(request(source, source.id()), identities(source), deadlineNanos);
+        }
+        return Futures.either(
+                leases.login(
+                        request(source, own.pool().spec().id()),
+                        List.of(own.row().owner()),
+                        deadlineNanos),
+                CompletableFuture::completedFuture,
+                problem -> LineLeaseService.isReplicaBehind(problem)
+                        ? leases.login(request(source, source.id()), identities(source), deadlineNanos)
+                        : CompletableFuture.failedFuture(problem.exception()));
+    }
+
+    private LineLeaseService.Request request(LeaseSource source, String poolId) {
+        return new LineLeaseService.Request(
+                poolId, source.ip(), identity.mac(), identity.attachment(), attempt(source.leaseSeconds()));
+    }
+
+    /**
+     * The line's lease, if another line has a lease of the same identity in another pool of the group, as after a report has
+     * reallocated its address. The group would lead the login to only one of them.
+     */
+    private @Nullable StoredUnit leaseWithSharedIdentity(LeaseSource source) {
+        if (featureLevel < FeatureLevel.LEVEL_2
+                || rejectsSecondLine
+                || source.requested() != null
+                || source.poolIds().size() == 1) {
+            return null;
+        }
+        List<StoredUnit> units =
+                subscriber.leases().stream().filter(unit -> isIn(source, unit)).toList();
+        return latestFirst(units).stream()
+                .filter(unit -> is(LineOccupancy.SAME_LINE, unit))
+                .findFirst()
+                .filter(own -> units.stream()
+                        .anyMatch(other ->
+                                other.row().owner().equals(own.row().owner()) && is(LineOccupancy.OTHER_LINE, other)))
+                .orElse(null);
     }
 
     /** The identities to try, the most likely first. The leader rejects one that does not fit. */
@@ -183,7 +220,6 @@ final class LineLogin implements LoginTransaction {
                 ordered.add(unit.row().owner());
             }
         }
-        Set<Identity> wanted = Set.copyOf(ordered);
         List<AllocationRow> vacant = source.requested() == null ? vacantLeases(units, plain) : List.of();
         vacant.stream()
                 .filter(lease -> ImportedLeases.recordsLineOf(lease, attempt(1), identity.attachment()))
@@ -214,7 +250,6 @@ final class LineLogin implements LoginTransaction {
             // needs the plain one first, which leads to the other line's pool in a group.
             for (StoredUnit unit : units) {
                 if (is(LineOccupancy.OTHER_LINE, unit)
-                        && !wanted.contains(unit.row().owner())
                         && ordered.remove(unit.row().owner())) {
                     ordered.add(unit.row().owner());
                 }
