@@ -142,6 +142,8 @@ final class LoginHandler {
         boolean isOwnSameLine = false;
         boolean holdsLease = false;
         boolean lineHasOtherIdentity = false;
+        boolean ownListsSession = false;
+        boolean otherListsSession = false;
         int otherLines = 0;
         List<UnitState> leases =
                 rows.stream().filter(ReportHandler::isLineLease).toList();
@@ -160,16 +162,22 @@ final class LoginHandler {
                     ? !isDisputed(unitState)
                     : requested.equals(unitState.pool().plan().prefix(unitState.unit()));
             otherLines += matcher.isOtherLineOnline(unitState.row()) ? 1 : 0;
+            boolean listsSession =
+                    occupancy == LineOccupancy.SAME_LINE && isWanted && listsSession(unitState, command.attempt());
             if (unitState.row().owner().equals(holder)) {
                 holdsLease = true;
+                ownListsSession |= listsSession;
                 isOwnUnusable |= occupancy == LineOccupancy.OTHER_LINE || !isWanted;
                 isOwnSameLine |= occupancy == LineOccupancy.SAME_LINE;
             } else {
+                otherListsSession |= listsSession;
                 lineHasOtherIdentity |= occupancy == LineOccupancy.SAME_LINE
                         && isWanted
                         && (requested != null || !matcher.isAnonymous());
             }
         }
+        // A lagging node may pick a lease that an earlier doubt has left, although the session has a newer one.
+        isOwnUnusable |= isOwnSameLine && otherListsSession && !ownListsSession;
         if (isOwnSameLine && !isOwnUnusable) {
             return null;
         }
@@ -193,6 +201,17 @@ final class LoginHandler {
                                 + " by their line with ?subscriber_id=.",
                         holder.subscriber(),
                         otherLines);
+    }
+
+    /** From feature level 2 on, true if the login authenticates a session of this lease again. */
+    private static boolean listsSession(UnitState lease, LoginAttempt login) {
+        return login.featureLevel() >= FeatureLevel.LEVEL_2
+                && !login.sessionId().isEmpty()
+                && lease.row().usage().sessions().stream()
+                        .anyMatch(session -> session.isUser()
+                                && session.loginAtMillis() != 0
+                                && session.id().equals(login.sessionId())
+                                && session.isAt(login.bng()));
     }
 
     /** Another line reports the address, so a login that can take any address must not take this one. */
