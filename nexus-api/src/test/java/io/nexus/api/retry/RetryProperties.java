@@ -50,6 +50,7 @@ final class RetryProperties {
             "GetDevice",
             "ListDevices",
             "ListConflicts",
+            "ListBngs",
             "Inspect",
             "TellFound",
             "DescribeLogs",
