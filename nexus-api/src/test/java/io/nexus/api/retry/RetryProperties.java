@@ -91,6 +91,9 @@ final class RetryProperties {
             "Report",
             "FindBngs",
             "EndBngSessions",
+            // Nodes propose these for lease expiry, and a duplicate stores the same values.
+            "SetLimits",
+            "RelayHeartbeat",
             // Of the RPCs without a request id.
             "RestoreRows",
             "NoteRecords",
