@@ -308,7 +308,8 @@ final class RunningNode implements AutoCloseable {
     }
 
     List<String> problems() {
-        return membership.problems();
+        return Stream.concat(membership.problems().stream(), raft.groups().tornAppends().problems().stream())
+                .toList();
     }
 
     /** Returns messages for the operator about conditions that do not affect readiness. */

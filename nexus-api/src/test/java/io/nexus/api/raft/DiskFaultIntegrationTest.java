@@ -61,11 +61,7 @@ class DiskFaultIntegrationTest {
             node.kill();
         }
         for (Path group : groups) {
-            byte[] log = Files.readAllBytes(openFile(group));
-            int end = LogFileScan.of(log, Long.MAX_VALUE).length();
-            byte[] torn = Arrays.copyOf(log, end + 4_096);
-            System.arraycopy(log, LogFileScan.of(log, 1).length(), torn, end, 32); // the start of a further entry
-            Files.write(openFile(group), torn);
+            tearAnAppend(group);
         }
         for (TestNode node : cluster.nodes()) {
             node.start();
@@ -146,6 +142,92 @@ class DiskFaultIntegrationTest {
         leader.start();
         cluster.owner(0).decide(0, 7, 7);
         awaitCommands(7);
+    }
+
+    /** A power cut also takes the store's last writes, so the store cannot prove that the entry was synced. */
+    @Test
+    void replicaWithZerosInAnAcknowledgedButUnappliedEntry_electsNoLeaderWithoutIt() throws Exception {
+        TestNode damaged = cluster.others(leader).get(0);
+        TestNode behind = cluster.others(leader).get(1);
+        commitAndZeroTheLastEntry(damaged, behind);
+
+        behind.start();
+        for (int start = 0; start < 2; start++) {
+            damaged.kill();
+            damaged.start();
+            await("no leader for three election timeouts")
+                    .during(Duration.ofSeconds(6))
+                    .atMost(Duration.ofSeconds(20))
+                    .until(() -> damaged.groups().leader(0) == null
+                            && behind.groups().leader(0) == null);
+        }
+        assertThat(damaged.groups().tornAppends().problems())
+                .singleElement()
+                .asString()
+                .endsWith("delete " + marker(damaged));
+
+        leader.start();
+        cluster.owner(0).decide(0, 7, 7);
+        awaitCommands(7);
+        await().atMost(TestCluster.PATIENCE).until(() -> !Files.exists(marker(damaged)));
+        leader.kill();
+        damaged.decide(0, 8, 8);
+    }
+
+    @Test
+    void operatorWhoDeletesTheMarker_letsTheRemainingVotersElectALeader() throws Exception {
+        TestNode damaged = cluster.others(leader).get(0);
+        TestNode behind = cluster.others(leader).get(1);
+        commitAndZeroTheLastEntry(damaged, behind);
+        behind.start();
+        damaged.start();
+
+        Files.delete(marker(damaged));
+
+        damaged.decide(0, 7, 7);
+        assertThat(damaged.groups().tornAppends().problems()).isEmpty();
+    }
+
+    @Test
+    void followerWithATornAppend_votesAgainOnceItsLeaderHasRestoredTheLog() throws Exception {
+        TestNode follower = cluster.others(leader).get(0);
+        Path group = group(follower);
+        follower.store().flush();
+        follower.kill();
+        tearAnAppend(group);
+        leader.decide(0, 6, 6);
+
+        follower.start();
+        awaitCommands(6);
+        leader.kill();
+
+        follower.decide(0, 7, 7);
+    }
+
+    /** Commits command 6 on the leader and one follower, stops all nodes, and damages that follower's copy. */
+    private void commitAndZeroTheLastEntry(TestNode damaged, TestNode behind) throws Exception {
+        Path file = openFile(group(damaged));
+        behind.kill();
+        int end = LogFileScan.of(Files.readAllBytes(file), Long.MAX_VALUE).length();
+        damaged.store().flush();
+        leader.decide(0, 6, 6);
+        leader.kill();
+        damaged.kill();
+        assertThat(damaged.seen(0)).hasSize(5);
+        byte[] log = Files.readAllBytes(file);
+        Files.write(file, Arrays.copyOf(Arrays.copyOf(log, end + 20), end + 4_096));
+    }
+
+    private static void tearAnAppend(Path group) throws IOException {
+        byte[] log = Files.readAllBytes(openFile(group));
+        int end = LogFileScan.of(log, Long.MAX_VALUE).length();
+        byte[] torn = Arrays.copyOf(log, end + 4_096);
+        System.arraycopy(log, LogFileScan.of(log, 1).length(), torn, end, 32); // the start of a further entry
+        Files.write(openFile(group), torn);
+    }
+
+    private Path marker(TestNode node) {
+        return group(node).resolve("torn-append");
     }
 
     @Test

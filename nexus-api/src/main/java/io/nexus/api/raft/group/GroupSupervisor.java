@@ -55,6 +55,7 @@ public final class GroupSupervisor {
         }
         groups.hosted().forEach(this::checkRunning);
         checkMissing(nowNanos);
+        groups.tornAppends().round();
     }
 
     private void checkRunning(HostedGroup group) {

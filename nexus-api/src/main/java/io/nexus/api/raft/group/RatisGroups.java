@@ -17,6 +17,7 @@ import io.nexus.api.raft.workaround.RaftAddressResolver;
 import io.nexus.api.raft.workaround.RaftLogRepair;
 import io.nexus.api.raft.workaround.RaftTlsDialer;
 import io.nexus.api.raft.workaround.RatisServerCloser;
+import io.nexus.api.raft.workaround.TornAppendTracker;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.ratis.GroupHooks;
@@ -69,6 +70,7 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
     private final Map<Integer, String> stopReasons = new ConcurrentHashMap<>();
     private final Map<Integer, HostedGroup> hosted = new ConcurrentSkipListMap<>();
     private final DiskStallDetector diskStalls = new DiskStallDetector();
+    private final TornAppendTracker tornAppends = new TornAppendTracker(this::hosted);
     private final RaftTransport transport;
     private final RaftAddressResolver addresses;
     private final @Nullable RaftTlsDialer tlsDialer;
@@ -106,7 +108,7 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
         this.transport = new RaftTransport(
                 setup.nodeId(),
                 this::lastSyncedIndex,
-                new ElectionGuard(diskStalls::stalled, this::appliedBeyondLog),
+                new ElectionGuard(diskStalls::stalled, this::appliedBeyondLog, tornAppends),
                 onConnectionClosed,
                 cpuPressure,
                 tls);
@@ -195,6 +197,10 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
     /** Returns the detector, which watches the Raft logs and may be given further syncs to watch. */
     public DiskStallDetector diskStalls() {
         return diskStalls;
+    }
+
+    public TornAppendTracker tornAppends() {
+        return tornAppends;
     }
 
     public @Nullable HostedGroup hosted(int segment) {
@@ -366,6 +372,7 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
             StoreStateMachine.snapshotBeforeStart(machines.store(), segment, path);
             RaftLogRepair.deleteLog(path);
         }
+        tornAppends.open(id, path);
     }
 
     private List<LogSync> logSyncsInProgress() {

@@ -86,11 +86,7 @@ public final class ForcedElectionLimiter implements InvocationHandler {
     @Override
     public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
         if (arguments != null && arguments[0] instanceof RequestVoteRequestProto request) {
-            String objection = guard.mustNotLead() ? "The disk is stalled" : guard.objection(request);
-            if (objection != null) {
-                throw new IOException(objection);
-            }
-            return voteOrReconnect(request);
+            return guardedVote(request);
         }
         if (method.getName().equals("close")) {
             deadlineTimer.shutdownNow();
@@ -102,6 +98,23 @@ public final class ForcedElectionLimiter implements InvocationHandler {
         } catch (InvocationTargetException e) {
             throw e.getCause();
         }
+    }
+
+    /** A pre-vote is sent despite an objection, because it exchanges the last entries. Its reply then does not count. */
+    private RequestVoteReplyProto guardedVote(RequestVoteRequestProto request) throws Exception {
+        if (guard.mustNotLead()) {
+            throw new IOException("The disk is stalled");
+        }
+        String objection = guard.objection(request);
+        if (objection != null && !request.getPreVote()) {
+            throw new IOException(objection);
+        }
+        RequestVoteReplyProto reply = voteOrReconnect(request);
+        guard.recordReply(request, reply);
+        if (objection != null) {
+            throw new IOException(objection);
+        }
+        return reply;
     }
 
     private RequestVoteReplyProto voteOrReconnect(RequestVoteRequestProto request) throws Exception {

@@ -1,5 +1,6 @@
 package io.nexus.api.raft.workaround;
 
+import io.nexus.api.common.DurableFile;
 import io.nexus.api.raft.log.LogFileScan;
 import io.nexus.api.raft.log.LogFileScan.Tail;
 import io.nexus.statemachine.ratis.StoreAheadFlag;
@@ -34,9 +35,10 @@ import org.slf4j.LoggerFactory;
  * </table>
  *
  * <p>A replica acknowledges an entry only after its sync, so a torn append was never acknowledged. A disk that later
- * zeroes a synced sector leaves the same pattern. The store tells the two apart, because a replica applies only synced
- * entries unless {@link StoreAheadFlag} is set. If the end of a log is missing without a trace, {@link ElectionGuard} protects the applied entries until the
- * leader has sent them again.
+ * zeroes a synced sector leaves the same pattern. The store tells the two apart for the entries that it has applied,
+ * because a replica applies only synced entries unless {@link StoreAheadFlag} is set. {@link TornAppendTracker} protects
+ * the others until a leader has sent them again. If the end of a log is missing without a trace, {@link ElectionGuard}
+ * protects the applied entries.
  *
  * <p>This class can be removed when Ratis passes {@code TornLogProperties} without it, and {@code PullCrashTest} in the
  * {@code ratislab} tests without its own copy of the repair, {@code ToyLogRepair}.
@@ -75,6 +77,11 @@ public final class RaftLogRepair {
         return new RaftLogRepair(segment, StoreAheadFlag.isSet(group) ? -1 : appliedIndex).repair(group);
     }
 
+    /** Returns the empty file that says that a torn append was cut and no leader has restored the log since. */
+    static Path tornAppendMarker(Path group) {
+        return group.resolve("torn-append");
+    }
+
     /** Deletes all log files of a Raft group. A snapshot marker must cover them. */
     public static void deleteLog(Path group) throws IOException {
         for (Path path : children(group.resolve("current"))) {
@@ -92,7 +99,7 @@ public final class RaftLogRepair {
             if (closed.matches()) {
                 files.add(checkClosed(path, Long.parseLong(closed.group(1)), Long.parseLong(closed.group(2))));
             } else if (open.matches() && Files.size(path) > 0) { // a full disk leaves an empty file; Ratis deletes it
-                files.add(repairOpen(path, Long.parseLong(open.group(1))));
+                files.add(repairOpen(group, path, Long.parseLong(open.group(1))));
             }
         }
         files.sort(Comparator.comparingLong(LogFile::start).reversed());
@@ -128,13 +135,16 @@ public final class RaftLogRepair {
         return file;
     }
 
-    private LogFile repairOpen(Path path, long start) throws IOException {
+    private LogFile repairOpen(Path group, Path path, long start) throws IOException {
         byte[] bytes = Files.readAllBytes(path);
         LogFileScan scan = LogFileScan.of(bytes, Long.MAX_VALUE);
         LogFile file = new LogFile(path, start, start + scan.entries() - 1, scan.length(), true, false);
         boolean applied = file.end < syncedIndex;
         if (scan.tail() == Tail.CORRUPT || (scan.tail() == Tail.TORN && applied)) {
             throw damaged(file, applied ? "the store has applied it" : "no interrupted write explains the damage");
+        }
+        if (scan.tail() == Tail.TORN) {
+            DurableFile.replace(tornAppendMarker(group), new byte[0]);
         }
         try (RandomAccessFile out = new RandomAccessFile(path.toFile(), "rw")) {
             // After a failed sync, Linux keeps the pages in its cache and marks them clean. Only a write renews them.

@@ -172,7 +172,7 @@ class DurableRepliesTest {
             transport = new RaftTransport(
                     "follower",
                     group -> synced.applyAsLong(started.get(), group),
-                    new ElectionGuard(() -> false, group -> null),
+                    new ElectionGuard(() -> false, group -> null, new TornAppendTracker(group -> null)),
                     ended -> {},
                     () -> 0,
                     null);

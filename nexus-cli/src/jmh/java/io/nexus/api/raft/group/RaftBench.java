@@ -3,6 +3,7 @@ package io.nexus.api.raft.group;
 import com.sun.management.OperatingSystemMXBean;
 import io.nexus.api.raft.transport.RaftTransport;
 import io.nexus.api.raft.workaround.ElectionGuard;
+import io.nexus.api.raft.workaround.TornAppendTracker;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
@@ -117,7 +118,7 @@ public class RaftBench {
         RaftTransport transport = new RaftTransport(
                 peer.getId().toString(),
                 group -> Long.MAX_VALUE,
-                new ElectionGuard(() -> false, group -> null),
+                new ElectionGuard(() -> false, group -> null, new TornAppendTracker(group -> null)),
                 member -> {},
                 () -> 0,
                 null);
