@@ -57,7 +57,8 @@ final class BngClock {
     boolean isYearsOff() {
         return Math.abs(offsetMillis) >= YEAR
                 && earlierOffsets.stream()
-                        .noneMatch(earlier -> earlier > offsetMillis && earlier - offsetMillis < YEAR);
+                        .noneMatch(
+                                earlier -> earlier <= -YEAR && earlier > offsetMillis && earlier - offsetMillis < YEAR);
     }
 
     boolean hasJumpedSince(long millis) {

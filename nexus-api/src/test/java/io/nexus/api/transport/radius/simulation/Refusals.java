@@ -162,7 +162,8 @@ final class Refusals implements SimulatedCluster.LeaseListener {
         VisibleLine visible = login.visible();
         // Behind another proxy may be another BNG, where a MAC address identifies only the single line of a user name.
         boolean isOnlyLine = line.hasOwnName() && (run.isp().rejectsSecondLine() || isOnlyLease(lease, line, login));
-        if (line.hasTakenSecondProxySince(lease.beganMillis) && !isOnlyLine) {
+        boolean needsProof = line.hasTakenSecondProxySince(lease.beganMillis) && !isOnlyLine;
+        if (needsProof && !line.hasOwnName()) {
             return !visible.isProvablySameAtAnyBng(earlier.visible());
         }
         boolean isUnreported = lease.reportedMillis < lease.beganMillis;
@@ -174,6 +175,9 @@ final class Refusals implements SimulatedCluster.LeaseListener {
         boolean isRepeated =
                 isUnreported && earlier.sinceMillis() >= login.sentMillis() && visible.equals(earlier.visible());
         boolean hasMoved = isOnlyLine && visible.mayHaveMovedFrom(earlier.visible());
-        return !neverStarted && !isRepeated && !hasMoved && !visible.isLikelySame(earlier.visible());
+        boolean isSame = needsProof
+                ? visible.isProvablySameAtAnyBng(earlier.visible())
+                : visible.isLikelySame(earlier.visible());
+        return !neverStarted && !isRepeated && !hasMoved && !isSame;
     }
 }
