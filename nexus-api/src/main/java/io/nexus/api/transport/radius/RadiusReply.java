@@ -35,8 +35,8 @@ final class RadiusReply {
     record GrantedLease(AllocationView view, LeaseSource source) {}
 
     /**
-     * Values by attribute name. The ISP's own attributes override the others, except that its Class is sent beside ours.
-     * A user who has a DNS server of an address family gets no further one of that family.
+     * Values by attribute name. The ISP's own attributes override the DNS servers and the interval, but never a lease, and its
+     * Class is sent beside ours. A user who has a DNS server of an address family gets no further one of that family.
      *
      * @param classValue empty for none
      */
@@ -69,7 +69,12 @@ final class RadiusReply {
         }
         putDnsServers(reply, isp == null || isp.dns().isEmpty() ? dnsServers : isp.dns());
         if (isp != null) {
-            isp.attributes().forEach((name, value) -> reply.put(name, List.of(value)));
+            isp.attributes().forEach((name, value) -> {
+                if (leases.stream()
+                        .noneMatch(lease -> lease.source.attribute().text().equalsIgnoreCase(name))) {
+                    reply.put(name, List.of(value));
+                }
+            });
         }
         for (List<String> family : List.of(IPV4_DNS, IPV6_DNS)) {
             if (family.stream().anyMatch(name -> !packet.text("reply:" + name).isEmpty())) {

@@ -6,6 +6,8 @@ import io.nexus.api.transport.http.HttpFixture.Answer;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which address a login gets, and when it gets none. */
 final class RadiusLoginHttpTest extends RadiusHttpTestBase {
@@ -141,6 +143,19 @@ final class RadiusLoginHttpTest extends RadiusHttpTestBase {
         assertThat(RadiusLine.holder(http, provisioned)).isEqualTo("joe");
         assertThat(online.leased()).containsExactly(true);
         assertThat(online.report("Stop").leased()).containsExactly(false);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Framed-IP-Address", "framed-ip-address"})
+    void attributeOfAnIsp_doesNotReplaceTheAllocatedAddress(String name) {
+        http.send(
+                "PUT",
+                "/api/v1/isps/a",
+                "{\"realm\":\"a.example\",\"pools\":[\"v4\"],\"radius_attributes\":{\"" + name + "\":\"10.7.0.4\"}}");
+        RadiusLine line = line("eve@a.example", 1).query("");
+
+        assertThat(line.access().body()).doesNotContain("10.7.0.4");
+        assertThat(RadiusLine.holder(http, line.ip())).isEqualTo("eve@a.example");
     }
 
     @Test
