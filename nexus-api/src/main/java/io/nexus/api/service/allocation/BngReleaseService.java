@@ -20,6 +20,7 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Command.ReleaseGateway;
 import io.nexus.statemachine.command.Outcome.ReleasedPart;
 import io.nexus.statemachine.command.SessionCommand;
+import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.BngRow;
@@ -116,6 +117,7 @@ public final class BngReleaseService implements Scoped<BngReleaseService> {
             String bngId, String poolId, String requestId, long retryAgeMillis, long deadlineNanos) {
         return guarded(() -> {
             requireBngId(bngId);
+            requireUnambiguousName(bngId);
             Idempotency idempotency = Idempotency.of(requestId, retryAgeMillis);
             Call call = new Call(bngId, idempotency, 0, deadlineNanos);
             long pinId = ids.of("pools of gateway release in " + poolId, bngId, idempotency.requestId());
@@ -163,6 +165,32 @@ public final class BngReleaseService implements Scoped<BngReleaseService> {
             throw Problem.field("gateway_id", "A BNG id is required.").exception();
         }
         RequestValidator.bngId(bngId);
+    }
+
+    /**
+     * Refuses a name that a silent BNG shares with one that reports, such as a factory default. The caller means the silent
+     * one, and the release would also free the addresses that the other has in use.
+     */
+    private void requireUnambiguousName(String name) {
+        long now = clock.millis();
+        Map<String, Boolean> isSilentByAddress = new TreeMap<>();
+        for (PoolEntry pool : directory.all()) {
+            for (BngRow row : directory.bngsIn(pool.instance())) {
+                Bng bng = row.bng();
+                if (bng.name().equals(name) && bng.hasAddress() && row.leases() > 0) {
+                    isSilentByAddress.merge(
+                            bng.ipv4().isEmpty() ? bng.ipv6() : bng.ipv4(), row.isSilent(now), Boolean::logicalAnd);
+                }
+            }
+        }
+        if (isSilentByAddress.containsValue(true) && isSilentByAddress.containsValue(false)) {
+            isSilentByAddress.values().removeIf(isSilent -> !isSilent);
+            throw Problem.field(
+                            "gateway_id",
+                            "is also the name of a BNG that is reporting. Release the silent one by its NAS address, such as %s.",
+                            isSilentByAddress.keySet().iterator().next())
+                    .exception();
+        }
     }
 
     private static Released released(List<PoolRelease> all) {

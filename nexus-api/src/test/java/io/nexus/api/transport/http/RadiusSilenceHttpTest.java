@@ -285,6 +285,24 @@ class RadiusSilenceHttpTest extends RadiusHttpTestBase {
     }
 
     @Test
+    void releaseOfANameThatASilentAndAReportingBngShare_isRefused() {
+        RadiusLine gone = user(1).up();
+        RadiusLine online = user(2).with("NAS-IP-Address", "192.0.2.2").up();
+        pass(4, 60, online);
+
+        HttpFixture.Answer byName = http.post("/api/v1/gateways/bng-1/release", "{}");
+
+        assertThat(byName.text("reason")).isEqualTo("INVALID_FIELD");
+        assertThat(byName.body()).contains("such as 192.0.2.1");
+        assertThat(http.post("/api/v1/gateways/192.0.2.1/release", "{}").status())
+                .isEqualTo(200);
+        assertThat(gone.leased()).containsExactly(false);
+        assertThat(online.leased()).containsExactly(true);
+        assertThat(http.post("/api/v1/gateways/bng-1/release", "{}").status()).isEqualTo(200);
+        assertThat(online.leased()).containsExactly(false);
+    }
+
+    @Test
     void sessionsOfFeatureLevel1_areProtectedOnceTheLevelIsRaised() {
         http.cluster.router.featureLevel(FeatureLevel.LEVEL_1);
         RadiusLine[] lines = fillPool();
