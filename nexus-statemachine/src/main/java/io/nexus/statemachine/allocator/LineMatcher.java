@@ -119,11 +119,15 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
                 || !(differ(line.nasPort(), other.nasPort())
                         || differ(line.caller(), other.caller())
                         || differ(line.endpoint(), other.endpoint()));
+        // Default circuit ids repeat across access nodes, so all else must agree too.
+        boolean isSameCircuit = agree(line.agentCircuit(), other.agentCircuit())
+                && line.hasSameDevice(other)
+                && line.isSameButForRemoteId(other);
         return mayBeLine
                 && users.stream()
                         .anyMatch(session -> session.isUser()
                                 && session.isAt(login.bng())
-                                && (agree(line.agentCircuit(), other.agentCircuit()) || !isSuperseded(session, users))
+                                && (isSameCircuit || !isSuperseded(session, users))
                                 && (login.sessionId().isEmpty()
                                         ? session.login() == login.login()
                                         : session.id().equals(login.sessionId())));
@@ -131,7 +135,7 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
 
     /**
      * True if the lease belongs to another login than the session's: a later one, or any if only a stray report has listed
-     * the session. The BNG may have given the session's id to another line by now, unless the circuit ids agree.
+     * the session. The BNG may have given the session's id to another line by now.
      */
     private static boolean isSuperseded(AccountingSession session, List<AccountingSession> users) {
         return users.stream()

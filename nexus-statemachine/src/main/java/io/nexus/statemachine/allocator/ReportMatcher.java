@@ -92,7 +92,7 @@ record ReportMatcher(SessionReport report) {
      * True if the packet cannot just as well be about another line of the user name. Otherwise it keeps the lease alive, but
      * must not claim a login, because its Stop would then free the address of that other line.
      *
-     * @param isPortShared the packet fits another lease of the pool by its port or bearer too
+     * @param isPortShared without an address, the packet would single out another lease of the pool too
      */
     boolean singlesOut(AccessLine line, Reference reference, boolean isPortShared) {
         AccessLine other = report.line();

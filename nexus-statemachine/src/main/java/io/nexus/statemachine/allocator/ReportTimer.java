@@ -57,18 +57,14 @@ final class ReportTimer {
         long eventAt = fitsLogin ? nowMillis - timing.ageMillis() : latest;
         return latest < loginAt
                 || eventAt < before.measuredAtMillis() - TRANSIT_MILLIS_MAX
-                || beganBeforeLease(result, loginAt);
+                || beganBeforeLogin(result, loginAt);
     }
 
-    /** A session's first report cannot be dated by a wrong clock, but Acct-Session-Time may show that it precedes the lease. */
-    private boolean beganBeforeLease(SessionTracker.Result result, long loginAt) {
+    /** A session's first report cannot be dated by a wrong clock, but Acct-Session-Time may show that it precedes the login. */
+    private boolean beganBeforeLogin(SessionTracker.Result result, long loginAt) {
         boolean hasWrongClock = timing.eventMillis() != 0
                 && Math.abs(nowMillis - timing.ageMillis() - timing.eventMillis()) > TRANSIT_MILLIS_MAX;
-        return hasWrongClock
-                && beganAtMillis + ROUNDING_MILLIS < loginAt
-                && result.previous() == null
-                && result.replaced().stream()
-                        .anyMatch(entry -> entry.state() == AccountingSession.State.PENDING_CREATOR);
+        return hasWrongClock && beganAtMillis + ROUNDING_MILLIS < loginAt && result.previous() == null;
     }
 
     /**

@@ -151,17 +151,7 @@ public final class LeaseUsageCodec {
     }
 
     static void writeLine(ByteWriter writer, AccessLine line) {
-        long[] components = {
-            line.mac(),
-            line.agentCircuit(),
-            line.agentRemote(),
-            line.caller(),
-            line.portId(),
-            line.nasPort(),
-            line.imsi(),
-            line.bearer(),
-            line.endpoint()
-        };
+        long[] components = line.components();
         int mask = 0;
         for (int i = 0; i < components.length; i++) {
             mask |= components[i] != 0 ? 1 << i : 0;

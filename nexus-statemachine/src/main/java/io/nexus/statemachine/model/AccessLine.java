@@ -39,6 +39,17 @@ public record AccessLine(
         return equals(UNKNOWN);
     }
 
+    /** Returns the components in the order in which they are stored and hashed. */
+    public long[] components() {
+        return new long[] {mac, agentCircuit, agentRemote, caller, portId, nasPort, imsi, bearer, endpoint};
+    }
+
+    /** True if at most the remote id differs, which an ISP may change during a session, for example with the tariff. */
+    public boolean isSameButForRemoteId(AccessLine other) {
+        return other.equals(
+                new AccessLine(mac, agentCircuit, other.agentRemote, caller, portId, nasPort, imsi, bearer, endpoint));
+    }
+
     public boolean hasSameDevice(AccessLine other) {
         return agree(mac, other.mac);
     }

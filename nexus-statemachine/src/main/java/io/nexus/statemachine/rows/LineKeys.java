@@ -77,17 +77,7 @@ public final class LineKeys {
     }
 
     public LineKeys line(AccessLine line) {
-        long whole = LongStream.of(
-                        line.mac(),
-                        line.agentCircuit(),
-                        line.agentRemote(),
-                        line.caller(),
-                        line.portId(),
-                        line.nasPort(),
-                        line.imsi(),
-                        line.bearer(),
-                        line.endpoint())
-                .reduce(0, (hash, component) -> mix(hash + component));
+        long whole = LongStream.of(line.components()).reduce(0, (hash, component) -> mix(hash + component));
         return add(Kind.MAC, line.mac())
                 .add(Kind.CIRCUIT, line.agentCircuit())
                 .add(Kind.BEARER, line.imsi() == 0 ? 0 : line.imsi() + line.bearer())

@@ -42,8 +42,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class LineLeaseService {
     private static final Logger LOG = LoggerFactory.getLogger(LineLeaseService.class);
-    private static final Duration RETRY_AFTER = Duration.ofMillis(100);
-    private static final String REPLICA_BEHIND = "This node has not caught up with the leases of ";
+    /** The failure of a login whose line has a lease that this node's replica does not show yet. */
+    public static final Problem REPLICA_BEHIND = Problem.retry(
+            Reason.OVERLOADED,
+            Duration.ofMillis(100),
+            "This node has not caught up with the subscriber's leases. Try again.");
 
     private final PoolGroupAccess access;
     private final SilentLeases silentLeases;
@@ -174,17 +177,10 @@ public final class LineLeaseService {
                 throw problem.exception();
             }
             if (!identities.hasNext()) {
-                throw Problem.retry(
-                                Reason.OVERLOADED, RETRY_AFTER, REPLICA_BEHIND + "%s. Try again.", holder.subscriber())
-                        .exception();
+                throw REPLICA_BEHIND.exception();
             }
             return login(request, group, identities, deadlineNanos);
         });
-    }
-
-    /** True if a login failed because its line has a lease that this node's replica does not show yet. */
-    public static boolean isReplicaBehind(Problem problem) {
-        return problem.reason() == Reason.OVERLOADED && problem.message().startsWith(REPLICA_BEHIND);
     }
 
     /** Returns the command's outcome, or nothing if the pool has been deleted. */

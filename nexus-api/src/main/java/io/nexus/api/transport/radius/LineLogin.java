@@ -172,7 +172,10 @@ final class LineLogin implements LoginTransaction {
                         List.of(own.row().owner()),
                         deadlineNanos),
                 CompletableFuture::completedFuture,
-                problem -> LineLeaseService.isReplicaBehind(problem)
+                // The lease that the replica shows may have ended, and its pool may have no room for another.
+                problem -> problem.equals(LineLeaseService.REPLICA_BEHIND)
+                                || problem.reason() == Reason.POOL_EXHAUSTED
+                                || problem.reason() == Reason.POOL_DRAINING
                         ? leases.login(request(source, source.id()), identities(source), deadlineNanos)
                         : CompletableFuture.failedFuture(problem.exception()));
     }
@@ -330,28 +333,14 @@ final class LineLogin implements LoginTransaction {
         }
         return subscriber.leases().stream()
                 .map(unit -> Objects.requireNonNull(unit.lineLease()).usage())
-                .filter(usage -> usage.binding() != null
-                        && isSameButForRemoteId(usage.binding().line()))
+                .filter(usage ->
+                        usage.binding() != null && usage.binding().line().isSameButForRemoteId(identity.line()))
                 .flatMap(usage -> usage.sessions().stream())
                 .filter(session ->
                         session.isUser() && session.id().equals(identity.sessionId()) && session.isAt(identity.bng()))
                 .map(AccountingSession::login)
                 .filter(number -> number != 0)
                 .findFirst();
-    }
-
-    private boolean isSameButForRemoteId(AccessLine line) {
-        AccessLine own = identity.line();
-        return line.equals(new AccessLine(
-                own.mac(),
-                own.agentCircuit(),
-                line.agentRemote(),
-                own.caller(),
-                own.portId(),
-                own.nasPort(),
-                own.imsi(),
-                own.bearer(),
-                own.endpoint()));
     }
 
     /** Equal for retransmissions on every node, so that the BNG may use the Class of any of their answers. */

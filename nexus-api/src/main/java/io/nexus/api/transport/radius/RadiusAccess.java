@@ -14,6 +14,7 @@ import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.transport.radius.RadiusReply.GrantedLease;
 import io.nexus.api.transport.radius.packet.RadiusPacket;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.LoginPolicy;
 import io.nexus.statemachine.model.Reason;
@@ -139,10 +140,10 @@ public final class RadiusAccess implements Scoped<RadiusAccess> {
             @Nullable Granted granted,
             @Nullable Problem problem) {
         /** True if the address family is unavailable, as opposed to the login being refused. */
-        boolean isUnavailable() {
+        boolean isUnavailable(int featureLevel) {
             return problem != null
                     && source.requested() == null
-                    && !LineLeaseService.isReplicaBehind(problem)
+                    && (featureLevel < FeatureLevel.LEVEL_2 || !problem.equals(LineLeaseService.REPLICA_BEHIND))
                     && (problem.reason() == Reason.POOL_EXHAUSTED
                             || problem.reason() == Reason.POOL_DRAINING
                             || StatusTable.row(problem.reason()).retryable());
@@ -167,18 +168,19 @@ public final class RadiusAccess implements Scoped<RadiusAccess> {
         List<GrantedLease> leases = new ArrayList<>();
         List<SourceResult> failed = new ArrayList<>();
         Problem cause = null;
+        int level = allocations.lineLeases().featureLevel();
         for (SourceResult result : results) {
             if (result.granted != null) {
                 leases.add(new GrantedLease(result.granted.view(), result.source));
             } else {
                 failed.add(result);
-                cause = cause == null || !result.isUnavailable() ? result.problem : cause;
+                cause = cause == null || !result.isUnavailable(level) ? result.problem : cause;
             }
         }
         if (cause == null) {
             return CompletableFuture.completedFuture(leases);
         }
-        if (admitsPartial && !leases.isEmpty() && failed.stream().allMatch(SourceResult::isUnavailable)) {
+        if (admitsPartial && !leases.isEmpty() && failed.stream().allMatch(result -> result.isUnavailable(level))) {
             return rollBack(login, failed).thenApply(done -> leases);
         }
         RuntimeException rejection = cause.exception();

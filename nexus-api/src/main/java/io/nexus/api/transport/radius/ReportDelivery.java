@@ -29,6 +29,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -101,7 +102,7 @@ final class ReportDelivery {
                             .anyMatch(result -> result.isCompletedExceptionally()
                                     || result.join().isLate());
                     tagLeasesOfLogin(holder, anchors);
-                    holder.leases().forEach(unit -> sendToOtherLease(unit, anchors));
+                    sendToOtherLeases(holder, anchors);
                     return matches();
                 }))
                 .thenCompose(found -> sendToUnseenPools(subscriber, found))
@@ -184,14 +185,25 @@ final class ReportDelivery {
                         .anyMatch(session -> session.loginAtMillis() != 0 && session.login() == login);
     }
 
-    private void sendToOtherLease(StoredUnit unit, List<LeaseMatch> anchors) {
-        AllocationRow lease = unit.lineLease();
-        if (lease != null && !sent.containsKey(unit.pool().spec().id())) {
-            LeaseUsage.Binding binding = lease.usage().binding();
+    /**
+     * A session has one lease of a kind. If the report fits leases of one kind in several pools, it keeps them all, but
+     * claims none of their waiting logins, because its Stop would then free another session's address.
+     */
+    private void sendToOtherLeases(Subscriber holder, List<LeaseMatch> anchors) {
+        Map<RadiusAttribute, Map<String, SessionReport>> reportsByKind = new LinkedHashMap<>();
+        for (StoredUnit unit : holder.leases()) {
+            LeaseUsage.Binding binding =
+                    Objects.requireNonNull(unit.lineLease()).usage().binding();
             SessionReport report = reportFor(binding == null ? AccessLine.UNKNOWN : binding.line(), anchors);
             if (report != null) {
-                send(unit.pool().spec().id(), report);
+                reportsByKind
+                        .computeIfAbsent(RadiusAttribute.of(unit.pool().spec()), kind -> new LinkedHashMap<>())
+                        .putIfAbsent(unit.pool().spec().id(), report);
             }
+        }
+        for (Map<String, SessionReport> byPool : reportsByKind.values()) {
+            boolean isAmbiguous = byPool.size() > 1 && packet.report.timing() != null;
+            byPool.forEach((poolId, report) -> send(poolId, isAmbiguous ? report.continued() : report));
         }
     }
 

@@ -3,6 +3,7 @@ package io.nexus.api.transport.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.metrics.MetricNames;
+import io.nexus.statemachine.model.FeatureLevel;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -229,6 +230,101 @@ class RadiusIdentityHttpTest extends RadiusHttpTestBase {
                 secondsAgo(restartSecondsAgo));
 
         assertThat(line.leased()).containsExactly(isKept);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', true", "'', false", "02-AA-00-00-00-01, true", "02-AA-00-00-00-01, false"})
+    void lineWithADefaultCircuitId_doesNotGetAnothersAddressByAReusedSessionId(String mac, boolean hasStarted) {
+        String[] alike = {"Calling-Station-Id", mac, "NAS-Port-Id", "", "ADSL-Agent-Circuit-Id", "eth 1/1/1"};
+        RadiusLine first = line("cpe", 1)
+                .with(alike)
+                .with("ADSL-Agent-Remote-Id", "dslam-a")
+                .up();
+        http.cluster.passSeconds(300);
+        first.with(ID, "R1").login();
+        if (hasStarted) {
+            first.report("Start");
+        }
+        http.cluster.passSeconds(10);
+
+        RadiusLine second = line("cpe", 2).with(alike).with("ADSL-Agent-Remote-Id", "dslam-b", ID, "S1");
+
+        assertThat(second.login().ip()).isNotEqualTo(first.ip());
+    }
+
+    @Test
+    void reauthenticationWithANewRemoteId_keepsItsAddressAfterALateDuplicateOfAnEarlierLogin() {
+        RadiusLine line = line("jane", 1).with("ADSL-Agent-Circuit-Id", "olt-1 1/1", "ADSL-Agent-Remote-Id", "plan-1");
+        String ip = line.up().with(ID, "S2").up().ip();
+        http.cluster.passSeconds(1);
+        line.login(ID, "S1");
+        http.cluster.passSeconds(10);
+
+        assertThat(line.login("ADSL-Agent-Remote-Id", "plan-2").ip()).isEqualTo(ip);
+    }
+
+    /** After 20 s the login gets the held address, and after 8,000 s a new lease. */
+    @ParameterizedTest
+    @ValueSource(ints = {20, 8_000})
+    void duplicateStopFromAClockIn1970_doesNotEndTheNextLoginWithTheSameId(int offlineSeconds) {
+        long slow = http.cluster.clockMillis.get() / 1_000 - 100;
+        RadiusLine line = line("jane", 1).login().report("Start", "Event-Timestamp", secondsAgo(slow));
+        http.cluster.passSeconds(900);
+        String[] stop = {"Acct-Session-Time", "900", "Event-Timestamp", secondsAgo(slow)};
+        line.report("Stop", stop);
+        http.cluster.passSeconds(offlineSeconds);
+        line.login();
+        http.cluster.passSeconds(1);
+
+        assertThat(line.report("Stop", stop).leased()).containsExactly(true);
+    }
+
+    /** Each pool of the group has room for one of the two leases. */
+    @ParameterizedTest
+    @ValueSource(strings = {"v4", "group"})
+    void stopWithoutAnAddress_doesNotEndTwoLoginsOnOnePort(String pool) {
+        http.pool("a", "10.1.0.0/30", "\"ttl\":3600");
+        http.pool("b", "10.2.0.0/30", "\"ttl\":3600");
+        http.post("/api/v1/groups", "{\"id\":\"group\",\"pools\":[\"a\",\"b\"]}");
+        String[] bearer = {"3GPP-IMSI", "262011234567890", "NAS-Port", "7"};
+        RadiusLine first =
+                bare(1, bearer).query("pool_id=" + pool).login(ID, "", "Packet-Authentication-Vector", "0x01");
+        http.cluster.passSeconds(2);
+        RadiusLine second =
+                bare(2, bearer).query("pool_id=" + pool).login(ID, "", "Packet-Authentication-Vector", "0x02");
+        assertThat(second.ip()).isNotEqualTo(first.ip());
+
+        first.report("Start", "Framed-IP-Address", "");
+        http.cluster.passSeconds(1);
+        first.report("Stop", "Framed-IP-Address", "", "Acct-Session-Time", "1");
+
+        assertThat(second.leased()).containsExactly(true);
+    }
+
+    /** A report that reallocates an address gives the second line the identity that the first has in the other pool. */
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.LEVEL_1, FeatureLevel.LEVEL_2})
+    void linesWithOneIdentityInTwoPoolsOfAGroup_areAdmittedAgain(int level) {
+        http.cluster.router.featureLevel(level);
+        int other = 0;
+        do {
+            other++;
+            http.pool("other" + other, "10.1." + other + ".0/29", "\"ttl\":3600");
+        } while (http.cluster.directory.byId("other" + other).segment()
+                != http.cluster.directory.byId("v4").segment());
+        http.post("/api/v1/groups", "{\"id\":\"group\",\"pools\":[\"v4\",\"other" + other + "\"]}");
+        String query = "pool_id=group,pd&partial_login=admit";
+        String reported = "10.1." + other + ".4";
+        line("cpe", 1).query("pool_id=group").up();
+        RadiusLine second = line("cpe", 2)
+                .query(query)
+                .report("Interim-Update", "Framed-IP-Address", reported, "Acct-Session-Time", "500");
+        http.cluster.passSeconds(60);
+
+        second.with(ID, "R2").login();
+
+        assertThat(second.prefix()).isNotEmpty();
+        assertThat(second.ip()).isEqualTo(level == FeatureLevel.LEVEL_2 ? reported : "");
     }
 
     @Test
