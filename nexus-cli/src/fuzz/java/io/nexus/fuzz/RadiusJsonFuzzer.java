@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.nexus.api.error.ProblemException;
+import io.nexus.api.service.radius.packet.ClassAttribute;
+import io.nexus.api.service.radius.packet.PacketIdentity;
+import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.api.service.radius.packet.ReportedAddresses;
+import io.nexus.api.service.radius.packet.RestartTime;
 import io.nexus.api.transport.http.json.RadiusJson;
-import io.nexus.api.transport.radius.packet.ClassAttribute;
-import io.nexus.api.transport.radius.packet.PacketIdentity;
-import io.nexus.api.transport.radius.packet.RadiusPacket;
-import io.nexus.api.transport.radius.packet.ReportedAddresses;
-import io.nexus.api.transport.radius.packet.RestartTime;
 import io.nexus.statemachine.codec.CommandCodec;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.FeatureLevel;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.nexus.api.error.ProblemException;
-import io.nexus.api.transport.radius.packet.ClassAttribute;
-import io.nexus.api.transport.radius.packet.RadiusPacket;
+import io.nexus.api.service.radius.packet.ClassAttribute;
+import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.watch.keyspace.KeyPath;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.codec.ByteWriter;

@@ -1,7 +1,7 @@
 package io.nexus.api.mapping;
 
-import io.nexus.api.service.status.ClusterService.Hashring;
-import io.nexus.api.service.status.ClusterService.Status;
+import io.nexus.api.service.cluster.ClusterService.Hashring;
+import io.nexus.api.service.cluster.ClusterService.Status;
 import io.nexus.api.v1.HashringResponse;
 import io.nexus.api.v1.MoveStatus;
 import io.nexus.api.v1.NodeStatus;
@@ -48,7 +48,7 @@ public final class ClusterMapper {
         return response.build();
     }
 
-    public static NodeStatus node(io.nexus.api.service.status.ClusterService.NodeStatus status) {
+    public static NodeStatus node(io.nexus.api.service.cluster.ClusterService.NodeStatus status) {
         return NodeStatus.newBuilder()
                 .setNodeId(status.node().nodeId())
                 .setName(status.node().name())
@@ -75,7 +75,7 @@ public final class ClusterMapper {
                 .build();
     }
 
-    private static SegmentStatus segment(io.nexus.api.service.status.ClusterService.SegmentStatus status) {
+    private static SegmentStatus segment(io.nexus.api.service.cluster.ClusterService.SegmentStatus status) {
         SegmentStatus.Builder builder = SegmentStatus.newBuilder()
                 .setSegment(status.segment())
                 .addAllMembers(status.members())

@@ -4,11 +4,11 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.access.AccessControl;
 import io.nexus.api.access.AuditLog;
-import io.nexus.api.admin.audit.AuditEndpoint;
-import io.nexus.api.admin.audit.AuditMetrics;
 import io.nexus.api.admin.recovery.IncarnationReconciler;
 import io.nexus.api.admin.recovery.RecoveryEndpoint;
 import io.nexus.api.admin.recovery.replay.RecoveryFiles;
+import io.nexus.api.admin.verify.AuditEndpoint;
+import io.nexus.api.admin.verify.AuditMetrics;
 import io.nexus.api.cluster.ClusterThreads;
 import io.nexus.api.cluster.bootstrap.BootstrapService;
 import io.nexus.api.cluster.bootstrap.JoinRefusedException;

@@ -1,7 +1,7 @@
 package io.nexus.api.node;
 
-import io.nexus.api.admin.audit.AuditEndpoint;
 import io.nexus.api.admin.recovery.RecoveryEndpoint;
+import io.nexus.api.admin.verify.AuditEndpoint;
 import io.nexus.api.cluster.ClusterThreads;
 import io.nexus.api.cluster.bootstrap.BootstrapService;
 import io.nexus.api.cluster.identity.NodeIdentity;

@@ -2,8 +2,8 @@ package io.nexus.api.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.admin.audit.AuditMetrics;
 import io.nexus.api.admin.recovery.IncarnationReconciler;
+import io.nexus.api.admin.verify.AuditMetrics;
 import io.nexus.api.cluster.placement.PlacementMetrics;
 import io.nexus.api.docs.DocFile;
 import io.nexus.api.metrics.MetricNames.Metric;

@@ -4,7 +4,7 @@ import static io.nexus.cli.doctor.Finding.Check.QUORUM;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
-import io.nexus.api.service.status.ClusterService;
+import io.nexus.api.service.cluster.ClusterService;
 import io.nexus.api.v1.SegmentStatus;
 import io.nexus.api.v1.StatusResponse;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.nexus.cli.compat;
 
-import io.nexus.api.admin.audit.AuditMetrics;
 import io.nexus.api.admin.recovery.IncarnationReconciler;
+import io.nexus.api.admin.verify.AuditMetrics;
 import io.nexus.api.cluster.placement.PlacementMetrics;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.raft.metrics.ConsensusMetrics;

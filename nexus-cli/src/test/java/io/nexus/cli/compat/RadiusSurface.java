@@ -2,11 +2,11 @@ package io.nexus.cli.compat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nexus.api.service.radius.packet.ClassAttribute;
+import io.nexus.api.service.radius.packet.ClassAttribute.Lease;
+import io.nexus.api.service.radius.packet.PacketIdentity;
+import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.transport.http.json.RadiusJson;
-import io.nexus.api.transport.radius.packet.ClassAttribute;
-import io.nexus.api.transport.radius.packet.ClassAttribute.Lease;
-import io.nexus.api.transport.radius.packet.PacketIdentity;
-import io.nexus.api.transport.radius.packet.RadiusPacket;
 import io.nexus.statemachine.model.AccessLine;
 import java.util.List;
 import java.util.Locale;

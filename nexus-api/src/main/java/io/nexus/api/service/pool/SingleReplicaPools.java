@@ -4,7 +4,7 @@ import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.ClusterView.State;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.Requests;
-import io.nexus.api.service.status.MembershipService;
+import io.nexus.api.service.cluster.MembershipService;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.model.PoolEntry;

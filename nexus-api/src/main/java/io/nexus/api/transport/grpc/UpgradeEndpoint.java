@@ -2,7 +2,7 @@ package io.nexus.api.transport.grpc;
 
 import io.grpc.stub.StreamObserver;
 import io.nexus.api.cluster.bootstrap.FeatureLevelProbe.Report;
-import io.nexus.api.service.status.UpgradeService;
+import io.nexus.api.service.cluster.UpgradeService;
 import io.nexus.api.v1.FinalizeUpgradeRequest;
 import io.nexus.api.v1.FinalizeUpgradeResponse;
 import io.nexus.api.v1.GetUpgradeStatusRequest;

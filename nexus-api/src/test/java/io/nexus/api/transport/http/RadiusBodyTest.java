@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.transport.http.json.RadiusJson;
-import io.nexus.api.transport.radius.packet.RadiusPacket;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

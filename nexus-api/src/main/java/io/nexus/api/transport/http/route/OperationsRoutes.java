@@ -9,7 +9,7 @@ import io.nexus.api.mapping.ClusterMapper;
 import io.nexus.api.mapping.ProtoJson;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.PrometheusText;
-import io.nexus.api.service.status.ClusterService;
+import io.nexus.api.service.cluster.ClusterService;
 import java.util.List;
 
 /** Serves health, readiness, cluster status and metrics. The data comes from this node's memory and needs no quorum. */

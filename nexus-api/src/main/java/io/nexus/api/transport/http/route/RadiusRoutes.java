@@ -2,11 +2,11 @@ package io.nexus.api.transport.http.route;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.access.Scoped;
+import io.nexus.api.service.radius.LoginOptions;
+import io.nexus.api.service.radius.RadiusAccess;
+import io.nexus.api.service.radius.RadiusAccounting;
+import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.transport.http.json.RadiusJson;
-import io.nexus.api.transport.radius.LoginOptions;
-import io.nexus.api.transport.radius.RadiusAccess;
-import io.nexus.api.transport.radius.RadiusAccounting;
-import io.nexus.api.transport.radius.packet.RadiusPacket;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

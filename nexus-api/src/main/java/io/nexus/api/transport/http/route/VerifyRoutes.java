@@ -2,8 +2,8 @@ package io.nexus.api.transport.http.route;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.nexus.api.admin.audit.Verifications;
-import io.nexus.api.admin.audit.Verifications.Progress;
+import io.nexus.api.admin.verify.Verifications;
+import io.nexus.api.admin.verify.Verifications.Progress;
 import io.nexus.api.error.Problem;
 import io.nexus.api.mapping.ProtoJson;
 import java.util.List;

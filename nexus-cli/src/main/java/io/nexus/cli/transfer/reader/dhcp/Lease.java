@@ -1,6 +1,6 @@
 package io.nexus.cli.transfer.reader.dhcp;
 
-import io.nexus.api.transport.radius.packet.AttributeText;
+import io.nexus.api.service.radius.packet.AttributeText;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Ids;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.nexus.cli.transfer.reader.freeradius;
 
-import io.nexus.api.transport.radius.packet.RadiusPacket;
+import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.Macs;
 import io.nexus.statemachine.model.Parsed;

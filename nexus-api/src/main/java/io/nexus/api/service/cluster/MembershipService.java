@@ -1,0 +1,305 @@
+package io.nexus.api.service.cluster;
+
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
+import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.cluster.ClusterView.State;
+import io.nexus.api.cluster.identity.ImmutableSettings;
+import io.nexus.api.error.Problem;
+import io.nexus.api.raft.CommandRouter;
+import io.nexus.api.service.CatalogueCalls;
+import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.Outcomes;
+import io.nexus.statemachine.command.Command.AdmitNode;
+import io.nexus.statemachine.command.Command.IssueToken;
+import io.nexus.statemachine.command.Command.MarkNode;
+import io.nexus.statemachine.command.Command.RosterCommand;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.NodeEntry;
+import io.nexus.statemachine.model.NodeStanding;
+import io.nexus.statemachine.model.Reason;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Handles membership requests: join tokens, joins, drains, leaves and removals. The meta group records each change, and
+ * replica placement then acts on it. Thread-safe; never blocks. Futures fail with a {@code ProblemException}.
+ */
+public final class MembershipService {
+    private static final Duration TOKEN_TTL_DEFAULT = Duration.ofHours(1);
+    private static final Duration TOKEN_TTL_MAX = Duration.ofDays(30);
+
+    private final ClusterView cluster;
+    private final CommandRouter router;
+    private final CommandIds ids;
+    private final CatalogueCalls catalogue;
+    private final int replication;
+    private final InstantSource clock;
+    private final NodeEntry self;
+
+    /**
+     * Creates the service.
+     *
+     * @param replication the replication factor in this node's configuration
+     * @param self this node with its configured addresses
+     */
+    public MembershipService(
+            ClusterView cluster,
+            CommandRouter router,
+            CommandIds ids,
+            int replication,
+            InstantSource clock,
+            NodeEntry self) {
+        this.self = self;
+        this.cluster = cluster;
+        this.router = router;
+        this.ids = ids;
+        this.catalogue = new CatalogueCalls(router, ids);
+        this.replication = replication;
+        this.clock = clock;
+    }
+
+    /**
+     * A new join token.
+     *
+     * @param token the secret, which is shown only in this response
+     */
+    public record IssuedToken(String token, long expiresMillis) {}
+
+    /**
+     * The result of a join.
+     *
+     * @param peers the peer addresses from which the new node can fetch the topology
+     */
+    public record Joined(String clusterId, List<String> peers) {}
+
+    /** A node with its new membership state. */
+    public record StateChange(NodeEntry node, NodeStanding state) {}
+
+    /**
+     * Creates a join token.
+     *
+     * @param ttlSeconds 0 for one hour
+     */
+    public CompletableFuture<IssuedToken> createToken(long ttlSeconds, long deadlineNanos) {
+        return createToken(ttlSeconds, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<IssuedToken> createToken(long ttlSeconds, Idempotency idempotency, long deadlineNanos) {
+        Duration ttl = ttlSeconds == 0 ? TOKEN_TTL_DEFAULT : Duration.ofSeconds(ttlSeconds);
+        if (ttl.isNegative() || ttl.compareTo(TOKEN_TTL_MAX) > 0) {
+            throw Problem.field("ttl_seconds", "%d is not between 1 and %d.", ttlSeconds, TOKEN_TTL_MAX.toSeconds())
+                    .exception();
+        }
+        String token = JoinTokens.generate();
+        long expires = clock.millis() + ttl.toMillis();
+        String hash = JoinTokens.hash(token);
+        return catalogue
+                .call("create token", "", idempotency, deadlineNanos, hash)
+                .submit(new IssueToken(hash, expires))
+                .thenApply(result -> {
+                    // A retry has generated another token, and the cluster cannot show the first one again.
+                    if (result.outcome() instanceof Outcome.Rejected rejected
+                            && rejected.reason() == Reason.REQUEST_ID_REUSED) {
+                        throw Problem.of(
+                                        Reason.REQUEST_ID_REUSED,
+                                        "An earlier attempt of this request created a token, which cannot be shown again and expires unused. Send a new request.")
+                                .exception();
+                    }
+                    Outcomes.accepted(result);
+                    return new IssuedToken(token, expires);
+                });
+    }
+
+    /**
+     * Admits a new node if its token is valid and its configuration matches the cluster.
+     *
+     * @param settings the immutable settings in the new node's configuration
+     * @param nodeReplication the replication factor in that configuration
+     * @param supportedLevel the highest feature level of the new node's build
+     */
+    public CompletableFuture<Joined> join(
+            NodeEntry node,
+            String token,
+            ImmutableSettings settings,
+            int nodeReplication,
+            int supportedLevel,
+            long deadlineNanos) {
+        ClusterPlan topology = cluster.plan();
+        if (supportedLevel < topology.featureLevel()) {
+            throw Problem.of(
+                            Reason.MEMBERSHIP_REFUSED,
+                            "Node %s supports only feature level %d, but the cluster is at level %d. Upgrade the node first.",
+                            node.name(),
+                            supportedLevel,
+                            topology.featureLevel())
+                    .exception();
+        }
+        for (ImmutableSettings.Difference difference :
+                ImmutableSettings.of(topology).differences(settings)) {
+            throw Problem.field(
+                            "settings",
+                            "%s is %s in this cluster but %s on the new node. Configure the same value on the new node.",
+                            difference.key(),
+                            difference.ours(),
+                            difference.other())
+                    .exception();
+        }
+        if (nodeReplication != replication) {
+            throw Problem.field(
+                            "replication",
+                            "hashring.replication is %d in this cluster but %d on the new node. Configure the same"
+                                    + " value on the new node.",
+                            replication,
+                            nodeReplication)
+                    .exception();
+        }
+        rejectDuringAddressChange(topology);
+        rejectUnreachable(topology, node);
+        return submit(new AdmitNode(node, JoinTokens.hash(token)), deadlineNanos)
+                .thenApply(done -> new Joined(
+                        topology.clusterId(),
+                        topology.nodes().stream().map(NodeEntry::peerAddr).toList()));
+    }
+
+    /** The new node would dial this one at the recorded address and wait there forever. */
+    private void rejectDuringAddressChange(ClusterPlan topology) {
+        NodeEntry recorded = topology.node(self.nodeId()).orElse(self);
+        if (recorded.hasSameInternalAddresses(self)) {
+            return;
+        }
+        if (topology.featureLevel() < FeatureLevel.LEVEL_1) {
+            throw Problem.upgradeRequired(
+                            "Joining node " + recorded.name() + " at its new address",
+                            FeatureLevel.LEVEL_1,
+                            topology.featureLevel())
+                    .exception();
+        }
+        throw Problem.retry(
+                        Reason.NODE_STARTING,
+                        Duration.ofSeconds(1),
+                        "The cluster has not recorded the new address of node %s yet. Try again.",
+                        recorded.name())
+                .exception();
+    }
+
+    /** A node without peers in its configuration advertises 127.0.0.1 by default. */
+    private static void rejectUnreachable(ClusterPlan topology, NodeEntry node) {
+        for (NodeEntry other : topology.nodes()) {
+            if (node.onLoopback() && !other.onLoopback()) {
+                throw Problem.field(
+                                "raft_addr",
+                                "The other nodes cannot reach %s. Set cluster.advertise_host on the new node.",
+                                node.raftAddr())
+                        .exception();
+            }
+            if (!node.onLoopback() && other.onLoopback()) {
+                throw Problem.of(
+                                Reason.MEMBERSHIP_REFUSED,
+                                "Node %s advertises %s, which a node on another machine cannot reach. Restart that node"
+                                        + " with cluster.advertise_host set, then join again.",
+                                other.name(),
+                                other.raftAddr())
+                        .exception();
+            }
+        }
+    }
+
+    public CompletableFuture<StateChange> drain(String node, boolean undo, long deadlineNanos) {
+        return drain(node, undo, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<StateChange> drain(
+            String node, boolean undo, Idempotency idempotency, long deadlineNanos) {
+        NodeEntry entry = find(node);
+        CatalogueCalls.Call call = catalogue.call("drain", node, idempotency, deadlineNanos, entry.nodeId(), undo);
+        return undo
+                ? changeState(call, entry, NodeStanding.DRAINING, NodeStanding.ACTIVE)
+                : changeState(call, entry, NodeStanding.ACTIVE, NodeStanding.DRAINING);
+    }
+
+    public CompletableFuture<StateChange> leave(String node, boolean undo, long deadlineNanos) {
+        return leave(node, undo, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<StateChange> leave(
+            String node, boolean undo, Idempotency idempotency, long deadlineNanos) {
+        NodeEntry entry = find(node);
+        NodeStanding current = cluster.changes().standing(entry.nodeId());
+        CatalogueCalls.Call call = catalogue.call("leave", node, idempotency, deadlineNanos, entry.nodeId(), undo);
+        return undo
+                ? changeState(call, entry, NodeStanding.LEAVING, NodeStanding.ACTIVE)
+                : changeState(call, entry, current, NodeStanding.LEAVING);
+    }
+
+    /** Removes a dead node. Fails while this node sees it as up. */
+    public CompletableFuture<StateChange> remove(String node, long deadlineNanos) {
+        return remove(node, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<StateChange> remove(String node, Idempotency idempotency, long deadlineNanos) {
+        NodeEntry entry = find(node);
+        if (cluster.liveness(entry.nodeId()).state() == State.UP) {
+            throw Problem.of(
+                            Reason.MEMBERSHIP_REFUSED,
+                            "Node %s is still running. Use `nexus leave`, or stop the node first.",
+                            entry.name())
+                    .exception();
+        }
+        NodeStanding current = cluster.changes().standing(entry.nodeId());
+        return changeState(
+                catalogue.call("remove", node, idempotency, deadlineNanos, entry.nodeId()),
+                entry,
+                current,
+                NodeStanding.REMOVED);
+    }
+
+    private static CompletableFuture<StateChange> changeState(
+            CatalogueCalls.Call call, NodeEntry entry, NodeStanding expected, NodeStanding wanted) {
+        return call.submit(new MarkNode(entry.nodeId(), expected, wanted))
+                .thenApply(Outcomes::accepted)
+                .thenApply(done -> new StateChange(entry, wanted));
+    }
+
+    private NodeEntry find(String node) {
+        return find(cluster, node);
+    }
+
+    /**
+     * Finds a node in the topology.
+     *
+     * @param node a name, id or address; empty for this node
+     */
+    public static NodeEntry find(ClusterView cluster, String node) {
+        List<NodeEntry> nodes = cluster.plan().nodes();
+        String wanted = node.isEmpty() ? cluster.selfId() : node;
+        return nodes.stream()
+                .filter(entry -> entry.nodeId().equals(wanted)
+                        || entry.name().equals(wanted)
+                        || entry.peerAddr().equals(wanted)
+                        || entry.grpcAddr().equals(wanted))
+                .findFirst()
+                .orElseThrow(() -> Problem.field(
+                                "node",
+                                "\"%s\" is not a node of this cluster. The nodes are: %s.",
+                                wanted,
+                                String.join(
+                                        ", ",
+                                        nodes.stream().map(NodeEntry::name).toList()))
+                        .exception());
+    }
+
+    private CompletableFuture<Outcome.Accepted> submit(RosterCommand command, long deadlineNanos) {
+        return router.submit(META_SEGMENT, ids.next(), command, deadlineNanos).thenApply(result -> {
+            if (result.outcome() instanceof Outcome.Rejected rejected) {
+                throw Outcomes.problem(rejected);
+            }
+            return (Outcome.Accepted) result.outcome();
+        });
+    }
+}

@@ -1,0 +1,128 @@
+package io.nexus.api.service.cluster;
+
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
+import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.cluster.bootstrap.FeatureLevelProbe.Report;
+import io.nexus.api.error.Problem;
+import io.nexus.api.raft.CommandRouter;
+import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.Outcomes;
+import io.nexus.statemachine.command.Command.RaiseFeatureLevel;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.NodeEntry;
+import io.nexus.statemachine.model.NodeStanding;
+import io.nexus.statemachine.model.Reason;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Reports and raises the cluster's {@link FeatureLevel}. Every node must support the new level, also a node without a
+ * Raft replica, because it reads the rows. Thread-safe, never blocks; futures fail with a {@code ProblemException}.
+ */
+public final class UpgradeService {
+    private final ClusterView cluster;
+    private final Function<NodeEntry, CompletableFuture<Report>> probe;
+    private final CommandRouter router;
+    private final CommandIds ids;
+
+    public UpgradeService(
+            ClusterView cluster,
+            Function<NodeEntry, CompletableFuture<Report>> probe,
+            CommandRouter router,
+            CommandIds ids) {
+        this.cluster = cluster;
+        this.probe = probe;
+        this.router = router;
+        this.ids = ids;
+    }
+
+    /** The cluster's level and the answers of its nodes. */
+    public record Status(int featureLevel, List<Report> nodes) {
+        public boolean finalized() {
+            return featureLevel >= FeatureLevel.HIGHEST;
+        }
+
+        /** One sentence for each node that prevents finalizing. */
+        public List<String> blockers() {
+            return nodes.stream()
+                    .filter(report -> !finalized() && (!report.reachable() || isTooOld(report)))
+                    .map(Status::blocker)
+                    .toList();
+        }
+
+        private static boolean isTooOld(Report report) {
+            return report.reachable() && report.supported() < FeatureLevel.HIGHEST;
+        }
+
+        private static String blocker(Report report) {
+            String name = report.node().name();
+            return report.reachable()
+                    ? "Node " + name + " supports only feature level " + report.supported() + ": upgrade it."
+                    : "Node " + name + " does not answer (" + report.failure()
+                            + "): start it, or run `nexus remove --dead " + name + "`.";
+        }
+    }
+
+    /** The warning for {@code nexus status} while an upgrade is not finalized. */
+    public static Optional<String> warning(ClusterPlan topology) {
+        return topology.featureLevel() >= FeatureLevel.HIGHEST
+                ? Optional.empty()
+                : Optional.of("The upgrade is not finalized: the cluster is at feature level " + topology.featureLevel()
+                        + " and this node supports level " + FeatureLevel.HIGHEST
+                        + ". Run `nexus upgrade finalize` when every node is upgraded.");
+    }
+
+    public CompletableFuture<Status> status() {
+        ClusterPlan topology = cluster.plan();
+        if (topology.clusterId().isEmpty()) {
+            throw Problem.retry(
+                            Reason.NODE_STARTING,
+                            Duration.ofSeconds(1),
+                            "This node has not joined a cluster yet. Run `nexus status` for details.")
+                    .exception();
+        }
+        List<CompletableFuture<Report>> reports = topology.nodes().stream()
+                .filter(node -> cluster.changes().standing(node.nodeId()) != NodeStanding.REMOVED)
+                .map(probe)
+                .toList();
+        return CompletableFuture.allOf(reports.toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> new Status(
+                        topology.featureLevel(),
+                        reports.stream().map(CompletableFuture::join).toList()));
+    }
+
+    /** Raises the level to {@link FeatureLevel#HIGHEST}; completes with false if the cluster was there already. */
+    public CompletableFuture<Boolean> finalizeUpgrade(long deadlineNanos) {
+        return status().thenCompose(status ->
+                status.finalized() ? CompletableFuture.completedFuture(false) : raise(status, deadlineNanos));
+    }
+
+    private CompletableFuture<Boolean> raise(Status status, long deadlineNanos) {
+        List<String> blockers = status.blockers();
+        if (!blockers.isEmpty()) {
+            boolean tooOld = status.nodes().stream().anyMatch(Status::isTooOld);
+            throw Problem.of(
+                            tooOld ? Reason.UPGRADE_REQUIRED : Reason.MEMBERSHIP_REFUSED,
+                            "The cluster stays at feature level %d. %s",
+                            status.featureLevel(),
+                            String.join(" ", blockers))
+                    .exception();
+        }
+        List<String> confirmed =
+                status.nodes().stream().map(report -> report.node().nodeId()).toList();
+        return router.submit(
+                        META_SEGMENT, ids.next(), new RaiseFeatureLevel(FeatureLevel.HIGHEST, confirmed), deadlineNanos)
+                .thenApply(result -> {
+                    if (result.outcome() instanceof Outcome.Rejected rejected) {
+                        throw Outcomes.problem(rejected);
+                    }
+                    return ((Outcome.Accepted) result.outcome()).changed();
+                });
+    }
+}

@@ -1,0 +1,47 @@
+package io.nexus.api.service.radius;
+
+import io.nexus.api.service.allocation.AllocationService;
+import io.nexus.api.service.allocation.AllocationService.Granted;
+import io.nexus.api.service.radius.RadiusReply.GrantedLease;
+import io.nexus.api.v1.ReleaseRequest;
+import io.nexus.statemachine.model.Allocation;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** A login at feature level 0, which has one lease for each user name and pool. */
+record BaseLevelLogin(AllocationService allocations, RadiusSessions sessions, RadiusSessions.Login login)
+        implements LoginTransaction {
+    @Override
+    public CompletableFuture<Granted> allocate(LeaseSource source, long deadlineNanos) {
+        return allocations.allocate(
+                RadiusLease.request(login.packet(), source.id(), source.ip(), source.leaseSeconds()), deadlineNanos);
+    }
+
+    @Override
+    public CompletableFuture<?> rollBack(LeaseSource source, @Nullable Granted granted, long deadlineNanos) {
+        if (granted == null || !granted.created()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Allocation lease = granted.view().allocation();
+        return allocations.release(
+                ReleaseRequest.newBuilder()
+                        .setSubscriberId(lease.owner().subscriber())
+                        .setPoolId(lease.poolId())
+                        .setIp(lease.prefix().toString())
+                        .setGeneration(lease.causalLength())
+                        .setGatewayId(lease.attachment().gateway())
+                        .build(),
+                deadlineNanos);
+    }
+
+    @Override
+    public CompletableFuture<String> commit(List<GrantedLease> granted, long deadlineNanos) {
+        return sessions.accepted(login, granted, deadlineNanos).thenApply(recorded -> "");
+    }
+
+    @Override
+    public CompletableFuture<?> abort(long deadlineNanos) {
+        return sessions.rejected(login, deadlineNanos);
+    }
+}

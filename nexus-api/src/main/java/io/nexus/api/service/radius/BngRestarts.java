@@ -1,0 +1,168 @@
+package io.nexus.api.service.radius;
+
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
+import io.nexus.api.common.concurrent.Futures;
+import io.nexus.api.error.Problem;
+import io.nexus.api.service.allocation.LineLeaseService;
+import io.nexus.api.service.radius.packet.PacketIdentity;
+import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.api.service.radius.packet.RestartScope;
+import io.nexus.api.service.radius.packet.RestartTime;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.SessionCommand.EndBngSessions;
+import io.nexus.statemachine.command.SessionCommand.FindBngs;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.PoolEntry;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
+
+/**
+ * Handles Accounting-On and Accounting-Off: the sessions that the BNG had before are over. A first round asks every pool
+ * which BNGs the packet may mean, and when the packet was first seen. A second round ends the sessions of those that it
+ * certainly means. Thread-safe, never blocks.
+ */
+final class BngRestarts {
+    private static final int POOLS_IN_FLIGHT_PER_SEGMENT = 16;
+
+    /**
+     * After this time a packet that carries no time is acknowledged even if a pool is unavailable. The log forgets the first
+     * copy after ten minutes, and a later repetition would end live sessions.
+     */
+    private static final long RETRANSMISSION_MILLIS_MAX = 300_000;
+
+    private final LineLeaseService leases;
+    private final InstantSource clock;
+
+    BngRestarts(LineLeaseService leases, InstantSource clock) {
+        this.leases = leases;
+        this.clock = clock;
+    }
+
+    /** The result of the first round for one pool. */
+    private record Survey(PoolEntry pool, List<Bng> bngs, long restartedAtMillis, long eventMillis) {}
+
+    CompletableFuture<Void> report(RadiusPacket packet, long deadlineNanos) {
+        PacketIdentity identity = PacketIdentity.of(packet, leases.featureLevel());
+        if (identity.bng().isAnonymous()) {
+            throw Problem.field("gateway_id", "is missing").exception();
+        }
+        long now = clock.millis();
+        RestartTime time = RestartTime.of(packet, now);
+        long metaDeadline = Futures.partialDeadline(deadlineNanos, 4);
+        long surveyDeadline = Futures.partialDeadline(deadlineNanos, 2);
+        List<CompletableFuture<Survey>> surveyRound = throttled(
+                leases.directory().all(),
+                PoolEntry::segment,
+                pool -> survey(pool, packet, identity, time, metaDeadline, surveyDeadline));
+        return Futures.successes(surveyRound).thenCompose(surveys -> {
+            Set<Bng> known =
+                    surveys.stream().flatMap(survey -> survey.bngs.stream()).collect(Collectors.toSet());
+            RestartScope scope = new RestartScope(identity.bng(), known, surveys.size() == surveyRound.size());
+            List<CompletableFuture<Boolean>> endRound = throttled(
+                    surveys,
+                    survey -> survey.pool.segment(),
+                    survey -> endSessions(survey, scope, packet, deadlineNanos));
+            CompletableFuture<Void> done = Futures.all(endRound).thenAcceptBoth(Futures.all(surveyRound), (a, b) -> {});
+            boolean givesUp = !time.isStated()
+                    && surveys.stream().anyMatch(survey -> now - survey.restartedAtMillis > RETRANSMISSION_MILLIS_MAX);
+            return givesUp ? done.exceptionally(thrown -> null) : done;
+        });
+    }
+
+    /**
+     * Runs the first round for one pool. The meta group remembers the packet too, because the pool's Raft group may be
+     * unavailable when the packet first arrives.
+     */
+    private CompletableFuture<Survey> survey(
+            PoolEntry pool,
+            RadiusPacket packet,
+            PacketIdentity identity,
+            RestartTime time,
+            long metaDeadline,
+            long deadlineNanos) {
+        long key = identity.hashAtBng(
+                packet.text("Acct-Status-Type"),
+                identity.sessionId(),
+                Boolean.toString(packet.receivedSeconds() != 0),
+                Integer.toString(pool.instance()));
+        CompletableFuture<Long> firstSeen = leases.remember(META_SEGMENT, key, time.latestMillis(), metaDeadline)
+                .exceptionally(thrown -> time.latestMillis())
+                .thenCompose(inMeta -> leases.remember(pool.segment(), key, inMeta, deadlineNanos)
+                        .thenApply(inSegment -> Math.min(inMeta, inSegment)));
+        return leases.submit(pool.spec().id(), found -> new FindBngs(found.instance(), identity.bng()), deadlineNanos)
+                .thenCombine(
+                        firstSeen,
+                        (outcome, seen) -> new Survey(
+                                pool,
+                                outcome.map(found -> ((Outcome.BngsFound) found).bngs())
+                                        .orElse(List.of()),
+                                time.isStated() ? time.millis() : Math.min(seen, time.millis()),
+                                leases.featureLevel() < FeatureLevel.LEVEL_2
+                                        ? 0
+                                        : packet.timing(clock.millis()).eventMillis()));
+    }
+
+    private CompletableFuture<Boolean> endSessions(
+            Survey survey, RestartScope scope, RadiusPacket packet, long deadlineNanos) {
+        List<CompletableFuture<Boolean>> parts = new ArrayList<>();
+        for (Bng bng : survey.bngs) {
+            if (scope.includes(bng)) {
+                parts.add(endSessionsFrom(survey, bng, false, 0, deadlineNanos));
+            }
+        }
+        if (scope.includesUnboundLeases() && !packet.bngId().isEmpty()) {
+            parts.add(endSessionsFrom(survey, Bng.named(packet.bngId()), true, 0, deadlineNanos));
+        }
+        return Futures.all(parts).thenApply(done -> true);
+    }
+
+    /** Ends the sessions in chunks, so that no command delays other requests for long. */
+    private CompletableFuture<Boolean> endSessionsFrom(
+            Survey survey, Bng bng, boolean isUnbound, long fromUnit, long deadlineNanos) {
+        return leases.submit(
+                        survey.pool.spec().id(),
+                        pool -> new EndBngSessions(
+                                pool.instance(),
+                                bng,
+                                isUnbound,
+                                survey.restartedAtMillis,
+                                fromUnit,
+                                survey.eventMillis),
+                        deadlineNanos)
+                .thenCompose(outcome -> {
+                    long next = outcome.map(part -> ((Outcome.ReleasedPart) part).nextUnit())
+                            .orElse(0L);
+                    return next == 0
+                            ? CompletableFuture.completedFuture(true)
+                            : endSessionsFrom(survey, bng, isUnbound, next, deadlineNanos);
+                });
+    }
+
+    /** Starts a bounded number of calls for each segment, so that a segment without a leader holds up no other. */
+    private static <T, R> List<CompletableFuture<R>> throttled(
+            List<T> items, ToIntFunction<T> segment, Function<T, CompletableFuture<R>> call) {
+        Map<Integer, List<CompletableFuture<R>>> bySegment = new HashMap<>();
+        List<CompletableFuture<R>> all = new ArrayList<>();
+        for (T item : items) {
+            List<CompletableFuture<R>> started =
+                    bySegment.computeIfAbsent(segment.applyAsInt(item), key -> new ArrayList<>());
+            int waitsFor = started.size() - POOLS_IN_FLIGHT_PER_SEGMENT;
+            CompletableFuture<R> future = waitsFor < 0
+                    ? call.apply(item)
+                    : started.get(waitsFor).handle((value, thrown) -> item).thenCompose(call);
+            started.add(future);
+            all.add(future);
+        }
+        return all;
+    }
+}

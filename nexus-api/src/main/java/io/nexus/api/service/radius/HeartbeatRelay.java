@@ -1,0 +1,65 @@
+package io.nexus.api.service.radius;
+
+import io.nexus.api.service.allocation.LineLeaseService;
+import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Heartbeat;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.rows.BngRow;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Passes the {@link Heartbeat} of a BNG on to the pools that have sessions of that BNG but have not heard it lately. A lost
+ * Stop therefore frees its address even if the pool has no other session of the BNG. The relay takes the path that a report
+ * would take, so a pool that cannot be reached counts no time. A limited caller reaches only its own pools. Thread-safe,
+ * never blocks.
+ */
+final class HeartbeatRelay {
+    /** A pool gets at most about this many heartbeats of one BNG in each report interval. */
+    private static final int RELAYS_PER_INTERVAL = 4;
+
+    private static final int ORIGINS_MAX = 65_536;
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private record Origin(int instance, Bng bng) {}
+
+    private final Map<Origin, Long> checkedAtMillis = new ConcurrentHashMap<>();
+
+    /** @param instance the pool in which the report was on time */
+    void relay(LineLeaseService leases, int instance, Bng bng, Heartbeat heartbeat, long nowMillis) {
+        Origin origin = new Origin(instance, bng);
+        if (Math.abs(nowMillis - checkedAtMillis.getOrDefault(origin, 0L)) < BngRow.PRECISION_MILLIS) {
+            return;
+        }
+        if (checkedAtMillis.size() >= ORIGINS_MAX) {
+            checkedAtMillis.clear();
+        }
+        checkedAtMillis.put(origin, nowMillis);
+        Map<Integer, BngRow> rows = leases.directory().poolsOf(bng);
+        send(leases, instance, rows, heartbeat, nowMillis);
+        BngRow own = rows.get(instance);
+        if (own != null && own.alias() != null) {
+            send(leases, instance, leases.directory().poolsOf(own.alias()), heartbeat, nowMillis);
+        }
+    }
+
+    private static void send(
+            LineLeaseService leases, int instance, Map<Integer, BngRow> rows, Heartbeat heartbeat, long nowMillis) {
+        rows.forEach((other, row) -> {
+            PoolEntry pool = leases.directory().byInstance(other);
+            long unheardMillis = nowMillis - heartbeat.ageMillis() - row.heard().untilMillis();
+            if (other != instance
+                    && pool != null
+                    && row.acceptsRelays()
+                    && unheardMillis >= row.requestedMillis() / RELAYS_PER_INTERVAL) {
+                // A failure only keeps leases longer, so the report does not wait for the relay.
+                var unused = leases.submit(
+                        pool.spec().id(),
+                        found -> new ExpiryCommand.RelayHeartbeat(other, row.bng(), heartbeat),
+                        System.nanoTime() + TIMEOUT_NANOS);
+            }
+        });
+    }
+}

@@ -1,0 +1,128 @@
+package io.nexus.api.service.radius;
+
+import io.nexus.api.common.concurrent.Futures;
+import io.nexus.api.error.Problems;
+import io.nexus.api.service.allocation.LineLeaseService;
+import io.nexus.api.service.pool.CatalogueServices;
+import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.RadiusAttribute;
+import io.nexus.statemachine.model.Reason;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Chooses the source of each address attribute of a login. A static address in the reply goes first, then a pool that the
+ * reply names, then the first of the login's pools that serves the attribute. Thread-safe, never blocks.
+ */
+final class LeaseSourceSelector {
+    /** RFC 2865, section 5.8: this Framed-IP-Address asks for an address from a pool. */
+    private static final String ANY_ADDRESS = "255.255.255.254";
+
+    private final PoolService pools;
+    private final CatalogueServices catalogue;
+    private final LineLeaseService leases;
+    private final StaticAddresses statics;
+    private final RoutedBlocks routes;
+
+    LeaseSourceSelector(PoolService pools, CatalogueServices catalogue, LineLeaseService leases) {
+        this.pools = pools;
+        this.catalogue = catalogue;
+        this.leases = leases;
+        this.statics = new StaticAddresses(pools, leases);
+        this.routes = new RoutedBlocks(statics);
+    }
+
+    /** @param poolIds empty for a user whom Nexus does not serve: only static addresses in its pools are registered then */
+    CompletableFuture<List<LeaseSource>> select(
+            RadiusPacket packet, List<String> poolIds, String space, long deadlineNanos) {
+        List<RadiusAttribute> named = new ArrayList<>();
+        for (RadiusAttribute attribute : RadiusAttribute.values()) {
+            if (!poolIds.isEmpty() && !namedPool(packet, attribute).isEmpty()) {
+                named.add(attribute);
+            }
+        }
+        List<CompletableFuture<LeaseSource>> candidates = new ArrayList<>();
+        for (RadiusAttribute attribute : named) {
+            String id = namedPool(packet, attribute);
+            if (leases.isKnown(id)) {
+                candidates.add(source(id, deadlineNanos));
+            } else {
+                catalogue.replicaFreshness().requireRecentCatalogue(); // otherwise it is a pool on the BNG
+            }
+        }
+        poolIds.forEach(id -> candidates.add(source(id, deadlineNanos)));
+        return Futures.all(candidates).thenApply(sources -> {
+            Map<RadiusAttribute, LeaseSource> first = new EnumMap<>(RadiusAttribute.class);
+            for (LeaseSource source : sources) {
+                if (!named.contains(source.attribute()) || source.id().equals(namedPool(packet, source.attribute()))) {
+                    first.putIfAbsent(source.attribute(), source);
+                }
+            }
+            return withStatics(
+                    packet,
+                    first,
+                    space.isEmpty() && !sources.isEmpty() ? sources.get(0).space() : space);
+        });
+    }
+
+    private List<LeaseSource> withStatics(
+            RadiusPacket packet, Map<RadiusAttribute, LeaseSource> dynamic, String space) {
+        List<LeaseSource> selected = new ArrayList<>();
+        for (RadiusAttribute attribute : RadiusAttribute.values()) {
+            List<String> staticValues = new ArrayList<>(packet.values("reply:" + attribute.text()));
+            staticValues.removeIf(ANY_ADDRESS::equals);
+            LeaseSource source = dynamic.get(attribute);
+            if (staticValues.isEmpty() && source != null) {
+                selected.add(source);
+            }
+            staticValues.forEach(text -> statics.source(attribute, text, space).ifPresent(selected::add));
+        }
+        return routes.addTo(selected, packet, space);
+    }
+
+    /** RFC 2869, section 5.18; RFC 3162, section 2.6; RFC 6911, sections 3.4 and 3.5. */
+    private static String namedPool(RadiusPacket packet, RadiusAttribute attribute) {
+        return packet.text(
+                switch (attribute) {
+                    case FRAMED_IP_ADDRESS -> "reply:Framed-Pool";
+                    case FRAMED_IPV6_ADDRESS -> "reply:Stateful-IPv6-Address-Pool";
+                    case FRAMED_IPV6_PREFIX -> "reply:Framed-IPv6-Pool";
+                    case DELEGATED_IPV6_PREFIX -> "reply:Delegated-IPv6-Prefix-Pool";
+                });
+    }
+
+    private CompletableFuture<LeaseSource> source(String id, long deadlineNanos) {
+        PoolEntry local = leases.directory().byId(id);
+        return local == null
+                ? catalogue
+                        .groups()
+                        .get(id, deadlineNanos)
+                        .thenCompose(group -> source(id, group.entry().pools(), deadlineNanos))
+                        .exceptionallyCompose(thrown -> Problems.of(thrown).reason() == Reason.NO_SUCH_POOL
+                                ? source(id, List.of(id), deadlineNanos)
+                                : CompletableFuture.failedFuture(thrown))
+                : CompletableFuture.completedFuture(source(id, List.of(id), local));
+    }
+
+    private CompletableFuture<LeaseSource> source(String id, List<String> poolIds, long deadlineNanos) {
+        return pools.get(poolIds.get(0), deadlineNanos).thenApply(first -> source(id, poolIds, first.entry()));
+    }
+
+    private LeaseSource source(String id, List<String> poolIds, PoolEntry first) {
+        PoolSpec spec = first.spec();
+        long seconds = RadiusLease.seconds(spec);
+        for (String poolId : poolIds.subList(1, poolIds.size())) {
+            PoolEntry pool = leases.directory().byId(poolId);
+            if (pool != null) {
+                seconds = Math.min(seconds, RadiusLease.seconds(pool.spec()));
+            }
+        }
+        return new LeaseSource(id, poolIds, spec.space(), RadiusAttribute.of(spec), seconds, null);
+    }
+}

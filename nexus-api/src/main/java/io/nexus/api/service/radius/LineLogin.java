@@ -1,0 +1,390 @@
+package io.nexus.api.service.radius;
+
+import io.nexus.api.common.concurrent.Futures;
+import io.nexus.api.error.Problem;
+import io.nexus.api.service.allocation.AllocationService.Granted;
+import io.nexus.api.service.allocation.LineLeaseService;
+import io.nexus.api.service.radius.RadiusReply.GrantedLease;
+import io.nexus.api.service.radius.packet.ClassAttribute;
+import io.nexus.api.service.radius.packet.PacketIdentity;
+import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.api.service.radius.packet.Subscriber;
+import io.nexus.api.service.read.StoredUnit;
+import io.nexus.statemachine.allocator.ImportedLeases;
+import io.nexus.statemachine.allocator.LineMatcher;
+import io.nexus.statemachine.allocator.LineOccupancy;
+import io.nexus.statemachine.allocator.SessionLiveness;
+import io.nexus.statemachine.command.SessionCommand.RollBackLogin;
+import io.nexus.statemachine.model.AccessLine;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.model.LeaseUsage.Binding;
+import io.nexus.statemachine.model.LoginAttempt;
+import io.nexus.statemachine.model.RadiusAttribute;
+import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.LineKeys;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A login whose leases belong to its access line. The first line of a user name holds them under the plain subscriber id,
+ * so that provisioning and imports find the same lease. Every further line adds an IAID.
+ */
+final class LineLogin implements LoginTransaction {
+    /** Identities that one line tries beyond the plain one. Two lines share a 31-bit IAID only by chance. */
+    private static final int PROBES = 3;
+
+    /** Added to a time, puts it after every other. */
+    private static final long SAME_SESSION_RANK = Long.MAX_VALUE / 2;
+
+    /** Of the leases that a request and its retransmissions got within this time, the BNG uses the one that it reports. */
+    private static final long RETRANSMISSION_MILLIS_MAX = 30_000;
+
+    private final LineLeaseService leases;
+    private final RadiusSessions sessions;
+    private final RadiusPacket packet;
+    private final PacketIdentity identity;
+    private final Subscriber subscriber;
+    private final Binding binding;
+    private final boolean rejectsSecondLine;
+    private final boolean isNameShared;
+    private final int featureLevel;
+    private final long nowMillis;
+    private final long login;
+    private final long attempt;
+
+    /** @param leaseSecondsMin the shortest lease that fits the ISP's own report interval */
+    record Policy(List<LeaseSource> sources, long leaseSecondsMin, boolean rejectsSecondLine) {}
+
+    private LineLogin(
+            LineLeaseService leases,
+            RadiusSessions sessions,
+            RadiusPacket packet,
+            PacketIdentity identity,
+            int featureLevel,
+            Subscriber subscriber,
+            Policy policy) {
+        this.leases = leases;
+        this.sessions = sessions;
+        this.packet = packet;
+        this.featureLevel = featureLevel;
+        this.identity = identity;
+        this.subscriber = subscriber;
+        boolean hasIpv4 =
+                policy.sources.stream().anyMatch(source -> source.attribute() == RadiusAttribute.FRAMED_IP_ADDRESS);
+        this.binding = new Binding(identity.line(), policy.sources.size(), hasIpv4, policy.leaseSecondsMin, 0);
+        this.rejectsSecondLine = policy.rejectsSecondLine;
+        this.isNameShared = subscriber.isCrowded()
+                || policy.sources.stream()
+                        .anyMatch(source -> subscriber.leases().stream()
+                                        .filter(unit -> isIn(source, unit))
+                                        .count()
+                                > 1);
+        this.nowMillis = sessions.nowMillis();
+        this.login = earlierLoginNumber().orElseGet(() -> loginNumber(packet, identity, subscriber.id()));
+        this.attempt = leases.uniqueNumber();
+    }
+
+    static CompletableFuture<LoginTransaction> begin(
+            LineLeaseService leases, RadiusSessions sessions, RadiusPacket packet, Policy policy, long deadlineNanos) {
+        String problem = Ids.subscriberProblem(packet.subscriber());
+        if (problem != null) {
+            throw Problem.field("subscriber_id", "%s", problem).exception();
+        }
+        int level = leases.featureLevel();
+        PacketIdentity identity = PacketIdentity.of(packet, level);
+        String name = Ids.withLowerCaseRealm(Ids.subscriber(packet.subscriber()));
+        LineKeys keys = identity.keys(loginNumber(packet, identity, name)).identity(Identity.of(name));
+        for (int probe = 0; probe < PROBES; probe++) {
+            keys.identity(identity.line().identity(name, identity.bng(), probe));
+        }
+        return Subscriber.find(leases, packet.subscriber(), keys)
+                .thenCompose(
+                        found -> orReserved(leases, found, Ids.subscriber(packet.subscriber()), policy, deadlineNanos))
+                .thenApply(subscriber -> {
+                    LineLogin login = new LineLogin(leases, sessions, packet, identity, level, subscriber, policy);
+                    login.requireNoLineElsewhere(policy.sources);
+                    return login;
+                });
+    }
+
+    /** A new name is stored with its realm in lower case, unless an address is reserved for the exact spelling. */
+    private static CompletableFuture<Subscriber> orReserved(
+            LineLeaseService leases, Subscriber found, String exact, Policy policy, long deadlineNanos) {
+        if (!found.units().isEmpty() || found.isCrowded() || found.id().equals(exact)) {
+            return CompletableFuture.completedFuture(found);
+        }
+        return Futures.all(policy.sources.stream()
+                        .flatMap(source -> source.poolIds().stream())
+                        .map(poolId -> leases.hasReservation(exact, poolId, Futures.partialDeadline(deadlineNanos, 4)))
+                        .toList())
+                .thenApply(reserved -> reserved.contains(true) ? new Subscriber(exact, List.of(), false) : found);
+    }
+
+    /**
+     * The leaders enforce the policy in the login's own pools. For other pools this node's replica has to do. So it has
+     * for a lease with an IAID in a pool group, because a group links only the leases of one identity.
+     */
+    private void requireNoLineElsewhere(List<LeaseSource> sources) {
+        if (!rejectsSecondLine || subscriber.leases().stream().anyMatch(unit -> is(LineOccupancy.SAME_LINE, unit))) {
+            return;
+        }
+        for (StoredUnit unit : subscriber.leases()) {
+            boolean isElsewhere =
+                    sources.stream().noneMatch(source -> isIn(source, unit) && isSeenByLeader(source, unit));
+            if (isElsewhere && matcher(unit).isOtherLineOnline(Objects.requireNonNull(unit.lineLease()))) {
+                throw Problem.of(
+                                Reason.SUBSCRIBER_LIMIT,
+                                "Subscriber %s is online on another line, and the policy allows one line for each user name.",
+                                subscriber.id())
+                        .exception();
+            }
+        }
+    }
+
+    private boolean isSeenByLeader(LeaseSource source, StoredUnit unit) {
+        return featureLevel < FeatureLevel.LEVEL_2
+                || source.poolIds().size() == 1
+                || unit.row().owner().equals(Identity.of(subscriber.id()));
+    }
+
+    @Override
+    public CompletableFuture<Granted> allocate(LeaseSource source, long deadlineNanos) {
+        StoredUnit own = leaseWithSharedIdentity(source);
+        if (own == null) {
+            return leases.login(request(source, source.id()), identities(source), deadlineNanos);
+        }
+        return Futures.either(
+                leases.login(
+                        request(source, own.pool().spec().id()),
+                        List.of(own.row().owner()),
+                        deadlineNanos),
+                CompletableFuture::completedFuture,
+                // The lease that the replica shows may have ended, and its pool may have no room for another.
+                problem -> problem.equals(LineLeaseService.REPLICA_BEHIND)
+                                || problem.reason() == Reason.POOL_EXHAUSTED
+                                || problem.reason() == Reason.POOL_DRAINING
+                        ? leases.login(request(source, source.id()), identities(source), deadlineNanos)
+                        : CompletableFuture.failedFuture(problem.exception()));
+    }
+
+    private LineLeaseService.Request request(LeaseSource source, String poolId) {
+        return new LineLeaseService.Request(
+                poolId, source.ip(), identity.mac(), identity.attachment(), attempt(source.leaseSeconds()));
+    }
+
+    /**
+     * The line's lease, if another line has a lease of the same identity in another pool of the group, as after a report has
+     * reallocated its address. The group would lead the login to only one of them.
+     */
+    private @Nullable StoredUnit leaseWithSharedIdentity(LeaseSource source) {
+        if (featureLevel < FeatureLevel.LEVEL_2
+                || rejectsSecondLine
+                || source.requested() != null
+                || source.poolIds().size() == 1) {
+            return null;
+        }
+        List<StoredUnit> units =
+                subscriber.leases().stream().filter(unit -> isIn(source, unit)).toList();
+        return latestFirst(units).stream()
+                .filter(unit -> is(LineOccupancy.SAME_LINE, unit))
+                .findFirst()
+                .filter(own -> units.stream()
+                        .anyMatch(other ->
+                                other.row().owner().equals(own.row().owner()) && is(LineOccupancy.OTHER_LINE, other)))
+                .orElse(null);
+    }
+
+    /** The identities to try, the most likely first. The leader rejects one that does not fit. */
+    private List<Identity> identities(LeaseSource source) {
+        Identity plain = Identity.of(subscriber.id());
+        Identity own = identity.line().identity(subscriber.id(), identity.bng(), 0);
+        List<StoredUnit> units =
+                subscriber.units().stream().filter(unit -> isIn(source, unit)).toList();
+        Set<Identity> ordered = new LinkedHashSet<>();
+        for (StoredUnit unit : latestFirst(units)) {
+            boolean isWanted = source.requested() == null
+                    ? is(LineOccupancy.SAME_LINE, unit)
+                    : unit.prefix().equals(source.requested())
+                            && (unit.row().owner().duid().length == 0 || unit.lineLease() != null);
+            if (isWanted) {
+                ordered.add(unit.row().owner());
+            }
+        }
+        List<AllocationRow> vacant = source.requested() == null ? vacantLeases(units, plain) : List.of();
+        vacant.stream()
+                .filter(lease -> ImportedLeases.recordsLineOf(lease, attempt(1), identity.attachment()))
+                .forEach(lease -> ordered.add(lease.owner()));
+        boolean isPlainVacant =
+                units.stream().anyMatch(unit -> unit.row().owner().equals(plain) && is(LineOccupancy.VACANT, unit));
+        if (!isPlainVacant
+                && !rejectsSecondLine
+                && units.stream().anyMatch(unit -> unit.row().owner().equals(own))) {
+            ordered.add(own); // the line returns to its former address
+        }
+        ordered.add(plain);
+        vacant.stream()
+                .filter(lease ->
+                        lease.owner().duid().length == 0 && lease.usage().binding() == null)
+                .forEach(lease -> ordered.add(lease.owner()));
+        for (int probe = 0; probe < PROBES; probe++) {
+            ordered.add(identity.line().identity(subscriber.id(), identity.bng(), probe));
+        }
+        // Lines that send no stable attribute all derive the same IAID. A retransmission finds its lease by the login
+        // number.
+        if (login != 0 && featureLevel >= FeatureLevel.LEVEL_2) {
+            ordered.add(identity.line().identity(subscriber.id(), identity.bng(), (int) login & Integer.MAX_VALUE));
+        }
+        ordered.add(identity.line().identity(subscriber.id(), identity.bng(), (int) attempt & Integer.MAX_VALUE));
+        if (source.requested() == null && featureLevel >= FeatureLevel.LEVEL_2 && !rejectsSecondLine) {
+            // Each wrong identity costs a log entry, so those of other lines go last. The one-line policy
+            // needs the plain one first, which leads to the other line's pool in a group.
+            for (StoredUnit unit : units) {
+                if (is(LineOccupancy.OTHER_LINE, unit)
+                        && ordered.remove(unit.row().owner())) {
+                    ordered.add(unit.row().owner());
+                }
+            }
+        }
+        return new ArrayList<>(ordered);
+    }
+
+    /** A line may have leases that earlier doubts have left. The one with the login's session id or the latest one is in use. */
+    private List<StoredUnit> latestFirst(List<StoredUnit> units) {
+        return featureLevel < FeatureLevel.LEVEL_2
+                ? units
+                : units.stream()
+                        .sorted(Comparator.comparingLong(this::lastUseMillis).reversed())
+                        .toList();
+    }
+
+    private long lastUseMillis(StoredUnit unit) {
+        AllocationRow lease = unit.lineLease();
+        return lease == null
+                ? 0
+                : lease.usage().sessions().stream()
+                        .filter(AccountingSession::isUser)
+                        .mapToLong(session -> session.loginAtMillis() != 0
+                                        && !session.id().isEmpty()
+                                        && session.id().equals(identity.sessionId())
+                                        && session.isAt(identity.bng())
+                                ? SAME_SESSION_RANK
+                                        + Math.min(
+                                                session.seenAtMillis(),
+                                                session.loginAtMillis() + RETRANSMISSION_MILLIS_MAX)
+                                : session.seenAtMillis())
+                        .max()
+                        .orElse(0);
+    }
+
+    /** The unused leases that an import may have created, first those on the login's circuit, then by IAID. */
+    private List<AllocationRow> vacantLeases(List<StoredUnit> units, Identity plain) {
+        String circuit = identity.attachment().circuit();
+        return units.stream()
+                .filter(unit -> is(LineOccupancy.VACANT, unit))
+                .map(unit -> Objects.requireNonNull(unit.lineLease()))
+                .filter(lease -> lease.owner().equals(plain) || ImportedLeases.hasImportedIdentity(lease))
+                .sorted(Comparator.comparing((AllocationRow lease) ->
+                                !lease.attachment().circuit().equals(circuit))
+                        .thenComparing(lease -> lease.owner().iaid()))
+                .toList();
+    }
+
+    @Override
+    public CompletableFuture<?> rollBack(LeaseSource source, @Nullable Granted granted, long deadlineNanos) {
+        List<String> poolIds = granted == null
+                ? source.poolIds()
+                : List.of(granted.view().allocation().poolId());
+        return Futures.all(poolIds.stream()
+                .map(poolId -> leases.submit(
+                        poolId, pool -> new RollBackLogin(pool.instance(), subscriber.id(), attempt), deadlineNanos))
+                .toList());
+    }
+
+    @Override
+    public CompletableFuture<String> commit(List<GrantedLease> granted, long deadlineNanos) {
+        List<Allocation> allocations =
+                granted.stream().map(lease -> lease.view().allocation()).toList();
+        return sessions.loggedIn(packet, identity, granted, deadlineNanos)
+                .thenApply(recorded -> granted.isEmpty()
+                        ? ""
+                        : ClassAttribute.of(login, allocations).value());
+    }
+
+    /**
+     * The number of the session that this request authenticates again with another remote id. The BNG may go on with the Class
+     * of either answer, so both must carry the same number.
+     */
+    private Optional<Long> earlierLoginNumber() {
+        if (featureLevel < FeatureLevel.LEVEL_2 || identity.sessionId().isEmpty()) {
+            return Optional.empty();
+        }
+        return subscriber.leases().stream()
+                .map(unit -> Objects.requireNonNull(unit.lineLease()).usage())
+                .filter(usage ->
+                        usage.binding() != null && usage.binding().line().isSameButForRemoteId(identity.line()))
+                .flatMap(usage -> usage.sessions().stream())
+                .filter(session ->
+                        session.isUser() && session.id().equals(identity.sessionId()) && session.isAt(identity.bng()))
+                .map(AccountingSession::login)
+                .filter(number -> number != 0)
+                .findFirst();
+    }
+
+    /** Equal for retransmissions on every node, so that the BNG may use the Class of any of their answers. */
+    static long loginNumber(RadiusPacket packet, PacketIdentity identity, String subscriber) {
+        String request =
+                identity.sessionId().isEmpty() ? packet.text("Packet-Authentication-Vector") : identity.sessionId();
+        return request.isEmpty() ? 0 : identity.hashAtBng(subscriber, request, hashedText(identity.line()));
+    }
+
+    /** This text never changes, because nodes of different releases must derive the same login number. */
+    private static String hashedText(AccessLine line) {
+        String ofLevel2 = line.requiredFeatureLevel() < FeatureLevel.LEVEL_2 ? "" : line.imsi() + " " + line.endpoint();
+        return ofLevel2 + "AccessLine[mac=" + line.mac() + ", agentCircuit=" + line.agentCircuit() + ", agentRemote="
+                + line.agentRemote() + ", caller=" + line.caller() + ", portId=" + line.portId() + ", nasPort="
+                + line.nasPort() + "]";
+    }
+
+    private LoginAttempt attempt(long leaseSeconds) {
+        return new LoginAttempt(
+                binding,
+                identity.bng(),
+                identity.sessionId(),
+                login,
+                attempt,
+                leaseSeconds,
+                rejectsSecondLine,
+                featureLevel);
+    }
+
+    private boolean is(LineOccupancy occupancy, StoredUnit unit) {
+        AllocationRow lease = unit.lineLease();
+        return lease != null && matcher(unit).occupancy(lease, lease.type() == AllocType.PERMANENT) == occupancy;
+    }
+
+    private LineMatcher matcher(StoredUnit unit) {
+        SessionLiveness liveness = featureLevel < FeatureLevel.LEVEL_2
+                ? SessionLiveness.byClock(nowMillis)
+                : SessionLiveness.estimate(
+                        nowMillis,
+                        bng -> leases.directory().poolsOf(bng).get(unit.pool().instance()));
+        return new LineMatcher(attempt(1), identity.attachment(), isNameShared, liveness);
+    }
+
+    private static boolean isIn(LeaseSource source, StoredUnit unit) {
+        return source.poolIds().contains(unit.pool().spec().id());
+    }
+}

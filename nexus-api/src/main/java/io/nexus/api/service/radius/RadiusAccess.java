@@ -1,0 +1,207 @@
+package io.nexus.api.service.radius;
+
+import io.nexus.api.common.concurrent.Futures;
+import io.nexus.api.common.concurrent.Scheduler;
+import io.nexus.api.error.Problem;
+import io.nexus.api.error.Problems;
+import io.nexus.api.error.StatusTable;
+import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.access.Scoped;
+import io.nexus.api.service.allocation.AllocationService;
+import io.nexus.api.service.allocation.AllocationService.Granted;
+import io.nexus.api.service.allocation.LineLeaseService;
+import io.nexus.api.service.pool.CatalogueServices;
+import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.service.radius.RadiusReply.GrantedLease;
+import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.IspSpec;
+import io.nexus.statemachine.model.LoginPolicy;
+import io.nexus.statemachine.model.Reason;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives an authenticated user one lease for each address attribute, all of them or none. Thread-safe, never blocks; futures
+ * fail with {@link io.nexus.api.error.ProblemException}.
+ */
+public final class RadiusAccess implements Scoped<RadiusAccess> {
+    /** No Stop follows a rejection, so a rollback continues after the request's deadline. */
+    private static final long ROLLBACK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** The response waits this long for the rollback. */
+    private static final long ROLLBACK_WAIT_MILLIS = 500;
+
+    private final AllocationService allocations;
+    private final CatalogueServices catalogue;
+    private final RadiusSessions sessions;
+    private final LeaseSourceSelector selector;
+    private final PoolService pools;
+    private final Scheduler scheduler;
+
+    public RadiusAccess(
+            AllocationService allocations, PoolService pools, CatalogueServices catalogue, RadiusSessions sessions) {
+        this(allocations, pools, catalogue, sessions, Scheduler.SYSTEM);
+    }
+
+    /** @param scheduler ends a response's wait for its rollback */
+    public RadiusAccess(
+            AllocationService allocations,
+            PoolService pools,
+            CatalogueServices catalogue,
+            RadiusSessions sessions,
+            Scheduler scheduler) {
+        this.scheduler = scheduler;
+        this.allocations = allocations;
+        this.catalogue = catalogue;
+        this.sessions = sessions;
+        this.pools = pools;
+        this.selector = new LeaseSourceSelector(pools, catalogue, allocations.lineLeases());
+    }
+
+    private RadiusAccess(RadiusAccess base, Scope scope) {
+        this(
+                base.allocations.within(scope),
+                base.pools.within(scope),
+                base.catalogue.within(scope),
+                base.sessions.within(scope),
+                base.scheduler);
+        allocations.lineLeases().requireAvailable();
+    }
+
+    @Override
+    public RadiusAccess within(Scope scope) {
+        return scope.isUnlimited() ? this : new RadiusAccess(this, scope);
+    }
+
+    /** Returns the attributes of the Access-Accept, or none for a user whom Nexus does not serve. */
+    public CompletableFuture<Map<String, List<String>>> accept(
+            RadiusPacket packet, LoginOptions options, long deadlineNanos) {
+        if (!options.acceptsUnmanaged()) {
+            packet.requireSubscriber();
+        }
+        IspSpec isp =
+                catalogue.isps().ofRealm(packet.realm(), !options.poolIds().isEmpty());
+        boolean isUnmanaged = options.poolIds().isEmpty() && isp == null;
+        if (isUnmanaged) {
+            catalogue.replicaFreshness().requireRecentCatalogue(); // the response is final, and the realm may be new
+        }
+        List<String> poolIds = options.poolIds().isEmpty() && isp != null ? isp.pools() : options.poolIds();
+        return selector.select(packet, poolIds, options.space(), deadlineNanos).thenCompose(sources -> {
+            if (!isUnmanaged || !sources.isEmpty()) {
+                return login(packet.requireSubscriber(), sources, options, isp, deadlineNanos);
+            }
+            if (options.acceptsUnmanaged()) {
+                return CompletableFuture.completedFuture(Map.of());
+            }
+            if (!packet.realm().isEmpty() && !allocations.lineLeases().scope().isUnlimited()) {
+                throw Scope.outside("Realm " + packet.realm()); // the same error as for another tenant's realm
+            }
+            throw Problem.field("pool_id", "is missing, and no ISP has the realm of the user name")
+                    .exception();
+        });
+    }
+
+    private CompletableFuture<Map<String, List<String>>> login(
+            RadiusPacket packet,
+            List<LeaseSource> selected,
+            LoginOptions options,
+            @Nullable IspSpec isp,
+            long deadlineNanos) {
+        LoginPolicy policy = options.policy(isp);
+        long secondsMin = RadiusLease.secondsMin(isp);
+        List<LeaseSource> sources = selected.stream()
+                .map(source -> source.lastingAtLeast(secondsMin))
+                .toList();
+        LineLogin.Policy linePolicy = new LineLogin.Policy(sources, secondsMin, policy.rejectSecondLine());
+        return begin(packet, linePolicy, deadlineNanos)
+                .thenCompose(login -> allocateAll(login, sources, policy.admitPartial(), deadlineNanos)
+                        .thenCompose(leases -> login.commit(leases, deadlineNanos)
+                                .thenApply(classValue -> RadiusReply.attributes(
+                                        packet, leases, isp, options.sendsClass() ? classValue : ""))));
+    }
+
+    private CompletableFuture<LoginTransaction> begin(
+            RadiusPacket packet, LineLogin.Policy linePolicy, long deadlineNanos) {
+        if (allocations.lineLeases().isAvailable()) {
+            return LineLogin.begin(allocations.lineLeases(), sessions, packet, linePolicy, deadlineNanos);
+        }
+        return sessions.begin(packet, deadlineNanos)
+                .thenApply(login -> new BaseLevelLogin(allocations, sessions, login));
+    }
+
+    /** The result of one source: exactly one of granted and problem is null. */
+    private record SourceResult(
+            LeaseSource source,
+            @Nullable Granted granted,
+            @Nullable Problem problem) {
+        /** True if the address family is unavailable, as opposed to the login being refused. */
+        boolean isUnavailable(int featureLevel) {
+            return problem != null
+                    && source.requested() == null
+                    && (featureLevel < FeatureLevel.LEVEL_2 || !problem.equals(LineLeaseService.REPLICA_BEHIND))
+                    && (problem.reason() == Reason.POOL_EXHAUSTED
+                            || problem.reason() == Reason.POOL_DRAINING
+                            || StatusTable.row(problem.reason()).retryable());
+        }
+    }
+
+    private CompletableFuture<List<GrantedLease>> allocateAll(
+            LoginTransaction login, List<LeaseSource> sources, boolean admitsPartial, long deadlineNanos) {
+        // A partial login needs time left to respond after a Raft group has timed out.
+        long untilNanos =
+                admitsPartial && sources.size() > 1 ? Futures.partialDeadline(deadlineNanos, 2) : deadlineNanos;
+        return Futures.all(sources.stream()
+                        .map(source -> login.allocate(source, untilNanos)
+                                .handle((granted, thrown) ->
+                                        new SourceResult(source, granted, thrown == null ? null : Problems.of(thrown))))
+                        .toList())
+                .thenCompose(results -> acceptOrRollBack(login, results, admitsPartial, deadlineNanos));
+    }
+
+    private CompletableFuture<List<GrantedLease>> acceptOrRollBack(
+            LoginTransaction login, List<SourceResult> results, boolean admitsPartial, long deadlineNanos) {
+        List<GrantedLease> leases = new ArrayList<>();
+        List<SourceResult> failed = new ArrayList<>();
+        Problem cause = null;
+        int level = allocations.lineLeases().featureLevel();
+        for (SourceResult result : results) {
+            if (result.granted != null) {
+                leases.add(new GrantedLease(result.granted.view(), result.source));
+            } else {
+                failed.add(result);
+                cause = cause == null || !result.isUnavailable(level) ? result.problem : cause;
+            }
+        }
+        if (cause == null) {
+            return CompletableFuture.completedFuture(leases);
+        }
+        if (admitsPartial && !leases.isEmpty() && failed.stream().allMatch(result -> result.isUnavailable(level))) {
+            return rollBack(login, failed).thenApply(done -> leases);
+        }
+        RuntimeException rejection = cause.exception();
+        return rollBack(login, results)
+                .thenCompose(done -> login.abort(deadlineNanos))
+                .thenCompose(done -> CompletableFuture.failedFuture(rejection));
+    }
+
+    /** Never fails: a lease that cannot be rolled back expires. */
+    private CompletableFuture<Boolean> rollBack(LoginTransaction login, List<SourceResult> results) {
+        long deadlineNanos = System.nanoTime() + ROLLBACK_TIMEOUT_NANOS;
+        CompletableFuture<Boolean> finished = CompletableFuture.allOf(results.stream()
+                        .filter(result -> result.problem == null
+                                || StatusTable.row(result.problem.reason()).retryable()
+                                || result.source.poolIds().size() > 1)
+                        .map(result -> login.rollBack(result.source, result.granted, deadlineNanos))
+                        .toArray(CompletableFuture[]::new))
+                .handle((done, thrown) -> thrown == null);
+        if (!finished.isDone()) {
+            scheduler.schedule(ROLLBACK_WAIT_MILLIS, () -> finished.complete(false));
+        }
+        return finished;
+    }
+}

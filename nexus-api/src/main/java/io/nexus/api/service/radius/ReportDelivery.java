@@ -1,0 +1,292 @@
+package io.nexus.api.service.radius;
+
+import io.nexus.api.common.concurrent.Futures;
+import io.nexus.api.service.Requests;
+import io.nexus.api.service.allocation.LineLeaseService;
+import io.nexus.api.service.lookup.LookupService;
+import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.service.radius.packet.ClassAttribute;
+import io.nexus.api.service.radius.packet.ReportedAddresses;
+import io.nexus.api.service.radius.packet.Subscriber;
+import io.nexus.api.service.read.StoredUnit;
+import io.nexus.statemachine.command.Outcome.Reported;
+import io.nexus.statemachine.command.SessionCommand.Report;
+import io.nexus.statemachine.model.AccessLine;
+import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.Heartbeat;
+import io.nexus.statemachine.model.LeaseMatch;
+import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.RadiusAttribute;
+import io.nexus.statemachine.model.SessionReport;
+import io.nexus.statemachine.model.SessionReport.Flag;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.LineKeys;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes one accounting report to every pool in which its line has a lease, and to no other, so that an unavailable Raft
+ * group holds up only its own subscribers.
+ *
+ * <p>The pools that the packet names, by address or Class, come first. The leases that they match, called anchors,
+ * identify the holder and the line, even under a rewritten name. The local replica then shows the line's other pools.
+ * If it shows fewer than the login asked for, a linearizable lookup finds the rest. One round is in flight at a time,
+ * so the fields need no lock.
+ */
+final class ReportDelivery {
+    private static final Requests.Freshness LINEARIZABLE = new Requests.Freshness("", 0, true);
+    private static final Reported NOTHING = new Reported(List.of(), List.of(), false, null);
+
+    /** A session this new may have leases that the replica lacks, even if it names only a static address outside all pools. */
+    private static final long NEW_SESSION_SECONDS = 60;
+
+    private final LineLeaseService leases;
+    private final LookupService lookups;
+    private final PoolService pools;
+    private final RadiusSessions records;
+    private final Packet packet;
+    private final long deadlineNanos;
+    private final Map<String, List<Prefix>> namedByPool = new LinkedHashMap<>();
+    private final Map<Integer, Long> classUnitByInstance = new HashMap<>();
+    private final Set<RadiusAttribute> classKinds = EnumSet.noneOf(RadiusAttribute.class);
+    private final Map<String, CompletableFuture<Reported>> sent = new LinkedHashMap<>();
+
+    /** A pool that the packet names remembers the Stop of its session, or did not respond. */
+    private boolean mayBeLate;
+
+    /** @param ownLogin for a holder's name, the number of a login that had the report's session id; 0 without an id */
+    record Packet(
+            SessionReport report,
+            ToLongFunction<String> ownLogin,
+            ReportedAddresses addresses,
+            ClassAttribute classAttribute,
+            long delaySeconds,
+            long sessionSeconds) {}
+
+    ReportDelivery(
+            LineLeaseService leases,
+            LookupService lookups,
+            PoolService pools,
+            RadiusSessions records,
+            Packet packet,
+            long deadlineNanos) {
+        this.leases = leases;
+        this.lookups = lookups;
+        this.pools = pools;
+        this.records = records;
+        this.packet = packet;
+        this.deadlineNanos = deadlineNanos;
+    }
+
+    /** Fails if any pool could not be reached, after all the others have the report. */
+    CompletableFuture<List<Reported>> deliver(Subscriber subscriber, String space) {
+        List<String> classPoolIds = locate(subscriber, space);
+        namedByPool.keySet().forEach(poolId -> send(poolId, packet.report));
+        classPoolIds.forEach(poolId -> send(poolId, packet.report));
+        return matches()
+                .thenCompose(anchors -> holder(subscriber, anchors).thenCompose(holder -> {
+                    mayBeLate = sent.values().stream()
+                            .anyMatch(result -> result.isCompletedExceptionally()
+                                    || result.join().isLate());
+                    tagLeasesOfLogin(holder, anchors);
+                    sendToOtherLeases(holder, anchors);
+                    return matches();
+                }))
+                .thenCompose(found -> sendToUnseenPools(subscriber, found))
+                .thenCompose(done -> {
+                    if (sent.isEmpty()) {
+                        pools.replicaFreshness()
+                                .requireRecentCatalogue(); // the address may be in a pool that only other nodes know
+                    }
+                    return Futures.all(List.copyOf(sent.values()));
+                });
+    }
+
+    /**
+     * Finds the pool of each named address, and returns the pools that the Class names. Address spaces may overlap, so a
+     * lease of the subscriber goes before the space.
+     */
+    private List<String> locate(Subscriber subscriber, String space) {
+        Map<Prefix, String> known = new LinkedHashMap<>();
+        for (ClassAttribute.Lease lease : packet.classAttribute.leases()) {
+            PoolEntry pool = leases.directory().byInstance(lease.instance());
+            if (pool != null && lease.unit() < AddressPlan.of(pool.spec()).unitCount()) {
+                classUnitByInstance.put(lease.instance(), lease.unit());
+                classKinds.add(RadiusAttribute.of(pool.spec()));
+                known.put(
+                        AddressPlan.prefix(pool.spec(), lease.unit()),
+                        pool.spec().id());
+            }
+        }
+        List<String> classPoolIds = List.copyOf(known.values());
+        for (StoredUnit unit : subscriber.units()) {
+            if (space.isEmpty() || space.equals(unit.pool().spec().space())) {
+                known.putIfAbsent(unit.prefix(), unit.pool().spec().id());
+            }
+        }
+        for (ReportedAddresses.Entry entry : packet.addresses.entries()) {
+            Optional<String> poolId = Optional.ofNullable(known.get(entry.prefix()))
+                    .filter(id -> leases.directory().byId(id) != null)
+                    .or(() -> pools.containing(space, entry.prefix())
+                            .map(pool -> pool.spec().id()));
+            poolId.ifPresent(id ->
+                    namedByPool.computeIfAbsent(id, key -> new ArrayList<>()).add(entry.prefix()));
+        }
+        return classPoolIds;
+    }
+
+    private CompletableFuture<Subscriber> holder(Subscriber reported, List<LeaseMatch> anchors) {
+        if (anchors.isEmpty() || (anchors.get(0).subscriber().equals(reported.id()) && !reported.isCrowded())) {
+            return CompletableFuture.completedFuture(reported);
+        }
+        return Subscriber.read(leases, anchors.get(0).subscriber(), LineKeys.of(resolved(anchors.get(0))));
+    }
+
+    /**
+     * An anchor shows the session's login, so the login's lease of another kind counts as if a Class attribute named it.
+     * The report would otherwise keep the leases of all lines that look the same. A login without a session id does not
+     * count, because the session may have claimed an earlier login of its line, which got other leases.
+     */
+    private void tagLeasesOfLogin(Subscriber holder, List<LeaseMatch> anchors) {
+        long login = anchors.isEmpty() ? 0 : anchors.get(0).login();
+        if (login == 0 || packet.report.timing() == null || login != packet.ownLogin.applyAsLong(holder.id())) {
+            return;
+        }
+        Map<RadiusAttribute, List<StoredUnit>> byKind = holder.leases().stream()
+                .filter(unit -> hasLogin(unit.lineLease(), login))
+                .collect(Collectors.groupingBy(
+                        unit -> RadiusAttribute.of(unit.pool().spec())));
+        byKind.forEach((kind, units) -> {
+            PoolEntry pool = units.get(0).pool();
+            if (units.size() == 1 && classKinds.add(kind)) {
+                AddressPlan.unitContaining(pool.spec(), units.get(0).prefix())
+                        .ifPresent(unit -> classUnitByInstance.put(pool.instance(), unit));
+            }
+        });
+    }
+
+    /** False if only a report has listed the session in the lease. */
+    private static boolean hasLogin(@Nullable AllocationRow lease, long login) {
+        return lease != null
+                && lease.usage().sessions().stream()
+                        .anyMatch(session -> session.loginAtMillis() != 0 && session.login() == login);
+    }
+
+    /**
+     * A session has one lease of a kind. If the report fits leases of one kind in several pools, it keeps them all, but
+     * claims none of their waiting logins, because its Stop would then free another session's address.
+     */
+    private void sendToOtherLeases(Subscriber holder, List<LeaseMatch> anchors) {
+        Map<RadiusAttribute, Map<String, SessionReport>> reportsByKind = new LinkedHashMap<>();
+        for (StoredUnit unit : holder.leases()) {
+            LeaseUsage.Binding binding =
+                    Objects.requireNonNull(unit.lineLease()).usage().binding();
+            SessionReport report = reportFor(binding == null ? AccessLine.UNKNOWN : binding.line(), anchors);
+            if (report != null) {
+                reportsByKind
+                        .computeIfAbsent(RadiusAttribute.of(unit.pool().spec()), kind -> new LinkedHashMap<>())
+                        .putIfAbsent(unit.pool().spec().id(), report);
+            }
+        }
+        for (Map<String, SessionReport> byPool : reportsByKind.values()) {
+            boolean isAmbiguous = byPool.size() > 1 && packet.report.timing() != null;
+            byPool.forEach((poolId, report) -> send(poolId, isAmbiguous ? report.continued() : report));
+        }
+    }
+
+    /** The report for a lease of this line; null if the lease is another line's. */
+    private @Nullable SessionReport reportFor(AccessLine line, List<LeaseMatch> anchors) {
+        for (LeaseMatch anchor : anchors) {
+            if (anchor.binding().line().equals(line)) {
+                return resolved(anchor);
+            }
+        }
+        if (anchors.isEmpty()) {
+            return line.isContradictedBy(packet.report.line()) ? null : packet.report;
+        }
+        LeaseMatch first = anchors.get(0);
+        if (line.isConfirmedBy(packet.report.line())) {
+            return packet.report.resolved(first.subscriber(), packet.report.line(), 0, first.isFirstReport());
+        }
+        return line.isContradictedBy(first.binding().line()) ? null : resolved(first);
+    }
+
+    /** A failed lookup is ignored: the lease keeps its login until a later report reaches it. */
+    private CompletableFuture<?> sendToUnseenPools(Subscriber subscriber, List<LeaseMatch> found) {
+        LeaseMatch anchor = found.isEmpty() ? null : found.get(0);
+        boolean mayLag = anchor == null
+                ? sent.isEmpty()
+                        && (packet.addresses.entries().isEmpty() || packet.sessionSeconds < NEW_SESSION_SECONDS)
+                        && !subscriber.id().isEmpty()
+                : found.size() < anchor.binding().leases() && (anchor.isFirstReport() || packet.report.is(Flag.STOP));
+        if (!mayLag) {
+            return CompletableFuture.completedFuture(null);
+        }
+        SessionReport report = anchor == null ? packet.report : resolved(anchor);
+        return lookups.bySubscriber(report.subscriber(), null, LINEARIZABLE, Futures.partialDeadline(deadlineNanos, 4))
+                .thenAccept(result -> result.allocations()
+                        .forEach(view -> send(view.allocation().poolId(), report)))
+                .exceptionally(thrown -> null);
+    }
+
+    private SessionReport resolved(LeaseMatch anchor) {
+        return packet.report.resolved(
+                anchor.subscriber(), anchor.binding().line(), anchor.login(), anchor.isFirstReport());
+    }
+
+    private void send(String poolId, SessionReport original) {
+        if (sent.containsKey(poolId)) {
+            return;
+        }
+        SessionReport report = mayBeLate ? original.continued() : original;
+        List<Prefix> named = namedByPool.getOrDefault(poolId, List.of());
+        sent.put(
+                poolId,
+                leases.submit(poolId, pool -> command(pool, report, named), deadlineNanos)
+                        .thenApply(outcome -> {
+                            Reported reported = (Reported) outcome.orElse(NOTHING);
+                            reported.conflicts().forEach(conflict -> leases.reportConflict(poolId, conflict));
+                            Heartbeat heartbeat = reported.heartbeat();
+                            PoolEntry pool = leases.directory().byId(poolId);
+                            if (heartbeat != null && pool != null) {
+                                records.heartbeats()
+                                        .relay(leases, pool.instance(), report.bng(), heartbeat, records.nowMillis());
+                            }
+                            return reported;
+                        }));
+    }
+
+    private Report command(PoolEntry pool, SessionReport report, List<Prefix> named) {
+        long leaseSeconds = RadiusLease.seconds(pool.spec());
+        boolean hasTaggedLease = report.timing() != null && classKinds.contains(RadiusAttribute.of(pool.spec()));
+        return new Report(
+                pool.instance(),
+                hasTaggedLease ? report.with(Flag.HAS_TAGGED_LEASE) : report,
+                named,
+                classUnitByInstance.getOrDefault(pool.instance(), Report.NO_UNIT),
+                named.isEmpty() && packet.addresses.namesKindOf(pool.spec()),
+                packet.delaySeconds > leaseSeconds,
+                leaseSeconds);
+    }
+
+    /** The leases that the report has reached, once every pool has answered or failed. */
+    private CompletableFuture<List<LeaseMatch>> matches() {
+        return Futures.successes(List.copyOf(sent.values()))
+                .thenApply(outcomes -> outcomes.stream()
+                        .flatMap(outcome -> outcome.matches().stream())
+                        .toList());
+    }
+}

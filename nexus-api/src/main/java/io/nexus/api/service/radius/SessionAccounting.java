@@ -1,0 +1,177 @@
+package io.nexus.api.service.radius;
+
+import io.nexus.api.error.Problem;
+import io.nexus.api.service.allocation.LineLeaseService;
+import io.nexus.api.service.lookup.LookupService;
+import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.service.radius.packet.ClassAttribute;
+import io.nexus.api.service.radius.packet.PacketIdentity;
+import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.api.service.radius.packet.ReportedAddresses;
+import io.nexus.api.service.radius.packet.Subscriber;
+import io.nexus.api.service.read.StoredUnit;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.Family;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.model.LeaseMatch;
+import io.nexus.statemachine.model.ReportTiming;
+import io.nexus.statemachine.model.SessionReport;
+import io.nexus.statemachine.model.SessionReport.Flag;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns a Start, Interim-Update or Stop into a {@link SessionReport}, has a {@link ReportDelivery} take it to the pools, and
+ * updates the session record. The pools' leaders decide what the report does. Thread-safe, never blocks.
+ */
+final class SessionAccounting {
+    private static final long MILLIS_PER_SECOND = 1_000;
+    /** RADIUS integers have 32 bits. */
+    private static final long INTEGER_MAX = 0xffff_ffffL;
+
+    private final LineLeaseService leases;
+    private final LookupService lookups;
+    private final PoolService pools;
+    private final RadiusSessions records;
+
+    SessionAccounting(LineLeaseService leases, LookupService lookups, PoolService pools, RadiusSessions records) {
+        this.leases = leases;
+        this.lookups = lookups;
+        this.pools = pools;
+        this.records = records;
+    }
+
+    CompletableFuture<Void> report(RadiusPacket packet, boolean isStop, String space, long deadlineNanos) {
+        ReportedAddresses addresses = ReportedAddresses.of(packet);
+        ClassAttribute classAttribute = ClassAttribute.in(packet);
+        int level = leases.featureLevel();
+        PacketIdentity identity = PacketIdentity.of(packet, level);
+        ReportTiming timing = level < FeatureLevel.LEVEL_2 ? null : packet.timing(records.nowMillis());
+        String nameProblem = Ids.subscriberProblem(packet.subscriber());
+        boolean isNamed = nameProblem == null;
+        if (nameProblem != null
+                && addresses.entries().isEmpty()
+                && classAttribute.leases().isEmpty()) {
+            packet.requireSubscriber();
+            throw Problem.field("subscriber_id", "%s", nameProblem).exception();
+        }
+        CompletableFuture<Subscriber> found = isNamed
+                ? Subscriber.find(leases, packet.subscriber(), identity.keys(classAttribute.login()))
+                : CompletableFuture.completedFuture(Subscriber.UNNAMED);
+        CompletableFuture<Boolean> recorded =
+                isNamed ? records.showsOtherSession(packet) : CompletableFuture.completedFuture(false);
+        return found.thenCompose(subscriber -> recorded.thenCompose(showsOtherSession -> {
+            Set<Flag> flags = flags(packet, isStop, addresses, subscriber, showsOtherSession);
+            SessionReport report = report(packet, identity, flags, subscriber, classAttribute, timing);
+            ReportDelivery.Packet delivered = new ReportDelivery.Packet(
+                    report,
+                    holder -> identity.sessionId().isEmpty() ? 0 : LineLogin.loginNumber(packet, identity, holder),
+                    addresses,
+                    classAttribute,
+                    seconds(packet, "Acct-Delay-Time"),
+                    seconds(packet, "Acct-Session-Time"));
+            return new ReportDelivery(leases, lookups, pools, records, delivered, deadlineNanos)
+                    .deliver(subscriber, space)
+                    .thenCompose(
+                            outcomes -> finish(packet, identity, report, outcomes, showsOtherSession, deadlineNanos));
+        }));
+    }
+
+    private static Set<Flag> flags(
+            RadiusPacket packet,
+            boolean isStop,
+            ReportedAddresses addresses,
+            Subscriber subscriber,
+            boolean showsOtherSession) {
+        Set<Flag> flags = EnumSet.noneOf(Flag.class);
+        if (isStop) {
+            flags.add(Flag.STOP);
+        }
+        if (packet.isServiceSession()) {
+            flags.add(Flag.SERVICE);
+        }
+        if (addresses.isOnlyIpv6()) {
+            flags.add(Flag.ONLY_IPV6);
+        }
+        if (showsOtherSession
+                || (addresses.isOnlyIpv6()
+                        && (subscriber.isCrowded()
+                                || subscriber.leases().stream().anyMatch(SessionAccounting::isIpv4)))) {
+            flags.add(Flag.HAS_SIBLINGS);
+        }
+        return flags;
+    }
+
+    private SessionReport report(
+            RadiusPacket packet,
+            PacketIdentity identity,
+            Set<Flag> flags,
+            Subscriber subscriber,
+            ClassAttribute classAttribute,
+            @Nullable ReportTiming timing) {
+        long ageSeconds = seconds(packet, "Acct-Delay-Time") + seconds(packet, "Acct-Session-Time");
+        long startMillis = packet.receivedMillis(records.nowMillis()) - ageSeconds * MILLIS_PER_SECOND;
+        String sessionId = identity.sessionId();
+        return new SessionReport(
+                flags,
+                subscriber.id(),
+                identity.bng(),
+                identity.line(),
+                identity.attachment(),
+                sessionId,
+                PacketIdentity.sessionId(packet.parentSessionId()),
+                classAttribute.login(),
+                (int) Math.min(packet.integer("Acct-Link-Count"), Integer.MAX_VALUE),
+                Math.max(0, startMillis),
+                sessionId.isEmpty() ? 0 : identity.hashAtBng(sessionId, packet.subscriber(), identity.mac()),
+                timing);
+    }
+
+    /** Updates the session record, and fails with the first refusal. */
+    private CompletableFuture<Void> finish(
+            RadiusPacket packet,
+            PacketIdentity identity,
+            SessionReport report,
+            List<Outcome.Reported> outcomes,
+            boolean showsOtherSession,
+            long deadlineNanos) {
+        for (Outcome.Reported outcome : outcomes) {
+            Outcome.Rejected refusal = outcome.refusal();
+            if (refusal != null) {
+                throw new Problem(refusal.reason(), refusal.detail(), refusal.field(), null).exception();
+            }
+        }
+        List<LeaseMatch> matches =
+                outcomes.stream().flatMap(outcome -> outcome.matches().stream()).toList();
+        String holder = matches.isEmpty() ? report.subscriber() : matches.get(0).subscriber();
+        if (holder.isEmpty() || (matches.isEmpty() && outcomes.stream().anyMatch(Outcome.Reported::isLate))) {
+            return CompletableFuture.completedFuture(null);
+        }
+        RadiusPacket recorded = holder.equals(report.subscriber())
+                ? packet
+                : new RadiusPacket(packet.attributes(), holder, packet.bngId(), packet.receivedSeconds());
+        if (!report.is(Flag.STOP)) {
+            return report.is(Flag.SERVICE)
+                    ? CompletableFuture.completedFuture(null)
+                    : records.reportedUnlessParentIsShown(recorded, identity, deadlineNanos);
+        }
+        boolean isOffline = matches.isEmpty()
+                ? !showsOtherSession && !report.is(Flag.SERVICE)
+                : matches.stream().noneMatch(LeaseMatch::isInUse);
+        return isOffline
+                ? records.loggedOut(recorded, identity, deadlineNanos)
+                : CompletableFuture.completedFuture(null);
+    }
+
+    private static long seconds(RadiusPacket packet, String attribute) {
+        return Math.min(packet.integer(attribute), INTEGER_MAX);
+    }
+
+    private static boolean isIpv4(StoredUnit unit) {
+        return unit.pool().spec().cidr().family() == Family.IPV4;
+    }
+}

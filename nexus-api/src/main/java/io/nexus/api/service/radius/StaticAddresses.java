@@ -1,0 +1,96 @@
+package io.nexus.api.service.radius;
+
+import io.nexus.api.error.Problem;
+import io.nexus.api.service.allocation.LineLeaseService;
+import io.nexus.api.service.pool.PoolService;
+import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.AddressRange;
+import io.nexus.statemachine.model.AddressText;
+import io.nexus.statemachine.model.Parsed;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.RadiusAttribute;
+import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.UnitRange;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the addresses that the RADIUS server assigns itself against the pools. Thread-safe, never blocks. */
+record StaticAddresses(PoolService pools, LineLeaseService leases) {
+    /**
+     * The lease that keeps a static address from other lines; empty if no pool hands the address out. A part of a pool's
+     * prefix leases the whole prefix. Throws NOT_ALLOCATABLE for a prefix that covers several of them.
+     *
+     * @param space empty for the default space
+     */
+    Optional<LeaseSource> source(RadiusAttribute attribute, String text, String space) {
+        Parsed<Prefix> parsed = AddressText.parseAddressOrPrefix(text);
+        String problem = parsed.problem();
+        if (problem != null) {
+            throw Problem.field("reply:" + attribute.text(), "%s", problem).exception();
+        }
+        return sourceOf(attribute, parsed.get(), space);
+    }
+
+    /** Like {@link #source}, for a block that the reply routes to the subscriber. */
+    Optional<LeaseSource> routedSource(Prefix block, String space) {
+        return sourceOf(null, block, space);
+    }
+
+    /** @param attribute null for that of the pool */
+    private Optional<LeaseSource> sourceOf(@Nullable RadiusAttribute attribute, Prefix prefix, String space) {
+        PoolEntry pool = pools.containing(space, prefix).orElse(null);
+        OptionalLong unit = pool == null ? OptionalLong.empty() : AddressPlan.unitContaining(pool.spec(), prefix);
+        if (pool == null || unit.isEmpty()) {
+            String spaceName = space.isEmpty() ? PoolSpec.DEFAULT_SPACE : space;
+            leases.scope().requireNoForeignPool(spaceName, prefix); // no lease could keep the address from another line
+            if (!prefix.isAddress()) {
+                requireNoOverlap(prefix, spaceName);
+            }
+            return Optional.empty();
+        }
+        PoolSpec spec = pool.spec();
+        AddressPlan plan = AddressPlan.of(spec);
+        return plan.isWithheld(unit.getAsLong())
+                ? Optional.empty()
+                : Optional.of(new LeaseSource(
+                        spec.id(),
+                        List.of(spec.id()),
+                        spec.space(),
+                        attribute == null ? RadiusAttribute.of(spec) : attribute,
+                        RadiusLease.seconds(spec),
+                        plan.prefix(unit.getAsLong())));
+    }
+
+    private void requireNoOverlap(Prefix prefix, String space) {
+        for (PoolEntry pool : leases.directory().all()) {
+            PoolSpec spec = pool.spec();
+            if (spec.space().equals(space) && spec.cidr().overlaps(prefix) && handsOutPartOf(spec, prefix)) {
+                throw Problem.of(
+                                Reason.NOT_ALLOCATABLE,
+                                "The static or routed prefix %s covers several prefixes that pool %s hands out. Exclude it from the pool.",
+                                prefix,
+                                spec.id())
+                        .exception();
+            }
+        }
+    }
+
+    private static boolean handsOutPartOf(PoolSpec spec, Prefix prefix) {
+        AddressPlan plan = AddressPlan.of(spec);
+        for (UnitRange covered : plan.units(AddressRange.of(prefix).within(spec.cidr()))) {
+            long withheld = 0;
+            for (UnitRange range : plan.withheld()) {
+                withheld += Math.max(
+                        0, Math.min(range.last(), covered.last()) - Math.max(range.first(), covered.first()) + 1);
+            }
+            if (withheld < covered.count()) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

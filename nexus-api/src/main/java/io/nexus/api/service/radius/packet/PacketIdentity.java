@@ -1,0 +1,76 @@
+package io.nexus.api.service.radius.packet;
+
+import io.nexus.api.service.RequestValidator;
+import io.nexus.crdt.Digest;
+import io.nexus.statemachine.model.AccessLine;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.rows.LineKeys;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+
+/** The BNG, line and session of a packet in the form that the Raft log stores. */
+public record PacketIdentity(Bng bng, AccessLine line, String mac, Attachment attachment, String sessionId) {
+    private static final byte[] NOTHING = new byte[0];
+
+    /** The identity at feature level 1. */
+    public static PacketIdentity of(RadiusPacket packet) {
+        return of(packet, FeatureLevel.LEVEL_1);
+    }
+
+    /** Throws a {@code ProblemException} for an invalid {@code gateway_id} parameter. */
+    public static PacketIdentity of(RadiusPacket packet, int featureLevel) {
+        Attachment attachment = RequestValidator.attachment(packet.bngId(), packet.circuit());
+        String mac = packet.mac();
+        boolean isLevel1 = featureLevel < FeatureLevel.LEVEL_2;
+        String nasPort = packet.text("NAS-Port");
+        AccessLine line = new AccessLine(
+                mac.isEmpty() ? 0 : HexFormat.fromHexDigitsToLong(mac.replace(":", "")),
+                component(packet.agentCircuitId()),
+                component(packet.agentRemoteId()),
+                component(packet.callerId()),
+                component(packet.portId()),
+                isLevel1 || !nasPort.equals("0") ? component(nasPort) : 0, // gateways without ports send 0
+                isLevel1 ? 0 : component(packet.identifier("3GPP-IMSI")),
+                isLevel1 ? 0 : component(LineAttributes.bearer(packet)),
+                isLevel1 ? 0 : component(LineAttributes.endpoint(packet)));
+        return new PacketIdentity(bng(packet), line, mac, attachment, sessionId(packet.identifier("Acct-Session-Id")));
+    }
+
+    /** The keys of the rows that the packet may be about. */
+    public LineKeys keys(long login) {
+        return new LineKeys().line(line).circuit(attachment).session(bng, sessionId, login);
+    }
+
+    public static String sessionId(String id) {
+        return AttributeText.abbreviate(id, AccountingSession.ID_BYTES_MAX);
+    }
+
+    /** Equal on every node and in every release, because rows store it; never 0. */
+    static long hash(String... parts) {
+        long hash = Digest.of(String.join("\0", parts).getBytes(StandardCharsets.UTF_8), NOTHING)
+                .hi();
+        return hash == 0 ? 1 : hash;
+    }
+
+    /** A hash of the parts and the BNG. The source is left out, because a retransmission may come through another proxy. */
+    public long hashAtBng(String... parts) {
+        return hash(bng.name(), bng.ipv4(), bng.ipv6(), String.join("\0", parts));
+    }
+
+    private static long component(String text) {
+        return text.isEmpty() ? 0 : hash(text);
+    }
+
+    /** A {@code gateway_id} parameter that is not one of the packet's attributes identifies the BNG alone. */
+    private static Bng bng(RadiusPacket packet) {
+        String name = AttributeText.abbreviate(packet.nasName(), Bng.COMPONENT_BYTES_MAX);
+        Bng bng = new Bng(name, packet.nasIpv4(), packet.nasIpv6(), packet.source());
+        boolean isOwnLabel = packet.bngId().isEmpty()
+                || bng.hasLabel(packet.bngId())
+                || packet.bngId().equals(packet.text("NAS-IPv6-Address"));
+        return isOwnLabel ? bng : Bng.named(packet.bngId());
+    }
+}

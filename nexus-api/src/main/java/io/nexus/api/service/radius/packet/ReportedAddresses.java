@@ -1,0 +1,52 @@
+package io.nexus.api.service.radius.packet;
+
+import io.nexus.statemachine.model.AddressText;
+import io.nexus.statemachine.model.Family;
+import io.nexus.statemachine.model.Parsed;
+import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.RadiusAttribute;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The addresses and prefixes that an accounting packet names, without the values that mean "none yet". */
+public record ReportedAddresses(List<Entry> entries) {
+    /** Further addresses of one packet are ignored. */
+    private static final int ENTRIES_MAX = 32;
+
+    /** RFC 2865, section 5.8: the BNG or the user selects the address. */
+    private static final List<String> UNASSIGNED = List.of("255.255.255.254", "255.255.255.255");
+
+    public record Entry(RadiusAttribute attribute, Prefix prefix) {}
+
+    public static ReportedAddresses of(RadiusPacket packet) {
+        List<Entry> entries = new ArrayList<>();
+        for (RadiusAttribute attribute : RadiusAttribute.values()) {
+            for (String text : packet.values(attribute.text())) {
+                Parsed<Prefix> parsed = AddressText.parseAddressOrPrefix(text);
+                if (parsed.isOk() && !UNASSIGNED.contains(text) && entries.size() < ENTRIES_MAX) {
+                    Prefix prefix = parsed.get();
+                    if (prefix.hi() != 0 || prefix.lo() != 0) {
+                        entries.add(new Entry(attribute, prefix));
+                    }
+                }
+            }
+        }
+        return new ReportedAddresses(entries);
+    }
+
+    public boolean isOnlyIpv6() {
+        return !entries.isEmpty() && entries.stream().allMatch(entry -> entry.prefix.family() == Family.IPV6);
+    }
+
+    /**
+     * True if the packet names something that the pool could have served in the same attribute. Some BNGs report a single
+     * address as Framed-IPv6-Prefix, which does not replace the link's prefix.
+     */
+    public boolean namesKindOf(PoolSpec pool) {
+        boolean servesAddresses = pool.unitLength() == pool.cidr().family().bits();
+        RadiusAttribute attribute = RadiusAttribute.of(pool);
+        return entries.stream()
+                .anyMatch(entry -> entry.attribute == attribute && entry.prefix.isAddress() == servesAddresses);
+    }
+}

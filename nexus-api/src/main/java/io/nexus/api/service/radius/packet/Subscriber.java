@@ -1,0 +1,46 @@
+package io.nexus.api.service.radius.packet;
+
+import io.nexus.api.common.concurrent.Futures;
+import io.nexus.api.service.allocation.LineLeaseService;
+import io.nexus.api.service.read.StoredUnit;
+import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.rows.LineKeys;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A user name as it is stored, with its rows in this node's replica.
+ *
+ * @param units its leases and the units to which it has a right to return; the replica may lag, so they only indicate
+ *     which pools to ask
+ * @param isCrowded the name has many more rows, which have none of the search keys
+ */
+public record Subscriber(String id, List<StoredUnit> units, boolean isCrowded) {
+    public static final Subscriber UNNAMED = new Subscriber("", List.of(), false);
+
+    /**
+     * Finds the most exact spelling of the name that has a lease, or else one that has a right to return to a unit.
+     * Falls back to the spelling under which new names are stored.
+     */
+    public static CompletableFuture<Subscriber> find(LineLeaseService leases, String name, LineKeys keys) {
+        List<CompletableFuture<Subscriber>> spellings =
+                Ids.spellings(name).stream().map(id -> read(leases, id, keys)).toList();
+        return Futures.all(spellings)
+                .thenApply(found -> found.stream()
+                        .filter(subscriber -> subscriber.isCrowded || !subscriber.units.isEmpty())
+                        .min(Comparator.comparing(subscriber ->
+                                !subscriber.isCrowded && subscriber.leases().isEmpty()))
+                        .orElseGet(
+                                () -> new Subscriber(Ids.withLowerCaseRealm(Ids.subscriber(name)), List.of(), false)));
+    }
+
+    /** Reads the rows of exactly this spelling. */
+    public static CompletableFuture<Subscriber> read(LineLeaseService leases, String id, LineKeys keys) {
+        return leases.unitsOf(id, keys).thenApply(found -> new Subscriber(id, found.units(), found.isPartial()));
+    }
+
+    public List<StoredUnit> leases() {
+        return units.stream().filter(unit -> unit.lineLease() != null).toList();
+    }
+}

@@ -1,0 +1,85 @@
+package io.nexus.api.service.radius;
+
+import io.nexus.api.local.LocalCluster;
+import io.nexus.api.service.AllocationView;
+import io.nexus.api.service.Requests;
+import io.nexus.api.service.radius.packet.RadiusPacket;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** What answers RADIUS, over a cluster in the heap whose time the test passes. */
+final class RadiusNode implements AutoCloseable {
+    final LocalCluster cluster = new LocalCluster();
+    private final AtomicReference<Runnable> meanwhile = new AtomicReference<>(() -> {});
+    private final InstantSource clock = () -> {
+        meanwhile.getAndSet(() -> {}).run();
+        return Instant.ofEpochMilli(cluster.clockMillis.get());
+    };
+    final RadiusSessions sessions = new RadiusSessions(cluster.records, clock);
+    private final RadiusAccess access =
+            new RadiusAccess(cluster.allocations, cluster.pools, cluster.catalogue, sessions);
+
+    /** Of this node, or of another one, as far as it matters: each call makes one. */
+    RadiusAccounting accounting() {
+        return new RadiusAccounting(
+                cluster.allocations, cluster.lookupService, cluster.pools, cluster.gateways, sessions, clock);
+    }
+
+    /** Happens when this node looks at its clock the next time. */
+    void meanwhile(Runnable event) {
+        meanwhile.set(event);
+    }
+
+    void createPool(String id, String cidr, long ttlSeconds) {
+        cluster.pools
+                .create(pool(id, cidr, ttlSeconds), LocalCluster.deadline())
+                .join();
+    }
+
+    void changeLeaseTime(String id, long ttlSeconds) {
+        Requests.PoolChange change = new Requests.PoolChange(pool(id, "", ttlSeconds), Set.of("default_ttl_seconds"));
+        cluster.pools.update(change, LocalCluster.deadline()).join();
+    }
+
+    private static Requests.NewPool pool(String id, String cidr, long ttlSeconds) {
+        return new Requests.NewPool(id, cidr, 0, "", List.of(), List.of(), "", ttlSeconds, Map.of());
+    }
+
+    /** Gives the address. */
+    String login(RadiusPacket packet, String pool) {
+        return login(packet, pool, "Framed-IP-Address");
+    }
+
+    /** Gives one attribute of the reply. */
+    String login(RadiusPacket packet, String pool, String attribute) {
+        return access.accept(packet, options(List.of(pool)), LocalCluster.deadline())
+                .join()
+                .get(attribute)
+                .get(0);
+    }
+
+    /** From the pools of the ISP that has the realm. */
+    void loginByRealm(RadiusPacket packet) {
+        access.accept(packet, options(List.of()), LocalCluster.deadline()).join();
+    }
+
+    private static LoginOptions options(List<String> poolIds) {
+        return new LoginOptions(poolIds, "", false, true, null, null);
+    }
+
+    List<AllocationView> held(String subscriber) {
+        return cluster.lookupService
+                .bySubscriber(subscriber, null, Requests.Freshness.ANY, LocalCluster.deadline())
+                .join()
+                .allocations();
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}

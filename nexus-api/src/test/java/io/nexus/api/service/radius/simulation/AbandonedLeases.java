@@ -1,0 +1,163 @@
+package io.nexus.api.service.radius.simulation;
+
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+
+/**
+ * Checks that a lease ends within about 1.5 lease times after its last use, for example after a lost Stop, provided that
+ * its BNG is healthy. A BNG is healthy while Interim-Updates of any of its sessions reach the cluster in every interval.
+ */
+final class AbandonedLeases implements SimulatedCluster.LeaseListener {
+    private static final int CHECK_PERIOD_MILLIS = 20_000;
+    /** Covers the period of the expiry, the precision of the stored times and the lag of a replica. */
+    private static final int SLACK_MILLIS = 20_000;
+
+    private static final class Lease {
+        final Set<Bng> bngs = new LinkedHashSet<>();
+        final Set<AccessLine> lines = new LinkedHashSet<>();
+        long usedMillis;
+        /** The lease may wait for a silent BNG, such as one with the same names at the second proxy. */
+        boolean hasUnknownBng;
+    }
+
+    private final Run run;
+    private final EventLoop loop;
+    private final Predicate<String> isInUse;
+    private final Map<String, Lease> leases = new TreeMap<>();
+    private final Map<String, Set<String>> addressesByClass = new HashMap<>();
+    private final Map<String, Set<String>> addressesBySession = new HashMap<>();
+    private final HeardBngs heard;
+
+    AbandonedLeases(Run run, Predicate<String> isInUse, HeardBngs heard) {
+        this.heard = heard;
+        this.run = run;
+        this.loop = run.loop();
+        this.isInUse = isInUse;
+    }
+
+    @Override
+    public void leaseBegan(String address) {
+        leases.put(address, new Lease());
+        Packet cause = loop.cause();
+        if (cause == null || cause.line() == null || cause.isStop()) {
+            leases.get(address).hasUnknownBng =
+                    true; // the lease has passed to another session that reported the address
+        } else {
+            use(address, cause);
+        }
+    }
+
+    @Override
+    public void leaseEnded(String address) {
+        if (loop.cause() == null
+                && !leases.get(address).bngs.stream().allMatch(bng -> heard.isHeardSince(bng, loop.now()))) {
+            run.trace().reached(Scenario.LEASE_OF_SILENT_BNG_EXPIRED);
+        }
+        leases.remove(address);
+    }
+
+    private void use(String address, Packet packet) {
+        Lease lease = leases.get(address);
+        if (lease != null) {
+            lease.usedMillis = loop.now();
+            lease.hasUnknownBng |= packet.isThroughSecondProxy();
+            lease.bngs.add(packet.bng());
+            lease.lines.add(packet.line());
+        }
+    }
+
+    /** A node has answered the packet. */
+    void answered(Packet packet, Answer answer) {
+        if (packet.line() == null) {
+            return;
+        }
+        if (packet.isAccessRequest()) {
+            answer.addresses().values().forEach(address -> use(address, packet));
+            addressesBySession
+                    .computeIfAbsent(session(packet), added -> new TreeSet<>())
+                    .addAll(answer.addresses().values());
+            if (answer.attributes().containsKey("Class")) {
+                addressesByClass
+                        .computeIfAbsent(answer.attributes().get("Class"), added -> new TreeSet<>())
+                        .addAll(answer.addresses().values());
+            }
+            if (answer.addresses().size() < run.isp().families()) {
+                useLeasesOfName(packet, address -> true); // the login may have reached a lease, and its rollback failed
+            }
+            return;
+        }
+        useReportedLeases(packet);
+        if (packet.isStop()) {
+            addressesBySession.getOrDefault(session(packet), Set.of()).forEach(address -> use(address, packet));
+        }
+    }
+
+    private static String session(Packet packet) {
+        return packet.bng().name() + packet.attributes().get("Acct-Session-Id");
+    }
+
+    /** A report that has no Class and names no address of a family may mean any such lease of its user name. */
+    private void useReportedLeases(Packet report) {
+        Set<String> tagged = addressesByClass.get(report.attributes().getOrDefault("Class", ""));
+        if (tagged != null) {
+            tagged.forEach(address -> use(address, report));
+        }
+        for (String attribute : List.of(Answer.IPV4, Answer.PREFIX)) {
+            String named = report.attributes().get(attribute);
+            if (named != null) {
+                use(named, report);
+            } else if (tagged == null
+                    || tagged.stream()
+                            .noneMatch(address -> Answer.attributeOf(address).equals(attribute))) {
+                useLeasesOfName(report, address -> Answer.attributeOf(address).equals(attribute));
+            }
+        }
+    }
+
+    private void useLeasesOfName(Packet packet, Predicate<String> addresses) {
+        leases.forEach((address, lease) -> {
+            if (addresses.test(address)
+                    && lease.lines.stream()
+                            .anyMatch(line -> line.user().equals(packet.line().user()))) {
+                use(address, packet);
+            }
+        });
+    }
+
+    /**
+     * Checks all leases periodically while the lines dial.
+     *
+     * @param wasInterrupted whether the path from a BNG to the cluster has had an outage since a given time
+     */
+    void watch(BiPredicate<Bng, Long> wasInterrupted) {
+        for (int millis = 0; millis < run.model().trafficMillis(); millis += CHECK_PERIOD_MILLIS) {
+            loop.after(millis, () -> leases.forEach((address, lease) -> check(address, lease, wasInterrupted)));
+        }
+    }
+
+    private void check(String address, Lease lease, BiPredicate<Bng, Long> wasInterrupted) {
+        boolean isOverdue = !isInUse.test(address)
+                && !lease.hasUnknownBng
+                && lease.bngs.stream().allMatch(bng -> {
+                    long leaseMillis = Math.max(run.isp().longestLeaseMillis(), 3 * bng.longestIntervalMillis());
+                    // Reports that came through a flapping path look like those of a BNG with a long interval of its
+                    // own.
+                    boolean wasUnsteady = wasInterrupted.test(bng, lease.usedMillis - 3 * leaseMillis);
+                    long since = loop.now() - (wasUnsteady ? 4 * leaseMillis : leaseMillis * 3 / 2) - SLACK_MILLIS;
+                    return lease.usedMillis < since
+                            && heard.isHeardSince(bng, since)
+                            && !wasInterrupted.test(bng, since);
+                });
+        if (isOverdue) {
+            String what = address + " has been unused for " + (loop.now() - lease.usedMillis) / 1_000 + " s";
+            run.trace().violated(Violation.Kind.ABANDONED_LEASE_KEPT, null, address, what);
+        }
+    }
+}

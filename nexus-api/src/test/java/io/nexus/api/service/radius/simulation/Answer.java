@@ -1,0 +1,41 @@
+package io.nexus.api.service.radius.simulation;
+
+import io.nexus.statemachine.model.Reason;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The answer to a {@link Packet}.
+ *
+ * @param attributes of an Access-Accept; empty otherwise
+ * @param refusal why Nexus refused the packet, or null
+ */
+record Answer(Map<String, String> attributes, @Nullable Reason refusal) {
+    static final String IPV4 = "Framed-IP-Address";
+    static final String PREFIX = "Delegated-IPv6-Prefix";
+
+    private static final Set<Reason> TRANSIENT = Set.of(
+            Reason.NO_LEADER, Reason.OUTCOME_UNKNOWN, Reason.OWNER_UNREACHABLE, Reason.STALE_READ, Reason.OVERLOADED);
+
+    /** FreeRADIUS has written the report to a detail file, so Nexus has not seen it yet. */
+    static final Answer BUFFERED = new Answer(Map.of("Reply-Message", "buffered"), null);
+
+    /** The attribute that carries an address or a prefix. */
+    static String attributeOf(String address) {
+        return address.contains(":") ? PREFIX : IPV4;
+    }
+
+    /** True if FreeRADIUS asks the next node after this answer. */
+    boolean isTransient() {
+        return refusal != null && TRANSIENT.contains(refusal);
+    }
+
+    /** The assigned address and prefix, by attribute. */
+    Map<String, String> addresses() {
+        Map<String, String> addresses = new TreeMap<>(attributes);
+        addresses.keySet().retainAll(Set.of(IPV4, PREFIX));
+        return addresses;
+    }
+}

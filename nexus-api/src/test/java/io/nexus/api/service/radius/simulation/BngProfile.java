@@ -1,0 +1,121 @@
+package io.nexus.api.service.radius.simulation;
+
+import java.util.List;
+
+/**
+ * How one BNG is configured.
+ *
+ * @param sessionIdInLogin the Access-Request carries the Acct-Session-Id of the first accounting session
+ * @param circuitId packets carry the access node's ADSL-Agent-Circuit-Id
+ * @param ownIntervalSeconds overrides Acct-Interim-Interval; 0 for none
+ * @param reusesSessionIds a new session may get the id of one that has ended
+ */
+record BngProfile(
+        Vendor vendor,
+        Sessions sessions,
+        Addresses addresses,
+        UserName userName,
+        boolean sessionIdInLogin,
+        boolean echoesClass,
+        boolean delayTime,
+        boolean eventTimestamp,
+        boolean circuitId,
+        NasPort nasPort,
+        boolean accountingOn,
+        int ownIntervalSeconds,
+        boolean reusesSessionIds) {
+
+    /** What NAS-Port names. */
+    enum NasPort {
+        LINE,
+        /** The PPP interface, whose number the next connection of any line may reuse. */
+        CONNECTION,
+        ALWAYS_ZERO,
+        ALWAYS_ONE,
+        MISSING
+    }
+
+    /** The accounting sessions of one connection. */
+    enum Sessions {
+        SINGLE,
+        /** A parent session, and service sessions that start and stop under it. */
+        SERVICES,
+        /** One session per address family; each names its own address and may stop and start again. */
+        PER_FAMILY,
+        /** One session per link of a bundle, related by Acct-Multi-Session-Id (RFC 2866, sections 5.11 and 5.12). */
+        MULTILINK
+    }
+
+    /** The addresses that reports name. */
+    enum Addresses {
+        ALL,
+        IPV4_ONLY,
+        /** The Start is sent before IPCP and DHCPv6, and the Stop after them. */
+        INTERIM_ONLY,
+        NONE
+    }
+
+    /** The User-Name of reports. */
+    enum UserName {
+        AS_LOGIN,
+        WITHOUT_REALM,
+        /** One name for all subscribers, such as that of a wholesale customer. */
+        REPLACED,
+        MISSING
+    }
+
+    static BngProfile random(Run run) {
+        EventLoop loop = run.loop();
+        boolean isPoor = run.meets(Hazard.POOR_IDENTITIES, 0.75);
+        Vendor vendor = loop.oneOf(isPoor ? Vendor.POOR : Vendor.WIRELINE);
+        Sessions sessions = isPoor || run.meets(Hazard.REUSED_SESSION_IDS, 0.6)
+                ? Sessions.SINGLE
+                : loop.oneOf(List.of(Sessions.values()));
+        UserName userName = loop.chance(0.6) ? UserName.AS_LOGIN : loop.oneOf(List.of(UserName.values()));
+        boolean echoesClass = loop.chance(0.5);
+        List<Addresses> addresses = echoesClass || (userName == UserName.AS_LOGIN && !isPoor)
+                ? List.of(Addresses.values())
+                : List.of(Addresses.ALL, Addresses.IPV4_ONLY);
+        return new BngProfile(
+                vendor,
+                sessions == Sessions.SERVICES && !vendor.hasServiceSessions() ? Sessions.SINGLE : sessions,
+                loop.chance(0.4) ? Addresses.ALL : loop.oneOf(addresses),
+                userName,
+                loop.chance(0.5),
+                echoesClass,
+                loop.chance(0.6),
+                loop.chance(0.5),
+                loop.chance(0.4) && (!isPoor || vendor == Vendor.L2TP_LNS),
+                nasPort(run, vendor),
+                loop.chance(0.8),
+                run.meets(Hazard.OWN_INTERVALS, 0.7) ? loop.oneOf(List.of(30, 150, 200, 330)) : 0,
+                sessions == Sessions.SINGLE && run.model().has(Hazard.REUSED_SESSION_IDS));
+    }
+
+    private static NasPort nasPort(Run run, Vendor vendor) {
+        if (vendor == Vendor.OCSERV || vendor == Vendor.PORTLESS_PPPOE) {
+            return NasPort.MISSING;
+        }
+        if (run.meets(Hazard.POOR_IDENTITIES, 0.5)) {
+            return run.loop().oneOf(List.of(NasPort.ALWAYS_ZERO, NasPort.ALWAYS_ONE, NasPort.MISSING));
+        }
+        return vendor.portId == Vendor.PortId.PER_LINE && run.loop().chance(0.5) ? NasPort.LINE : NasPort.CONNECTION;
+    }
+
+    /** True if two sessions of one connection may report the same address in turns, as two devices with one MAC address do. */
+    boolean looksLikeTwins() {
+        return sessions == Sessions.PER_FAMILY && userName != UserName.AS_LOGIN && !echoesClass;
+    }
+
+    /** True if the packets tell apart two lines whose devices have the same MAC address. */
+    boolean identifiesLines() {
+        return circuitId || vendor.portId == Vendor.PortId.PER_LINE || !vendor.showsMac(false);
+    }
+
+    /** True if a redial can be told from a login of an identical device on another line. */
+    boolean identifiesRedials(boolean releasedConfiguration) {
+        return circuitId
+                || nasPort == NasPort.LINE
+                || (vendor.showsMac(releasedConfiguration) && vendor.portId != Vendor.PortId.PER_CONNECTION);
+    }
+}

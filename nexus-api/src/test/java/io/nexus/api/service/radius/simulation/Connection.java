@@ -1,0 +1,348 @@
+package io.nexus.api.service.radius.simulation;
+
+import io.nexus.statemachine.model.LeaseUsage;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * One PPP or IPoE connection from its Access-Accept to its end. It uses all its addresses for that whole time, while its
+ * accounting sessions start and stop as the BNG's profile says.
+ */
+final class Connection {
+    private static final int SESSIONS_MAX = 3;
+    private static final int DEFAULT_INTERVAL_SECONDS = 60;
+
+    private final Run run;
+    private final EventLoop loop;
+    private final AccessLine line;
+    private final Login login;
+    private final Answer accept;
+    private final Map<String, String> addresses;
+    private final List<AccountingSession> sessions = new ArrayList<>();
+    private final Map<String, String> changedAttributes = new TreeMap<>();
+    private final long sinceMillis;
+    private long acknowledgedMillis = Long.MAX_VALUE;
+    private final Map<AccountingSession, Long> lastAcknowledgedMillis = new LinkedHashMap<>();
+    private long lastOverdueMillis;
+    private boolean up = true;
+    private boolean beganWithIpv6;
+    private int sessionsOpened;
+    private int links;
+    private int keepAlivesInFlight;
+
+    Connection(Run run, AccessLine line, Login login, Answer accept) {
+        this.run = run;
+        this.loop = run.loop();
+        this.line = line;
+        this.login = login;
+        this.accept = accept;
+        this.addresses = accept.addresses();
+        this.beganWithIpv6 = !addresses.containsKey(Answer.IPV4);
+        this.sinceMillis = loop.now();
+    }
+
+    AccessLine line() {
+        return line;
+    }
+
+    Bng bng() {
+        return login.bng();
+    }
+
+    Map<String, String> addresses() {
+        return addresses;
+    }
+
+    long sinceMillis() {
+        return sinceMillis;
+    }
+
+    Login login() {
+        return login;
+    }
+
+    /** The attributes of the reports to which a re-authentication has given a new value. */
+    Map<String, String> changedAttributes() {
+        return changedAttributes;
+    }
+
+    /** Notes that Nexus has answered a report. */
+    void acknowledge(AccountingSession session) {
+        acknowledgedMillis = Math.min(acknowledgedMillis, loop.now());
+        if (mayBeOverdueSince(Long.MAX_VALUE)) {
+            lastOverdueMillis = loop.now();
+        }
+        lastAcknowledgedMillis.put(session, loop.now());
+    }
+
+    /** True if, at some time since then, the server had answered for no open session for about the shortest lease. */
+    boolean mayBeOverdueSince(long millis) {
+        long answeredMillis = lastAcknowledgedMillis.entrySet().stream()
+                .filter(entry -> entry.getKey().isOpen())
+                .mapToLong(Map.Entry::getValue)
+                .max()
+                .orElse(0);
+        return lastOverdueMillis >= millis
+                || loop.now() - Math.max(sinceMillis, answeredMillis) > 180_000 - Bng.DRAIN_MILLIS;
+    }
+
+    boolean wasAcknowledgedBefore(long millis) {
+        return acknowledgedMillis < millis;
+    }
+
+    /** How many links the bundle has had; 0 without multilink. */
+    int links() {
+        return links;
+    }
+
+    long intervalMillis() {
+        String seconds = accept.attributes().get("Acct-Interim-Interval");
+        return bng().intervalMillis(1_000L * (seconds == null ? DEFAULT_INTERVAL_SECONDS : Integer.parseInt(seconds)));
+    }
+
+    void keepAliveSent() {
+        keepAlivesInFlight++;
+    }
+
+    void keepAliveFinished() {
+        keepAlivesInFlight--;
+    }
+
+    void start() {
+        switch (bng().profile.sessions()) {
+            case SINGLE, SERVICES -> open(login, accept, login.sessionId(), Map.of(), addresses);
+            case MULTILINK -> openLink(login, accept, login.sessionId());
+            case PER_FAMILY -> {
+                String first = loop.oneOf(List.copyOf(addresses.keySet()));
+                beganWithIpv6 = first.equals(Answer.PREFIX);
+                open(login, accept, login.sessionId(), Map.of(), Map.of(first, addresses.get(first)));
+            }
+        }
+        changeLater();
+        if (intervalMillis() > run.isp().longestLeaseMillis()) {
+            run.trace().reached(Scenario.INTERVAL_LONGER_THAN_LEASE);
+        }
+    }
+
+    private void changeLater() {
+        loop.after(loop.between(1, loop.chance(0.4) ? 2_000 : 120_000), () -> {
+            if (up) {
+                change();
+                if (run.meets(Hazard.REAUTHENTICATION, 0.15)) {
+                    reauthenticate();
+                }
+                changeLater();
+            }
+        });
+    }
+
+    /** Starts or stops one accounting session while the connection stays up. */
+    private void change() {
+        boolean starts = sessions.size() == 1 || (sessions.size() < SESSIONS_MAX && loop.chance(0.3));
+        switch (bng().profile.sessions()) {
+            case SINGLE -> {}
+            case SERVICES -> {
+                boolean looksLikeBundle = sessions.size() > 1
+                        && !sessions.get(0).isAcknowledged()
+                        && !bng().profile.vendor().marksServices()
+                        && !bng().profile.sessionIdInLogin();
+                if (starts && !looksLikeBundle) {
+                    String id = bng().newSessionId();
+                    open(login, accept, id, bng().profile.vendor().service(login.sessionId(), id), addresses);
+                } else {
+                    run.trace().reached(Scenario.SERVICE_SESSION_STOPPED);
+                    stop(sessions.remove(loop.between(1, sessions.size() - 1)));
+                }
+            }
+            case PER_FAMILY -> {
+                if (sessions.size() == 1) {
+                    openOtherFamily();
+                } else {
+                    stopSibling(Scenario.FAMILY_SESSION_STOPPED);
+                }
+            }
+            case MULTILINK -> {
+                if (starts) {
+                    addLink();
+                } else {
+                    stopSibling(Scenario.FIRST_LINK_STOPPED);
+                }
+            }
+        }
+    }
+
+    /** The BNG authenticates the first session again, and keeps its addresses whatever the answer is. */
+    private void reauthenticate() {
+        boolean isRecognizable =
+                bng().profile.sessionIdInLogin() || login.visible().identifiesLine();
+        if (!isRecognizable || links > 0 || !sessions.get(0).id().equals(login.sessionId())) {
+            return;
+        }
+        if (bng().profile.sessionIdInLogin() && loop.chance(0.5)) {
+            line.changePlan();
+            changedAttributes.put(Bng.REMOTE_ID, line.remoteId());
+        }
+        Map<String, String> port = new TreeMap<>(login.port());
+        changedAttributes.forEach(port::replace);
+        Login again = login.repeatedAt(loop.now(), port);
+        keepAliveSent();
+        line.request(bng(), again.accessRequest(), Packet.Delivery.UNRELIABLE, 0, answer -> {
+            keepAliveFinished();
+            if (!bng().profile.sessionIdInLogin()
+                    || addresses.size() < run.isp().families()) {
+                line.disturb(); // no Start follows this login, and it may get an address that the connection does
+                // not use
+            }
+            if (up && answer != null && sessions.get(0).id().equals(login.sessionId())) {
+                line.reauthenticated(again, answer);
+                if (answer.addresses().equals(addresses)
+                        && answer.attributes().containsKey("Class")
+                        && loop.chance(0.5)) {
+                    changedAttributes.put("Class", answer.attributes().get("Class"));
+                }
+            }
+        });
+    }
+
+    private void openOtherFamily() {
+        Map<String, String> other = new TreeMap<>(addresses);
+        other.keySet().removeAll(sessions.get(0).addresses().keySet());
+        if (!other.isEmpty()) {
+            open(login, accept, bng().newSessionId(), Map.of(), other);
+        }
+    }
+
+    /** A further link either shares the login, or logs in on a line of its own; the bundle keeps its addresses. */
+    private void addLink() {
+        boolean namesAddresses = bng().profile.addresses() == BngProfile.Addresses.ALL;
+        if (!namesAddresses || loop.chance(0.6)) {
+            openLink(login, accept, bng().newSessionId());
+            return;
+        }
+        Login own = Login.of(run, line, bng(), links);
+        line.disturb(); // the bundle does not use the addresses of this login, so they may stay leased
+        line.request(bng(), own.accessRequest(), Packet.Delivery.UNRELIABLE, 0, answer -> {
+            line.disturb();
+            if (up && answer != null && answer.refusal() == null) {
+                run.trace().reached(Scenario.LINK_WITH_OWN_LOGIN);
+                line.change();
+                openLink(own, answer, own.sessionId());
+            }
+        });
+    }
+
+    private void openLink(Login of, Answer accepted, String id) {
+        links++;
+        open(of, accepted, id, Map.of("Acct-Multi-Session-Id", "M" + login.sessionId()), addresses);
+    }
+
+    private void stopSibling(Scenario ifFirst) {
+        AccountingSession stopping = loop.oneOf(sessions);
+        if (sessions.stream().anyMatch(other -> !other.equals(stopping) && other.isAcknowledged())) {
+            if (stopping.id().equals(login.sessionId())) {
+                run.trace().reached(ifFirst);
+            }
+            sessions.remove(stopping);
+            stop(stopping);
+        }
+    }
+
+    private void open(Login of, Answer accepted, String id, Map<String, String> marks, Map<String, String> accounted) {
+        BngProfile profile = bng().profile;
+        Map<String, String> attributes = new TreeMap<>(of.port());
+        attributes.put("Acct-Session-Id", id);
+        marks.forEach((name, value) -> attributes.merge(
+                name, value, (old, added) -> name.equals("Cisco-AVPair") ? old + Packet.NEXT_VALUE + added : added));
+        switch (profile.userName()) {
+            case AS_LOGIN -> attributes.put("User-Name", of.userName());
+            case WITHOUT_REALM -> attributes.put("User-Name", of.userName().replaceAll("@.*", ""));
+            case REPLACED -> attributes.put("User-Name", "wholesale@" + Isp.REALM);
+            case MISSING -> run.trace().reached(Scenario.REPORT_WITHOUT_LOGIN_NAME);
+        }
+        if (profile.echoesClass() && accepted.attributes().containsKey("Class")) {
+            attributes.put("Class", accepted.attributes().get("Class"));
+        }
+        AccountingSession session = new AccountingSession(run, this, attributes, accounted);
+        sessions.add(session);
+        sessionsOpened++;
+        session.start();
+    }
+
+    private void stop(AccountingSession session) {
+        if (keepAlivesInFlight > 0) {
+            line.disturb(); // a report that arrives after the Stop may renew the lease
+        }
+        boolean buffered = !drainIfAmbiguous(session)
+                && (loop.chance(run.faults().loss() / 2) || run.meets(Hazard.REUSED_SESSION_IDS, 0.3));
+        if (buffered) {
+            run.trace().reached(Scenario.BUFFERED_STOP);
+            line.disturb();
+        }
+        session.stop(buffered ? loop.between(10_000, 400_000) : 0);
+    }
+
+    /** Ends the connection; its Stops reach the server in any order. */
+    void end(boolean withStops) {
+        up = false;
+        bng().closePort(login.unit());
+        noteDoubt();
+        // Only a date tells the packets of this session from those of the next one with its id.
+        BngProfile profile = bng().profile;
+        if (profile.reusesSessionIds()
+                && (profile.delayTime() || (profile.eventTimestamp() && wasAcknowledgedBefore(loop.now())))) {
+            bng().sessionIds.free(login.sessionId(), sinceMillis);
+        }
+        for (AccountingSession session : sessions) {
+            if (withStops) {
+                stop(session);
+            } else {
+                drainIfAmbiguous(session);
+                session.abandon();
+            }
+        }
+    }
+
+    /** True if the session's first report, arriving after the next login, would look like that login's own. */
+    private boolean drainIfAmbiguous(AccountingSession session) {
+        BngProfile profile = bng().profile;
+        boolean ambiguous = !session.isAcknowledged()
+                && sessionsOpened > 1
+                && !(profile.sessions() == BngProfile.Sessions.SERVICES
+                        && profile.vendor().marksServices())
+                && !(profile.echoesClass() && !run.isp().releasedConfiguration())
+                && !profile.sessionIdInLogin();
+        if (ambiguous) {
+            line.drainBeforeLogin();
+        }
+        return ambiguous;
+    }
+
+    /**
+     * Without a session id in the login, the server cannot be sure that it has seen the login's own session if the first
+     * report names only IPv6, or has an id that stopped before a reboot.
+     */
+    private void noteDoubt() {
+        BngProfile profile = bng().profile;
+        boolean isTied = profile.sessionIdInLogin()
+                || (profile.echoesClass() && !run.isp().releasedConfiguration())
+                || (profile.userName() != BngProfile.UserName.REPLACED
+                        && (profile.echoesClass() || profile.addresses() == BngProfile.Addresses.ALL));
+        if (!isTied
+                && Vendor.POOR.contains(profile.vendor())
+                && !login.visible().identifiesLine()) {
+            line.disturb(); // nothing shows that the reports belong to the login, or which prefix it has
+        }
+        if (links >= LeaseUsage.SESSIONS_MAX) {
+            line.disturb(); // a lease cannot list all links, so it cannot tell that each has stopped
+        }
+        if ((beganWithIpv6 || bng().hasReusedSessionIds()) && !bng().profile.sessionIdInLogin()) {
+            line.disturb();
+        }
+        if (bng().profile.eventTimestamp() && bng().clock.hasJumpedSince(login.sentMillis())) {
+            line.disturb(); // the Stop may look older than the login
+        }
+    }
+}

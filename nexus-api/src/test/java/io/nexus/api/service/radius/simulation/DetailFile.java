@@ -1,0 +1,125 @@
+package io.nexus.api.service.radius.simulation;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * A detail file of FreeRADIUS. For a while FreeRADIUS writes the reports to the file. Later a reader replays them in
+ * order, and repeats each one until Nexus has answered it.
+ */
+final class DetailFile {
+    private static final int RETRY_MILLIS = 5_000;
+
+    private enum Mode {
+        /** New reports queue behind the old ones until the file is empty. */
+        QUEUE,
+        /** New reports go to Nexus at once, so they overtake the file. */
+        BYPASS,
+        /** Nexus gets every report at once, and an operator replays the file nevertheless. */
+        COPY
+    }
+
+    private record Entry(Packet packet, long writtenMillis) {}
+
+    private final Run run;
+    private final EventLoop loop;
+    private final BiConsumer<Packet, Consumer<Answer>> nexus;
+    private final Queue<Entry> entries = new ArrayDeque<>();
+    private Mode mode = Mode.COPY;
+    private boolean addsDelayTime;
+    private int pauseMillisMax;
+    private long fromMillis = Long.MAX_VALUE;
+    private long untilMillis;
+    private long emptiedMillis = Long.MAX_VALUE;
+
+    /** @param nexus passes a packet to the cluster and returns its answer */
+    DetailFile(Run run, BiConsumer<Packet, Consumer<Answer>> nexus) {
+        this.run = run;
+        this.loop = run.loop();
+        this.nexus = nexus;
+    }
+
+    /** Plans one period of writing and its replay. */
+    void plan() {
+        mode = loop.oneOf(List.of(Mode.values()));
+        addsDelayTime = loop.chance(0.5);
+        pauseMillisMax = addsDelayTime ? loop.oneOf(List.of(20, 500, 4_000)) : 20;
+        fromMillis = loop.now() + loop.between(0, run.model().trafficMillis() / 2);
+        untilMillis = fromMillis + loop.between(10_000, loop.oneOf(List.of(60_000, 300_000, 800_000)));
+        loop.after(fromMillis - loop.now(), () -> run.trace().log(null, () -> "detail file opens: " + mode));
+        loop.after(untilMillis - loop.now(), () -> {
+            run.trace().log(null, () -> "detail file is replayed");
+            replayNext();
+        });
+    }
+
+    /** Writes a report to the file if that is in use. Returns true if Nexus gets the report only from the file. */
+    boolean takes(Packet report) {
+        boolean isOpen =
+                loop.now() >= fromMillis && (loop.now() < untilMillis || (mode == Mode.QUEUE && !entries.isEmpty()));
+        if (!isOpen || Outages.spares(report, untilMillis - fromMillis)) {
+            return false;
+        }
+        entries.add(new Entry(report, loop.now()));
+        if (report.line() != null) {
+            report.line().reportsInFile(1);
+        }
+        return mode != Mode.COPY;
+    }
+
+    /** True if the file has held reports at any time since the given one. */
+    boolean wasInUseSince(long millis) {
+        return fromMillis <= loop.now() && emptiedMillis >= millis;
+    }
+
+    private void replayNext() {
+        Entry entry = entries.peek();
+        if (entry == null) {
+            emptiedMillis = loop.now();
+            return;
+        }
+        Packet packet = dated(entry);
+        packet.disturbLine();
+        loop.after(
+                0,
+                packet,
+                () -> nexus.accept(packet, answer -> {
+                    if (answer.isTransient()) {
+                        loop.after(RETRY_MILLIS, null, this::replayNext);
+                        return;
+                    }
+                    if (packet.line() != null) {
+                        packet.line().reportsInFile(-1);
+                    }
+                    loop.after(loop.between(1, pauseMillisMax), null, () -> {
+                        entries.remove();
+                        replayNext();
+                    });
+                }));
+    }
+
+    /**
+     * The reader adds the time in the file to Acct-Delay-Time. A reader that does not is used only for a packet that a
+     * server can still place: by an Event-Timestamp from a correct clock, or by a session id that only one login had.
+     */
+    private Packet dated(Entry entry) {
+        Packet packet = entry.packet();
+        Map<String, String> attributes = new TreeMap<>(packet.attributes());
+        boolean isPlaceable = packet.bng().datesReportsCorrectly()
+                || (packet.line() != null && packet.bng().tiesReportsToLogins());
+        if (addsDelayTime || !isPlaceable) {
+            run.trace().reached(Scenario.REPLAY_WITH_DELAY_TIME);
+            long seconds = Long.parseLong(attributes.getOrDefault("Acct-Delay-Time", "0"))
+                    + (loop.now() - entry.writtenMillis()) / 1_000;
+            attributes.put("Acct-Delay-Time", Long.toString(seconds));
+        } else {
+            run.trace().reached(Scenario.REPLAY_WITHOUT_DELAY_TIME);
+        }
+        return packet.withAttributes(attributes);
+    }
+}

@@ -1,0 +1,91 @@
+package io.nexus.api.service.radius.simulation;
+
+import io.nexus.api.error.Problem;
+import io.nexus.api.local.LocalRouter;
+import io.nexus.api.raft.CommandResult;
+import io.nexus.api.raft.CommandRouter;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.SessionCommand.RollBackLogin;
+import io.nexus.statemachine.model.Reason;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** One node's connection to the Raft leaders. Commands take time, so the commands of concurrent packets interleave. */
+final class FaultyRouter implements CommandRouter {
+    private static final int USUAL_LATENCY_MILLIS_MAX = 10;
+
+    private final Run run;
+    private final EventLoop loop;
+    private final LocalRouter leaders;
+    private final Outages outages;
+
+    FaultyRouter(Run run, LocalRouter leaders, Outages outages) {
+        this.outages = outages;
+        this.run = run;
+        this.loop = run.loop();
+        this.leaders = leaders;
+    }
+
+    @Override
+    public int featureLevel() {
+        return leaders.featureLevel();
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> submit(int segment, long commandId, Command command, long deadlineNanos) {
+        CompletableFuture<CommandResult> answer = new CompletableFuture<>();
+        Supplier<CommandResult> apply =
+                () -> leaders.submit(segment, commandId, command, deadlineNanos).join();
+        Runnable applyOnly = () -> {
+            CommandResult unused = apply.get();
+        };
+        Runnable applyAndAnswer = () -> {
+            CommandResult decided = apply.get();
+            loop.after(latency(), () -> answer.complete(decided));
+        };
+        Packet packet = loop.cause();
+        double rate = packet == null || packet.reliable() ? 0 : run.faults().commandFailure() / 3;
+        if (outages.stops(segment, packet)) {
+            fail(answer, Reason.NO_LEADER);
+        } else if (run.injects(rate, packet, Scenario.COMMAND_FAILED)) {
+            log(command, "fails");
+            fail(answer, Reason.NO_LEADER);
+        } else if (run.injects(rate, packet, Scenario.COMMAND_UNANSWERED)) {
+            log(command, "is applied without an answer");
+            loop.after(latency(), applyOnly);
+            fail(answer, Reason.OUTCOME_UNKNOWN);
+        } else if (run.injects(rate, packet, Scenario.COMMAND_REPLAYED)) {
+            log(command, "is applied twice");
+            loop.after(latency(), () -> {
+                applyOnly.run();
+                loop.after(loop.between(1, Faults.COMMAND_DELAY_MILLIS_MAX), applyAndAnswer);
+            });
+        } else {
+            int latency = latency();
+            if (packet != null && command instanceof RollBackLogin && latency > USUAL_LATENCY_MILLIS_MAX) {
+                packet.disturbLine(); // the Access-Reject may not wait for it
+            }
+            loop.after(latency, applyAndAnswer);
+        }
+        return answer;
+    }
+
+    private int latency() {
+        return loop.between(
+                1,
+                loop.chance(run.faults().commandFailure())
+                        ? Faults.COMMAND_DELAY_MILLIS_MAX
+                        : USUAL_LATENCY_MILLIS_MAX);
+    }
+
+    private void fail(CompletableFuture<CommandResult> answer, Reason reason) {
+        loop.after(
+                latency(),
+                () -> answer.completeExceptionally(
+                        Problem.of(reason, "injected fault").exception()));
+    }
+
+    private void log(Command command, String fault) {
+        run.trace().log(loop.cause().line(), () -> "  " + command.getClass().getSimpleName() + " " + fault);
+    }
+}

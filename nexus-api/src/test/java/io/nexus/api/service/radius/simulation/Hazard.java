@@ -1,0 +1,25 @@
+package io.nexus.api.service.radius.simulation;
+
+/** A condition in the field that only the extended {@link Model} contains. */
+enum Hazard {
+    /** See {@link Outages}. */
+    OUTAGES,
+    /** VPN, L2TP and mobile gateways, which send no MAC address, and BNGs with no NAS-Port or a constant one. */
+    POOR_IDENTITIES,
+    /** Lines on different BNGs have the same user name and MAC address. */
+    CLONES_ON_TWO_BNGS,
+    /** A BNG ignores Acct-Interim-Interval and reports more often, or less often than the lease lasts. */
+    OWN_INTERVALS,
+    /** A BNG sends some transmissions through a second proxy, which may change the Request Authenticator. */
+    SECOND_PROXY,
+    /** A BNG sends an Access-Request for a session that is up. */
+    REAUTHENTICATION,
+    /** A login is accepted, but its session never starts. */
+    LOGINS_WITHOUT_START,
+    /** A BNG gives a new session the id of one that has ended, whose Stop may be held up. */
+    REUSED_SESSION_IDS,
+    /** See {@link DetailFile}. */
+    DETAIL_FILES,
+    /** See {@link BngClock}. */
+    WRONG_CLOCKS
+}

@@ -1,0 +1,106 @@
+package io.nexus.api.service.radius.simulation;
+
+import io.nexus.api.local.LocalCluster;
+import io.nexus.api.service.Requests;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The ISP of one run. Its pools are small, so that they are often full and a freed address is soon reused.
+ *
+ * @param ipv4 the CIDRs of the IPv4 pools; several form a pool group
+ * @param ipv6 the CIDRs of the pools of /56 prefixes; none for a single-stack ISP
+ * @param rejectsSecondLine a user name may be online on one line only
+ * @param admitsPartially a login is accepted with the address families that are available
+ * @param releasedConfiguration FreeRADIUS runs the released configuration, which passes on fewer attributes
+ */
+record Isp(
+        List<String> ipv4,
+        List<String> ipv6,
+        int ipv4TtlSeconds,
+        int ipv6TtlSeconds,
+        boolean rejectsSecondLine,
+        boolean admitsPartially,
+        boolean releasedConfiguration) {
+    static final String REALM = "isp.example";
+    /** Every IPv4 layout contains this address. */
+    static final String STATIC_IN_POOL = "10.0.0.2";
+
+    static final String STATIC_OUTSIDE_POOLS = "192.0.2.";
+
+    /** Three times the shortest Acct-Interim-Interval of RFC 2869, section 5.16. */
+    private static final int LEASE_SECONDS_MIN = 180;
+
+    /** @param upgraded false for a released installation, which has no login policies */
+    static Isp random(EventLoop loop, boolean upgraded) {
+        List<Integer> ttls = List.of(45, 180, 180, 300);
+        return new Isp(
+                loop.oneOf(List.of(
+                        List.of("10.0.0.0/29"),
+                        List.of("10.0.0.0/28"),
+                        List.of("10.0.0.0/30", "10.0.1.0/29"),
+                        List.of("10.0.0.0/29", "10.0.1.0/30", "10.0.2.0/29"))),
+                loop.oneOf(List.of(
+                        List.of(),
+                        List.of("2001:db8::/54"),
+                        List.of("2001:db8::/52"),
+                        List.of("2001:db8::/55", "2001:db8:1::/54"))),
+                loop.oneOf(ttls),
+                loop.oneOf(ttls),
+                upgraded && loop.chance(0.3),
+                upgraded && loop.chance(0.4),
+                !upgraded || loop.chance(0.25));
+    }
+
+    int families() {
+        return ipv6.isEmpty() ? 1 : 2;
+    }
+
+    long longestLeaseMillis() {
+        return 1_000L * Math.max(LEASE_SECONDS_MIN, Math.max(ipv4TtlSeconds, ipv6TtlSeconds));
+    }
+
+    long shortestLeaseMillis() {
+        return 1_000L
+                * Math.max(
+                        LEASE_SECONDS_MIN, ipv6.isEmpty() ? ipv4TtlSeconds : Math.min(ipv4TtlSeconds, ipv6TtlSeconds));
+    }
+
+    /** Creates the pools, the groups and the ISP as an operator would. */
+    void provision(Run run, SimulatedCluster cluster) {
+        List<String> sources = new ArrayList<>(List.of(source(run, cluster, "v4", ipv4, 0, ipv4TtlSeconds)));
+        if (!ipv6.isEmpty()) {
+            sources.add(source(run, cluster, "v6", ipv6, 56, ipv6TtlSeconds));
+        }
+        cluster.await(RadiusEndpoint.putIsp(cluster.nodes().get(0), this, sources));
+    }
+
+    private static String source(
+            Run run, SimulatedCluster cluster, String name, List<String> cidrs, int prefixLength, int ttlSeconds) {
+        SimulatedNode node = cluster.nodes().get(0);
+        List<String> ids = new ArrayList<>();
+        Set<Integer> segments = new HashSet<>();
+        for (String cidr : cidrs) {
+            // The id decides the segment.
+            String id = name + "-" + ids.size() + "-" + run.loop().between(0, 99);
+            Requests.NewPool pool =
+                    new Requests.NewPool(id, cidr, prefixLength, "", List.of(), List.of(), "", ttlSeconds, Map.of());
+            segments.add(cluster.await(node.pools.create(pool, LocalCluster.deadline()))
+                    .pool()
+                    .entry()
+                    .segment());
+            ids.add(id);
+        }
+        if (ids.size() == 1) {
+            return ids.get(0);
+        }
+        if (segments.size() > 1) {
+            run.trace().reached(Scenario.GROUP_ACROSS_SEGMENTS);
+        }
+        cluster.await(node.catalogue.groups().create(name, ids, LocalCluster.deadline()));
+        return name;
+    }
+}

@@ -1,0 +1,138 @@
+package io.nexus.api.service.radius.simulation;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The times at which a component is down. An outage lasts from seconds to several lease times, and may repeat after
+ * short breaks. The outages of different components may overlap.
+ */
+final class Outages {
+    enum Component {
+        CLUSTER(Scenario.CLUSTER_OUTAGE),
+        SEGMENT(Scenario.SEGMENT_OUTAGE),
+        RADIUS_SERVER(Scenario.RADIUS_SERVER_OUTAGE),
+        /** FreeRADIUS passes on logins, but no reports. */
+        ACCOUNTING(Scenario.ACCOUNTING_OUTAGE),
+        BNG_ACCOUNTING(Scenario.BNG_ACCOUNTING_OUTAGE);
+
+        private final Scenario scenario;
+
+        Component(Scenario scenario) {
+            this.scenario = scenario;
+        }
+    }
+
+    /** One outage. Only a segment's outage uses {@code segment}, and only that of a BNG's accounting uses {@code bng}. */
+    private record Outage(Component component, int segment, Bng bng, long fromMillis, long untilMillis) {
+        boolean stops(int raftGroup) {
+            return component == Component.CLUSTER || (component == Component.SEGMENT && segment == raftGroup);
+        }
+
+        boolean drops(Packet packet) {
+            return component == Component.RADIUS_SERVER || (!packet.isAccessRequest() && dropsReportsOf(packet.bng()));
+        }
+
+        boolean dropsReportsOf(Bng sender) {
+            return component == Component.ACCOUNTING || (component == Component.BNG_ACCOUNTING && bng.equals(sender));
+        }
+
+        @Override
+        public String toString() {
+            return "outage of " + component
+                    + switch (component) {
+                        case SEGMENT -> " " + segment;
+                        case BNG_ACCOUNTING -> " " + bng.name();
+                        default -> "";
+                    };
+        }
+    }
+
+    private final Run run;
+    private final EventLoop loop;
+    private final List<Outage> outages = new ArrayList<>();
+
+    Outages(Run run) {
+        this.run = run;
+        this.loop = run.loop();
+    }
+
+    /** Plans the outages of a run. All of them end before the lines stop dialling. */
+    void plan(List<Bng> bngs, List<Integer> segments) {
+        long endMillis = loop.now() + run.model().trafficMillis();
+        for (int series = loop.between(1, 3); series > 0; series--) {
+            Component component = loop.oneOf(List.of(Component.values()));
+            int segment = loop.chance(0.1) ? 0 : loop.oneOf(segments);
+            Bng bng = loop.oneOf(bngs);
+            boolean flaps = loop.chance(0.35);
+            int secondsMax = loop.oneOf(flaps ? List.of(20, 60, 150, 300) : List.of(50, 200, 500, 1_400));
+            int breakSecondsMax = loop.oneOf(List.of(5, 40, 150));
+            long from = loop.now() + loop.between(0, run.model().trafficMillis() * 2 / 3);
+            for (int left = flaps ? loop.between(3, 10) : 1; left > 0 && from < endMillis; left--) {
+                long until = Math.min(endMillis, from + loop.between(secondsMax * 200, secondsMax * 1_000));
+                add(new Outage(component, segment, bng, from, until), flaps);
+                from = until + loop.between(500, breakSecondsMax * 1_000);
+            }
+        }
+    }
+
+    private void add(Outage outage, boolean flaps) {
+        outages.add(outage);
+        loop.after(outage.fromMillis - loop.now(), () -> run.trace().log(null, () -> outage + " begins"));
+        loop.after(outage.untilMillis - loop.now(), () -> {
+            run.trace().log(null, () -> outage + " ends");
+            run.trace().reached(outage.component.scenario);
+            if (flaps) {
+                run.trace().reached(Scenario.FLAPPING);
+            } else if (outage.untilMillis - outage.fromMillis > run.isp().longestLeaseMillis()) {
+                run.trace().reached(Scenario.OUTAGE_LONGER_THAN_LEASE);
+            }
+        });
+    }
+
+    /** True if the packet does not get past FreeRADIUS now. */
+    boolean drops(Packet packet) {
+        return hits(packet, outage -> outage.drops(packet));
+    }
+
+    /**
+     * True if the segment's Raft group has no leader now.
+     *
+     * @param cause the packet that needs the leader, or null
+     */
+    boolean stops(int segment, @Nullable Packet cause) {
+        return hits(cause, outage -> outage.stops(segment));
+    }
+
+    private boolean hits(@Nullable Packet packet, Predicate<Outage> applies) {
+        for (Outage outage : outages) {
+            boolean isCurrent = outage.fromMillis <= loop.now() && loop.now() < outage.untilMillis;
+            if (isCurrent && applies.test(outage) && !spares(packet, outage.untilMillis - outage.fromMillis)) {
+                if (packet != null) {
+                    packet.disturbLine();
+                }
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * A short interruption may miss the reports of all other sessions. If it took a session's second report in a row,
+     * the server would see the same packets as after a lost Stop.
+     */
+    static boolean spares(@Nullable Packet packet, long interruptionMillis) {
+        return packet != null
+                && packet.delivery() == Packet.Delivery.ESSENTIAL
+                && interruptionMillis < packet.bng().longestIntervalMillis() + Bng.DRAIN_MILLIS;
+    }
+
+    /** True if an outage since the given time may have kept a packet of the BNG from a pool. */
+    boolean hasAffected(Bng bng, long sinceMillis) {
+        return outages.stream()
+                .filter(outage -> outage.component != Component.BNG_ACCOUNTING || outage.bng.equals(bng))
+                .anyMatch(outage -> outage.fromMillis <= loop.now() && outage.untilMillis >= sinceMillis);
+    }
+}

@@ -1,0 +1,65 @@
+package io.nexus.api.service.radius.simulation;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One transmission from a BNG.
+ *
+ * @param line the line that the packet is about; null for Accounting-On and Accounting-Off
+ * @param attributes by the names of the FreeRADIUS dictionaries
+ * @param source the IP address from which FreeRADIUS receives it
+ * @param prompt the network may not delay this transmission
+ */
+record Packet(
+        Bng bng,
+        @Nullable AccessLine line,
+        Map<String, String> attributes,
+        String source,
+        Delivery delivery,
+        boolean prompt) {
+    /** Separates the values of an attribute that occurs more than once. */
+    static final String NEXT_VALUE = " & ";
+
+    /** What may lose a transmission. */
+    enum Delivery {
+        /** Any fault. */
+        UNRELIABLE,
+        /** Only an outage. */
+        RELIABLE,
+        /** Only an outage that is long enough to interrupt the reports of every session of the BNG. */
+        ESSENTIAL
+    }
+
+    /** True if no random fault of the network or the cluster may lose this transmission. */
+    boolean reliable() {
+        return delivery != Delivery.UNRELIABLE;
+    }
+
+    boolean isAccessRequest() {
+        return !attributes.containsKey("Acct-Status-Type");
+    }
+
+    boolean isThroughSecondProxy() {
+        return source.equals(Bng.SECOND_PROXY);
+    }
+
+    boolean isStop() {
+        return "Stop".equals(attributes.get("Acct-Status-Type"));
+    }
+
+    boolean isInterimUpdate() {
+        return "Interim-Update".equals(attributes.get("Acct-Status-Type"));
+    }
+
+    Packet withAttributes(Map<String, String> changed) {
+        return new Packet(bng, line, changed, source, delivery, prompt);
+    }
+
+    /** Notes that a fault has hit the packet; see {@link AccessLine#disturb}. */
+    void disturbLine() {
+        if (line != null) {
+            line.disturb();
+        }
+    }
+}

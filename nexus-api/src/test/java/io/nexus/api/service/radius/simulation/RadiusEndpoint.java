@@ -1,0 +1,96 @@
+package io.nexus.api.service.radius.simulation;
+
+import io.nexus.api.error.Problems;
+import io.nexus.api.local.LocalCluster;
+import io.nexus.api.service.pool.IspService;
+import io.nexus.api.service.radius.LoginOptions;
+import io.nexus.api.service.radius.RadiusAccess;
+import io.nexus.api.service.radius.RadiusAccounting;
+import io.nexus.api.service.radius.RadiusSessions;
+import io.nexus.api.service.radius.packet.RadiusPacket;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Calls one node's RADIUS service as its HTTP routes do. No other class of the simulation knows that service. */
+final class RadiusEndpoint {
+    /** What the released FreeRADIUS configuration passes on of an Access-Request. */
+    private static final Set<String> RELEASED_LOGIN_ATTRIBUTES = Set.of(
+            "User-Name",
+            "Calling-Station-Id",
+            "NAS-Identifier",
+            "NAS-IP-Address",
+            "NAS-Port",
+            "NAS-Port-Id",
+            "ADSL-Agent-Circuit-Id",
+            "Acct-Session-Id");
+
+    /** The options of a request without query parameters. */
+    private static final LoginOptions DEFAULT_OPTIONS = new LoginOptions(List.of(), "", false, true, null, null);
+
+    private final Isp isp;
+    private final RadiusAccess access;
+    private final RadiusAccounting accounting;
+
+    RadiusEndpoint(EventLoop loop, SimulatedNode node, Isp isp) {
+        this.isp = isp;
+        InstantSource clock = () -> Instant.ofEpochMilli(loop.now());
+        RadiusSessions sessions = new RadiusSessions(node.records, clock);
+        access = new RadiusAccess(node.allocations, node.pools, node.catalogue, sessions, loop::after);
+        accounting = new RadiusAccounting(node.allocations, node.lookups, node.pools, node.gateways, sessions, clock);
+    }
+
+    static CompletableFuture<?> putIsp(SimulatedNode node, Isp isp, List<String> pools) {
+        IspService.Request request = new IspService.Request(
+                "isp",
+                "",
+                Isp.REALM,
+                pools,
+                List.of(),
+                Map.of(),
+                isp.rejectsSecondLine() ? "reject" : "allow",
+                isp.admitsPartially() ? "admit" : "reject");
+        return node.catalogue.isps().put(request, null, LocalCluster.deadline());
+    }
+
+    /** @param receivedMillis when FreeRADIUS received the packet */
+    CompletableFuture<Answer> ask(Packet packet, long receivedMillis) {
+        return CompletableFuture.completedFuture(packet)
+                .thenCompose(sent -> call(sent, receivedMillis))
+                .handle((reply, thrown) -> {
+                    if (thrown != null) {
+                        return new Answer(Map.of(), Problems.of(thrown).reason());
+                    }
+                    Map<String, String> attributes = new TreeMap<>();
+                    String staticAddress = packet.attributes().get("reply:" + Answer.IPV4);
+                    if (staticAddress != null) {
+                        attributes.put(Answer.IPV4, staticAddress); // the users file has put it into the reply
+                    }
+                    reply.forEach((name, values) -> attributes.put(name, values.get(0)));
+                    return new Answer(attributes, null);
+                });
+    }
+
+    private CompletableFuture<Map<String, List<String>>> call(Packet packet, long receivedMillis) {
+        Map<String, List<String>> attributes = new HashMap<>();
+        packet.attributes().forEach((name, value) -> attributes.put(name, List.of(value.split(Packet.NEXT_VALUE, -1))));
+        if (!isp.releasedConfiguration()) {
+            attributes.put("Packet-Src-IP-Address", List.of(packet.source()));
+        } else if (packet.isAccessRequest()) {
+            attributes.keySet().retainAll(RELEASED_LOGIN_ATTRIBUTES);
+        }
+        long deadline = System.nanoTime() + TimeUnit.HOURS.toNanos(1);
+        if (packet.isAccessRequest()) {
+            return access.accept(new RadiusPacket(attributes, "", "", 0), DEFAULT_OPTIONS, deadline);
+        }
+        return accounting
+                .report(new RadiusPacket(attributes, "", "", receivedMillis / 1_000), "", deadline)
+                .thenApply(done -> Map.of());
+    }
+}

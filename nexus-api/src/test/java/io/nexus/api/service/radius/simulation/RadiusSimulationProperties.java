@@ -1,0 +1,90 @@
+package io.nexus.api.service.radius.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
+
+import io.nexus.statemachine.model.FeatureLevel;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Runs the {@link RadiusSimulation}. {@code -Dseed=N} repeats one run; {@code -Dnexus.seeds=N} sets the number of runs.
+ * With both, the runs begin at that seed.
+ */
+class RadiusSimulationProperties {
+    /** About the fewest runs that reach every {@link Scenario}. */
+    private static final int BASIC_SEEDS = 17;
+
+    private static final int EXTENDED_SEEDS = 11;
+
+    @Test
+    void basicModel_holdsAtLevelOne() {
+        check(FeatureLevel.LEVEL_1, loop -> Model.BASIC, Scenario.of(false), BASIC_SEEDS);
+    }
+
+    @Test
+    void extendedModel_holdsAtTheHighestLevel() {
+        check(FeatureLevel.HIGHEST, Model::random, Scenario.of(true), EXTENDED_SEEDS);
+    }
+
+    /** These runs reach orders of packets that fewer than one run in a hundred reaches. */
+    @ParameterizedTest
+    @ValueSource(
+            longs = {41, 313, 10059, 10293, 10361, 10412, 10507, 10590, 10598, 10634, 10888, 10970, 11040, 11097, 11125
+            })
+    void extendedModel_holdsInRareRuns(long seed) {
+        assertThat(RadiusSimulation.run(seed, FeatureLevel.HIGHEST, Model::random, Faults::random)
+                        .violations())
+                .isEmpty();
+    }
+
+    private static void check(int featureLevel, Function<EventLoop, Model> model, Set<Scenario> expected, int seeds) {
+        Long given = Long.getLong("seed");
+        long first = given == null ? 1 : given;
+        int runs = Integer.getInteger("nexus.seeds", given == null ? seeds : 1);
+        Set<Scenario> missed = EnumSet.copyOf(expected);
+        for (long seed = first; seed < first + runs; seed++) {
+            RadiusSimulation.Result result = RadiusSimulation.run(seed, featureLevel, model, Faults::random);
+            if (!result.violations().isEmpty()) {
+                fail(
+                        "-Dseed=%d%n%s%n%s",
+                        seed, result.setup(), result.violations().get(0).description());
+            }
+            missed.removeAll(result.scenarios());
+        }
+        if (given == null && runs >= seeds) {
+            assertThat(missed).as("scenarios that no run reached").isEmpty();
+        }
+    }
+
+    /** Feature level 1 keeps the session logic of release 1d9f2702. Each of these hazards defeats it without other faults. */
+    @ParameterizedTest
+    @EnumSource(names = {"OUTAGES", "POOR_IDENTITIES", "OWN_INTERVALS"})
+    void levelOne_putsTwoLinesOnOneAddress(Hazard hazard) {
+        assertThat(LongStream.rangeClosed(5, 50)
+                        .anyMatch(seed -> RadiusSimulation.run(
+                                        seed, FeatureLevel.LEVEL_1, loop -> Model.extended(hazard), loop -> Faults.NONE)
+                                .violations()
+                                .stream()
+                                .anyMatch(violation -> violation.kind() == Violation.Kind.ADDRESS_ON_TWO_LINES)))
+                .isTrue();
+    }
+
+    /** Feature level 0 keeps the session logic of the first release. It fails without a lost packet or a lagging node. */
+    @Test
+    void levelZero_putsTwoLinesOnOneAddress() {
+        Set<Violation.Kind> found = EnumSet.noneOf(Violation.Kind.class);
+        for (long seed = 1; seed <= 4; seed++) {
+            RadiusSimulation.run(seed, 0, loop -> Model.BASIC, loop -> Faults.NONE)
+                    .violations()
+                    .forEach(violation -> found.add(violation.kind()));
+        }
+        assertThat(found).contains(Violation.Kind.ADDRESS_ON_TWO_LINES, Violation.Kind.LEASE_ENDED_IN_USE);
+    }
+}

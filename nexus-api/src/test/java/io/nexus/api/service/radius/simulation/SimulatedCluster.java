@@ -1,0 +1,165 @@
+package io.nexus.api.service.radius.simulation;
+
+import io.nexus.api.local.LocalCluster;
+import io.nexus.api.local.LocalDirectory;
+import io.nexus.api.local.LocalRouter;
+import io.nexus.api.local.ScanningLookups;
+import io.nexus.api.service.lookup.Lookups;
+import io.nexus.api.service.record.RecordService;
+import io.nexus.crdt.Position;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.NexusIndexRule;
+import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.UnitRow;
+import io.nexus.statemachine.storage.InMemoryNodeStore;
+import io.nexus.statemachine.storage.RowUpdate;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The real engines as the Raft leaders of all segments, and three nodes that use them. */
+final class SimulatedCluster implements AutoCloseable {
+    private static final int NODES = 3;
+    private static final int EXPIRY_PERIOD_MILLIS = 3_000;
+
+    private static final int TICK_PERIOD_MILLIS = 60_000;
+
+    private final Run run;
+    private final InMemoryNodeStore store = emptyStore();
+    private final LocalDirectory directory = new LocalDirectory(store, LocalCluster.SEGMENTS);
+    private final LocalRouter leaders;
+    private final Outages outages;
+
+    private final List<LockstepRecords> records = new ArrayList<>();
+    private final List<SimulatedNode> nodes = new ArrayList<>();
+
+    /** Hears when an address becomes leased and when it stops being leased. */
+    interface LeaseListener {
+        void leaseBegan(String address);
+
+        void leaseEnded(String address);
+    }
+
+    SimulatedCluster(Run run, int featureLevel, Outages outages) {
+        this.run = run;
+        this.outages = outages;
+        leaders = new LocalRouter(store, LocalCluster.SEGMENTS, run.loop()::now, Runnable::run);
+        leaders.featureLevel(featureLevel);
+        leaders.listen(directory::learn);
+        Lookups atLeaders = new ScanningLookups(store, directory, leaders, LocalCluster.SEGMENTS);
+        for (int node = 0; node < NODES; node++) {
+            if (node == 0 || !run.faults().recordsReplicate()) {
+                records.add(new LockstepRecords(run.loop()));
+            }
+            RecordService service = records.get(records.size() - 1).service();
+            nodes.add(new SimulatedNode(run, node, leaders, directory, atLeaders, service, outages));
+        }
+        leaders.steps(step -> nodes.forEach(node -> node.replicate(step)));
+        Command bootstrap = new Command.FoundCluster(LocalCluster.plan().withFeatureLevel(featureLevel));
+        await(leaders.submit(0, 1, bootstrap, LocalCluster.deadline()));
+        expireLeases();
+        if (run.model().isExtended()) {
+            tick();
+        }
+    }
+
+    static InMemoryNodeStore emptyStore() {
+        InMemoryNodeStore empty = new InMemoryNodeStore(new NexusIndexRule());
+        for (int segment = 1; segment <= LocalCluster.SEGMENTS; segment++) {
+            empty.segment(segment).commit(Position.start(segment, 1, 1).atLog(1, 0, 0), List.of());
+        }
+        return empty;
+    }
+
+    List<SimulatedNode> nodes() {
+        return nodes;
+    }
+
+    /** Lets simulated time pass. */
+    void run(long millis) {
+        run.loop().run(millis, () -> records.forEach(LockstepRecords::flush));
+    }
+
+    /** Shortens the time for which a silent BNG keeps its leases, as an operator may. */
+    void limitSilence(long millis) {
+        leaders.expiryLimits(new ExpiryLimits(millis, ExpiryLimits.DEFAULT.graceMillis()));
+    }
+
+    Collection<PoolEntry> pools() {
+        return directory.all();
+    }
+
+    /** Runs until an operator's call is done and every replica has its result. */
+    <T> T await(CompletableFuture<T> call) {
+        do {
+            run(Faults.TRANSIT_MILLIS_MAX);
+        } while (!call.isDone());
+        run(run.faults().lagMillisMax());
+        return call.join();
+    }
+
+    private void expireLeases() {
+        for (int segment = 1; segment <= LocalCluster.SEGMENTS; segment++) {
+            if (!outages.stops(segment, null)) {
+                leaders.expire(segment);
+            }
+        }
+        leaders.drainSubmitted();
+        run.loop().after(EXPIRY_PERIOD_MILLIS, null, this::expireLeases);
+    }
+
+    /** A leader proposes a tick in an idle segment, so that the log shows a long gap only for an outage. */
+    private void tick() {
+        for (int segment = 1; segment <= LocalCluster.SEGMENTS; segment++) {
+            if (!outages.stops(segment, null)) {
+                leaders.submit(segment, 0, new Command.Tick(), LocalCluster.deadline())
+                        .join();
+            }
+        }
+        run.loop().after(TICK_PERIOD_MILLIS, null, this::tick);
+    }
+
+    void listen(LeaseListener listener) {
+        store.listen((position, updates) -> {
+            for (RowUpdate update : updates) {
+                Allocation before = lease(update.key(), update.before());
+                Allocation after = lease(update.key(), update.after());
+                boolean isSame = before != null && after != null && before.causalLength() == after.causalLength();
+                if (before != null && !isSame) {
+                    listener.leaseEnded(text(before.prefix()));
+                }
+                if (after != null) {
+                    run.trace()
+                            .stored(
+                                    text(after.prefix()),
+                                    AllocationRow.decode(update.after()).usage());
+                }
+                if (after != null && !isSame) {
+                    listener.leaseBegan(text(after.prefix()));
+                }
+            }
+        });
+    }
+
+    private @Nullable Allocation lease(byte[] key, byte @Nullable [] row) {
+        return row != null && key[0] == RowKeys.ALLOCATION && UnitRow.isAllocation(row)
+                ? AllocationRow.decode(row).toAllocation(directory.byInstance(RowKeys.instance(key)), RowKeys.unit(key))
+                : null;
+    }
+
+    private static String text(Prefix prefix) {
+        return prefix.isAddress() ? prefix.address() : prefix.toString();
+    }
+
+    @Override
+    public void close() {
+        records.forEach(LockstepRecords::close);
+    }
+}

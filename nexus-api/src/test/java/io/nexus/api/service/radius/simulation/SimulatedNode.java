@@ -1,0 +1,109 @@
+package io.nexus.api.service.radius.simulation;
+
+import io.nexus.api.cluster.SteadyCluster;
+import io.nexus.api.local.LocalCluster;
+import io.nexus.api.local.LocalDirectory;
+import io.nexus.api.local.LocalRouter;
+import io.nexus.api.local.ScanningLookups;
+import io.nexus.api.metrics.Meters;
+import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.raft.CommandRouter;
+import io.nexus.api.raft.RaftGroupView;
+import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.allocation.AllocationService;
+import io.nexus.api.service.allocation.BngReleaseService;
+import io.nexus.api.service.directory.PoolResolver;
+import io.nexus.api.service.directory.StorePoolDirectory;
+import io.nexus.api.service.lookup.LookupService;
+import io.nexus.api.service.lookup.Lookups;
+import io.nexus.api.service.lookup.PoolGroupReader;
+import io.nexus.api.service.pool.CatalogueServices;
+import io.nexus.api.service.pool.IspService;
+import io.nexus.api.service.pool.PoolGroupService;
+import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.service.pool.SingleReplicaPools;
+import io.nexus.api.service.read.ReplicaFreshness;
+import io.nexus.api.service.record.RecordService;
+import io.nexus.crdt.Step;
+import io.nexus.statemachine.storage.InMemoryNodeStore;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** One Nexus node: its own instances of the real services, over its own replica of the leaders' rows. */
+final class SimulatedNode {
+    final AllocationService allocations;
+    final LookupService lookups;
+    final PoolService pools;
+    final CatalogueServices catalogue;
+    final BngReleaseService gateways;
+    final RecordService records;
+
+    private final Run run;
+    private final InMemoryNodeStore replica = SimulatedCluster.emptyStore();
+    private final StorePoolDirectory directory = new StorePoolDirectory(replica, LocalCluster.SEGMENTS);
+    private final Map<Integer, Queue<Step>> unapplied = new HashMap<>();
+
+    SimulatedNode(
+            Run run,
+            int number,
+            LocalRouter leaders,
+            LocalDirectory allPools,
+            Lookups atLeaders,
+            RecordService records,
+            Outages outages) {
+        this.run = run;
+        this.records = records;
+        CommandRouter router = new FaultyRouter(run, leaders, outages);
+        Meters meters = new Meters(MetricNames.base());
+        directory.start();
+        Lookups lagging = new LaggingLookups(
+                run, new ScanningLookups(replica, allPools, leaders, LocalCluster.SEGMENTS), atLeaders, outages);
+        LongSupplier nanoClock = () -> TimeUnit.MILLISECONDS.toNanos(run.loop().now());
+        SteadyCluster view = new SteadyCluster(LocalCluster.NODE, LocalCluster.plan());
+        CommandIds ids = new CommandIds((number + 1L) << 48);
+        PoolResolver poolResolver = new PoolResolver(directory, directory.catalogueDirectory(), router, ids, nanoClock);
+        ReplicaFreshness ages = new ReplicaFreshness(replica, view, new RemoteLeaders(), lagging);
+        allocations = new AllocationService(new AllocationService.Dependencies(
+                poolResolver, new PoolGroupReader(replica, directory, Runnable::run), router, ids, lagging, meters));
+        lookups = new LookupService(lagging, poolResolver, directory, LocalCluster.NODE, new Meters());
+        pools = new PoolService(directory, poolResolver, router, ids, ages, new SingleReplicaPools(view, 3), lagging);
+        catalogue = new CatalogueServices(
+                new PoolGroupService(directory.catalogueDirectory(), directory, ages, poolResolver, router, ids),
+                new IspService(directory.catalogueDirectory(), ages, router, ids),
+                ages);
+        gateways = new BngReleaseService(directory, poolResolver, router, ids);
+    }
+
+    boolean isBehind() {
+        return unapplied.values().stream().anyMatch(steps -> !steps.isEmpty());
+    }
+
+    /** Applies a leader's step to the replica after the run's lag. The steps of one segment stay in order. */
+    void replicate(Step step) {
+        Queue<Step> steps = unapplied.computeIfAbsent(step.stream(), segment -> new ArrayDeque<>());
+        steps.add(step);
+        run.loop().after(run.loop().between(0, run.faults().lagMillisMax()), () -> {
+            Step next = steps.remove();
+            replica.segment(next.stream()).commitStep(next);
+            directory.onStep(next);
+        });
+    }
+
+    private static final class RemoteLeaders implements RaftGroupView {
+        @Override
+        public GroupState group(int segment) {
+            return new GroupState(
+                    segment, true, false, 1, LocalCluster.NODE, List.of(LocalCluster.NODE), Condition.LIVE);
+        }
+
+        @Override
+        public String leader(int segment) {
+            return LocalCluster.NODE;
+        }
+    }
+}
