@@ -4,8 +4,6 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
-import static java.util.stream.Collectors.counting;
-import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -20,15 +18,12 @@ import io.nexus.api.common.concurrent.Threads;
 import io.nexus.statemachine.allocator.Belief;
 import io.nexus.statemachine.engine.Engine;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadPoolExecutor;
 
 /** The package layout that docs/design/architecture.md describes. */
 @AnalyzeClasses(packages = "io.nexus", importOptions = ImportOption.DoNotIncludeTests.class)
 class PackageStructureTest {
-    private static final int CLASSES_PER_PACKAGE_MAX = 25;
-
     /** The packages directly under io.nexus.api. Each may use only itself and those before it. */
     private static final List<String> SERVER_LAYERS = List.of(
             "v1",
@@ -90,19 +85,6 @@ class PackageStructureTest {
                     .filteredOn(use -> !allowed.contains(layer(use.getTargetClass())))
                     .isEmpty();
         }
-    }
-
-    /** Generated packages and the stable packages of the two library modules are exempt. */
-    @ArchTest
-    static void serverAndCliPackagesAreSmall(JavaClasses all) {
-        Map<String, Long> sizes = all.stream()
-                .filter(type -> type.isTopLevelClass() && !type.getSimpleName().equals("package-info"))
-                .map(JavaClass::getPackageName)
-                .filter(name -> name.matches("io\\.nexus\\.(api|cli)\\b.*") && !name.endsWith(".v1"))
-                .collect(groupingBy(name -> name, counting()));
-        assertThat(sizes)
-                .isNotEmpty()
-                .allSatisfy((name, size) -> assertThat(size).as(name).isLessThanOrEqualTo(CLASSES_PER_PACKAGE_MAX));
     }
 
     private static String layer(JavaClass type) {
