@@ -235,7 +235,7 @@ public final class NexusNode implements AutoCloseable {
                 peerCalls,
                 bootstrap.authorizer()));
         peerServer.start();
-        Endpoints servers = new Endpoints(base, gate, ready, access, version);
+        Endpoints servers = new Endpoints(base, gate, new Services(base, gate, ready, version), ready, access);
         endpoints = servers;
         if (peerTls != null) {
             peerServer.add(servers.joinService(peerTls, access));

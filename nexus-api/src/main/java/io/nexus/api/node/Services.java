@@ -1,0 +1,230 @@
+package io.nexus.api.node;
+
+import io.nexus.api.admin.backup.CatalogueRestorer;
+import io.nexus.api.admin.backup.PoolRestorer;
+import io.nexus.api.admin.backup.RecordRestorer;
+import io.nexus.api.admin.diagnostics.NodeDiagnostics;
+import io.nexus.api.admin.diagnostics.PeerProber;
+import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.cluster.bootstrap.FeatureLevelProbe;
+import io.nexus.api.common.concurrent.ShutdownSequence;
+import io.nexus.api.peer.PeerDialer;
+import io.nexus.api.peer.tls.Members;
+import io.nexus.api.raft.CommandRouter;
+import io.nexus.api.service.CatalogueCalls;
+import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.Readiness;
+import io.nexus.api.service.access.CredentialService;
+import io.nexus.api.service.access.ReplicationConfirmation;
+import io.nexus.api.service.allocation.AllocationService;
+import io.nexus.api.service.allocation.BindingSweeper;
+import io.nexus.api.service.allocation.BngReleaseService;
+import io.nexus.api.service.bng.BngMonitor;
+import io.nexus.api.service.bng.BngQueryService;
+import io.nexus.api.service.cluster.CapacityGauge;
+import io.nexus.api.service.cluster.ClusterGauges;
+import io.nexus.api.service.cluster.ClusterService;
+import io.nexus.api.service.cluster.MembershipService;
+import io.nexus.api.service.cluster.UpgradeService;
+import io.nexus.api.service.directory.CatalogueDirectory;
+import io.nexus.api.service.directory.PoolResolver;
+import io.nexus.api.service.lookup.LookupService;
+import io.nexus.api.service.lookup.PoolGroupReader;
+import io.nexus.api.service.pool.CatalogueServices;
+import io.nexus.api.service.pool.IspService;
+import io.nexus.api.service.pool.PoolGroupService;
+import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.service.pool.PoolShrinking;
+import io.nexus.api.service.pool.ShrinkMonitor;
+import io.nexus.api.service.pool.SingleReplicaPools;
+import io.nexus.api.service.pool.UtilizationAlerts;
+import io.nexus.api.service.query.AllocationQueryService;
+import io.nexus.api.service.read.LookupThreads;
+import io.nexus.api.service.read.ReplicaFreshness;
+import io.nexus.api.service.read.UnusedSegmentView;
+import io.nexus.api.service.record.RecordService;
+import io.nexus.api.transport.http.json.JsonValues;
+import io.nexus.api.watch.keyspace.AllocationsSubtree;
+import io.nexus.api.watch.keyspace.CatalogueSubtrees;
+import io.nexus.api.watch.keyspace.ClusterSubtrees;
+import io.nexus.api.watch.keyspace.Keyspace;
+import io.nexus.api.watch.keyspace.PoolsSubtree;
+import io.nexus.api.watch.keyspace.Subtree;
+import io.nexus.statemachine.model.ClusterChanges;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Constructs the services that the gRPC and HTTP servers share, and runs their background tasks. The services exist
+ * before the node has joined a cluster, so they reach the cluster through {@link StartupGate}.
+ */
+final class Services implements AutoCloseable {
+    private static final int THREADS_PER_POOL = 2;
+
+    private final LookupThreads recordThreads = new LookupThreads(THREADS_PER_POOL);
+    private final LookupThreads groupThreads = new LookupThreads(THREADS_PER_POOL);
+    /** Key space reads can take much longer than lookups, so they have their own threads. */
+    private final LookupThreads keyspaceThreads = new LookupThreads(THREADS_PER_POOL);
+
+    private final CommandIds ids = new CommandIds();
+    private final NodeBase base;
+    private final StartupGate gate;
+    private final String self;
+    private final CatalogueDirectory catalogueDirectory;
+    private final PoolResolver poolResolver;
+    private final PoolGroupReader groupReader;
+    private final ReplicaFreshness freshness;
+    private final SingleReplicaPools singleReplicaPools;
+    private final BngMonitor bngMonitor;
+    private final BindingSweeper bindingSweeper;
+    private final ShrinkMonitor shrinkMonitor;
+
+    final InstantSource clock;
+    final ClusterView readView;
+    final LookupService lookups;
+    final BngQueryService bngs;
+    final AllocationService allocations;
+    final PoolService pools;
+    final CatalogueServices catalogue;
+    final ClusterService cluster;
+    final MembershipService members;
+    final RecordService records;
+    final Keyspace keyspace;
+    final AllocationQueryService queries;
+    final BngReleaseService bngReleases;
+    final CredentialService credentials;
+    final UpgradeService upgrades;
+    final NodeDiagnostics diagnostics;
+    final PoolRestorer poolRestorer;
+    final CatalogueRestorer catalogueRestorer;
+    final RecordRestorer recordRestorer;
+
+    Services(NodeBase base, StartupGate gate, Readiness readiness, String version) {
+        this.base = base;
+        this.gate = gate;
+        self = base.identity().nodeId();
+        clock = gate.clockWithFallback(InstantSource.system());
+        CommandRouter router = gate.router();
+        int replication = base.setup().config().hashring().replication();
+
+        catalogueDirectory = base.pools().catalogueDirectory();
+        poolResolver = new PoolResolver(base.pools(), catalogueDirectory, router, ids, System::nanoTime);
+        groupReader = new PoolGroupReader(base.store(), base.pools(), groupThreads);
+        readView = new UnusedSegmentView(gate.cluster(), base.pools());
+        freshness = new ReplicaFreshness(base.store(), readView, gate.groups(), gate.lookups());
+        singleReplicaPools = new SingleReplicaPools(gate.cluster(), replication);
+
+        lookups = new LookupService(gate.lookups(), poolResolver, base.pools(), self, base.meters());
+        bngs = new BngQueryService(freshness, base.pools(), router::featureLevel, clock, keyspaceThreads);
+        bngMonitor = new BngMonitor(bngs, base.meters(), gate::isOpen);
+        allocations = new AllocationService(new AllocationService.Dependencies(
+                poolResolver, groupReader, router, ids, gate.lookups(), base.meters(), bngMonitor::silentLeases));
+        bindingSweeper = new BindingSweeper(base.store(), base.pools(), gate.groups(), router, ids, self);
+        queries = new AllocationQueryService(freshness, base.pools(), catalogueDirectory, clock, keyspaceThreads);
+        bngReleases = new BngReleaseService(base.pools(), poolResolver, router, ids, clock);
+        records = new RecordService(base.records(), recordThreads, gate::isOpen);
+
+        pools = new PoolService(base.pools(), poolResolver, router, ids, freshness, singleReplicaPools, gate.lookups());
+        shrinkMonitor = newShrinkMonitor();
+        catalogue = new CatalogueServices(
+                new PoolGroupService(catalogueDirectory, base.pools(), freshness, poolResolver, router, ids),
+                new IspService(catalogueDirectory, freshness, router, ids),
+                freshness);
+        credentials = newCredentialService();
+
+        cluster = newClusterService(readiness, version);
+        members = new MembershipService(
+                gate.cluster(), router, ids, replication, clock, base.setup().self(self));
+        upgrades = new UpgradeService(
+                gate.cluster(), new FeatureLevelProbe(base.identity(), gate::peers)::probe, router, ids);
+        diagnostics = newDiagnostics();
+        keyspace = new Keyspace(subtrees(), freshness, keyspaceThreads);
+
+        poolRestorer = new PoolRestorer(poolResolver, router, ids, singleReplicaPools);
+        catalogueRestorer = new CatalogueRestorer(poolResolver, router, ids, groupReader);
+        recordRestorer = new RecordRestorer(base.records(), router, ids, recordThreads);
+        registerMetrics();
+    }
+
+    private ShrinkMonitor newShrinkMonitor() {
+        PoolShrinking shrinking = new PoolShrinking(poolResolver, gate.router(), ids);
+        return new ShrinkMonitor(base.store(), base.pools(), gate.groups(), shrinking, pools.shrinkLeases(), self);
+    }
+
+    private CredentialService newCredentialService() {
+        return new CredentialService(
+                base.credentials(),
+                base.setup().config().security().adminKeyHashes(),
+                new CatalogueCalls(gate.router(), ids),
+                freshness,
+                new ReplicationConfirmation(gate.cluster(), base.store(), gate::peerReport));
+    }
+
+    private ClusterService newClusterService(Readiness readiness, String version) {
+        ClusterService.Sources sources = new ClusterService.Sources(
+                gate.cluster(),
+                gate.groups(),
+                base.store(),
+                base.pools(),
+                readiness,
+                gate.replicaStates(),
+                gate.intact());
+        return new ClusterService(sources, version, System::nanoTime);
+    }
+
+    private NodeDiagnostics newDiagnostics() {
+        // A restarting node knows its members from node.json before it has rejoined them.
+        Supplier<Members> members = () -> gate.isOpen()
+                ? new Members(gate.cluster().plan(), gate.cluster().changes())
+                : new Members(base.identity().plan(), ClusterChanges.NONE);
+        return new NodeDiagnostics(
+                base.setup().config(),
+                base.tls(),
+                () -> gate.cluster().plan().featureLevel(),
+                new PeerProber(
+                        self,
+                        base.setup().bootstrapConfig().peers(),
+                        members,
+                        new PeerDialer("", self, base.peerTls())));
+    }
+
+    private List<Subtree> subtrees() {
+        JsonValues values = new JsonValues();
+        List<Subtree> subtrees = new ArrayList<>(List.of(
+                new PoolsSubtree(base.store(), base.pools(), values),
+                new AllocationsSubtree(
+                        base.store(), base.pools(), values, base.setup().maxSegments()),
+                ClusterSubtrees.peers(cluster, InstantSource.system()),
+                ClusterSubtrees.hashring(cluster)));
+        subtrees.addAll(CatalogueSubtrees.of(base.pools().catalogueDirectory()));
+        subtrees.addAll(base.extraSubtrees());
+        return subtrees;
+    }
+
+    private void registerMetrics() {
+        ClusterGauges.register(base.meters(), cluster, base.pools(), base.store());
+        CapacityGauge.register(base.meters(), base.pools(), catalogueDirectory);
+        UtilizationAlerts utilizationAlerts = new UtilizationAlerts(base.meters(), gate.groups(), self);
+        utilizationAlerts.register(base.pools());
+        base.pools().onCrossing(utilizationAlerts);
+    }
+
+    List<String> warnings() {
+        return bngMonitor.warnings();
+    }
+
+    /** Starts the background tasks. */
+    void start() {
+        bindingSweeper.start(base.setup().maxSegments());
+        shrinkMonitor.start();
+        bngMonitor.start();
+    }
+
+    @Override
+    public void close() {
+        ShutdownSequence.closeInOrder(
+                bindingSweeper, shrinkMonitor, bngMonitor, recordThreads, groupThreads, keyspaceThreads);
+    }
+}
