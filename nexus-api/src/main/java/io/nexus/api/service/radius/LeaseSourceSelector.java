@@ -6,6 +6,8 @@ import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.api.service.radius.session.LeaseSource;
+import io.nexus.api.service.radius.session.RadiusLease;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.RadiusAttribute;

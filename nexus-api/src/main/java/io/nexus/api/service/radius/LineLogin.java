@@ -4,13 +4,17 @@ import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.allocation.LineLeaseService;
-import io.nexus.api.service.radius.RadiusReply.GrantedLease;
+import io.nexus.api.service.radius.level1.IdentityOrder;
 import io.nexus.api.service.radius.packet.ClassAttribute;
 import io.nexus.api.service.radius.packet.PacketIdentity;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.packet.Subscriber;
+import io.nexus.api.service.radius.session.GrantedLease;
+import io.nexus.api.service.radius.session.LeaseSource;
+import io.nexus.api.service.radius.session.LoginTransaction;
+import io.nexus.api.service.radius.session.RadiusSessions;
+import io.nexus.api.service.radius.session.SessionLogic.Policy;
 import io.nexus.api.service.read.StoredUnit;
-import io.nexus.statemachine.allocator.ImportedLeases;
 import io.nexus.statemachine.allocator.LineMatcher;
 import io.nexus.statemachine.allocator.LineOccupancy;
 import io.nexus.statemachine.allocator.SessionLiveness;
@@ -30,7 +34,6 @@ import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.LineKeys;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -43,9 +46,6 @@ import org.jspecify.annotations.Nullable;
  * so that provisioning and imports find the same lease. Every further line adds an IAID.
  */
 final class LineLogin implements LoginTransaction {
-    /** Identities that one line tries beyond the plain one. Two lines share a 31-bit IAID only by chance. */
-    private static final int PROBES = 3;
-
     /** Added to a time, puts it after every other. */
     private static final long SAME_SESSION_RANK = Long.MAX_VALUE / 2;
 
@@ -65,9 +65,6 @@ final class LineLogin implements LoginTransaction {
     private final long login;
     private final long attempt;
 
-    /** @param leaseSecondsMin the shortest lease that fits the ISP's own report interval */
-    record Policy(List<LeaseSource> sources, long leaseSecondsMin, boolean rejectsSecondLine) {}
-
     private LineLogin(
             LineLeaseService leases,
             RadiusSessions sessions,
@@ -83,11 +80,11 @@ final class LineLogin implements LoginTransaction {
         this.identity = identity;
         this.subscriber = subscriber;
         boolean hasIpv4 =
-                policy.sources.stream().anyMatch(source -> source.attribute() == RadiusAttribute.FRAMED_IP_ADDRESS);
-        this.binding = new Binding(identity.line(), policy.sources.size(), hasIpv4, policy.leaseSecondsMin, 0);
-        this.rejectsSecondLine = policy.rejectsSecondLine;
+                policy.sources().stream().anyMatch(source -> source.attribute() == RadiusAttribute.FRAMED_IP_ADDRESS);
+        this.binding = new Binding(identity.line(), policy.sources().size(), hasIpv4, policy.leaseSecondsMin(), 0);
+        this.rejectsSecondLine = policy.rejectsSecondLine();
         this.isNameShared = subscriber.isCrowded()
-                || policy.sources.stream()
+                || policy.sources().stream()
                         .anyMatch(source -> subscriber.leases().stream()
                                         .filter(unit -> isIn(source, unit))
                                         .count()
@@ -107,7 +104,7 @@ final class LineLogin implements LoginTransaction {
         PacketIdentity identity = PacketIdentity.of(packet, level);
         String name = Ids.withLowerCaseRealm(Ids.subscriber(packet.subscriber()));
         LineKeys keys = identity.keys(loginNumber(packet, identity, name)).identity(Identity.of(name));
-        for (int probe = 0; probe < PROBES; probe++) {
+        for (int probe = 0; probe < IdentityOrder.PROBES; probe++) {
             keys.identity(identity.line().identity(name, identity.bng(), probe));
         }
         return Subscriber.find(leases, packet.subscriber(), keys)
@@ -115,7 +112,7 @@ final class LineLogin implements LoginTransaction {
                         found -> orReserved(leases, found, Ids.subscriber(packet.subscriber()), policy, deadlineNanos))
                 .thenApply(subscriber -> {
                     LineLogin login = new LineLogin(leases, sessions, packet, identity, level, subscriber, policy);
-                    login.requireNoLineElsewhere(policy.sources);
+                    login.requireNoLineElsewhere(policy.sources());
                     return login;
                 });
     }
@@ -126,7 +123,7 @@ final class LineLogin implements LoginTransaction {
         if (!found.units().isEmpty() || found.isCrowded() || found.id().equals(exact)) {
             return CompletableFuture.completedFuture(found);
         }
-        return Futures.all(policy.sources.stream()
+        return Futures.all(policy.sources().stream()
                         .flatMap(source -> source.poolIds().stream())
                         .map(poolId -> leases.hasReservation(exact, poolId, Futures.partialDeadline(deadlineNanos, 4)))
                         .toList())
@@ -180,6 +177,12 @@ final class LineLogin implements LoginTransaction {
                         : CompletableFuture.failedFuture(problem.exception()));
     }
 
+    /** From level 2 on, a line whose lease this node cannot see yet must retry, or it would go on without its address. */
+    @Override
+    public boolean permitsPartialLogin(Problem failure) {
+        return featureLevel < FeatureLevel.LEVEL_2 || !failure.equals(LineLeaseService.REPLICA_BEHIND);
+    }
+
     private LineLeaseService.Request request(LeaseSource source, String poolId) {
         return new LineLeaseService.Request(
                 poolId, source.ip(), identity.mac(), identity.attachment(), attempt(source.leaseSeconds()));
@@ -207,41 +210,16 @@ final class LineLogin implements LoginTransaction {
                 .orElse(null);
     }
 
-    /** The identities to try, the most likely first. The leader rejects one that does not fit. */
+    /**
+     * Returns the identities to try, the most likely first. The leader rejects one that does not fit. Level 2 refines the
+     * {@link IdentityOrder} in three ways: the latest lease leads, the login number yields a further identity, and the
+     * identities of other lines go last.
+     */
     private List<Identity> identities(LeaseSource source) {
-        Identity plain = Identity.of(subscriber.id());
-        Identity own = identity.line().identity(subscriber.id(), identity.bng(), 0);
         List<StoredUnit> units =
                 subscriber.units().stream().filter(unit -> isIn(source, unit)).toList();
-        Set<Identity> ordered = new LinkedHashSet<>();
-        for (StoredUnit unit : latestFirst(units)) {
-            boolean isWanted = source.requested() == null
-                    ? is(LineOccupancy.SAME_LINE, unit)
-                    : unit.prefix().equals(source.requested())
-                            && (unit.row().owner().duid().length == 0 || unit.lineLease() != null);
-            if (isWanted) {
-                ordered.add(unit.row().owner());
-            }
-        }
-        List<AllocationRow> vacant = source.requested() == null ? vacantLeases(units, plain) : List.of();
-        vacant.stream()
-                .filter(lease -> ImportedLeases.recordsLineOf(lease, attempt(1), identity.attachment()))
-                .forEach(lease -> ordered.add(lease.owner()));
-        boolean isPlainVacant =
-                units.stream().anyMatch(unit -> unit.row().owner().equals(plain) && is(LineOccupancy.VACANT, unit));
-        if (!isPlainVacant
-                && !rejectsSecondLine
-                && units.stream().anyMatch(unit -> unit.row().owner().equals(own))) {
-            ordered.add(own); // the line returns to its former address
-        }
-        ordered.add(plain);
-        vacant.stream()
-                .filter(lease ->
-                        lease.owner().duid().length == 0 && lease.usage().binding() == null)
-                .forEach(lease -> ordered.add(lease.owner()));
-        for (int probe = 0; probe < PROBES; probe++) {
-            ordered.add(identity.line().identity(subscriber.id(), identity.bng(), probe));
-        }
+        Set<Identity> ordered =
+                new IdentityOrder(subscriber.id(), identity, attempt(1), this::is).of(source, latestFirst(units));
         // Lines that send no stable attribute all derive the same IAID. A retransmission finds its lease by the login
         // number.
         if (login != 0 && featureLevel >= FeatureLevel.LEVEL_2) {
@@ -287,19 +265,6 @@ final class LineLogin implements LoginTransaction {
                                 : session.seenAtMillis())
                         .max()
                         .orElse(0);
-    }
-
-    /** The unused leases that an import may have created, first those on the login's circuit, then by IAID. */
-    private List<AllocationRow> vacantLeases(List<StoredUnit> units, Identity plain) {
-        String circuit = identity.attachment().circuit();
-        return units.stream()
-                .filter(unit -> is(LineOccupancy.VACANT, unit))
-                .map(unit -> Objects.requireNonNull(unit.lineLease()))
-                .filter(lease -> lease.owner().equals(plain) || ImportedLeases.hasImportedIdentity(lease))
-                .sorted(Comparator.comparing((AllocationRow lease) ->
-                                !lease.attachment().circuit().equals(circuit))
-                        .thenComparing(lease -> lease.owner().iaid()))
-                .toList();
     }
 
     @Override

@@ -9,12 +9,14 @@ import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.AllocationService.Granted;
-import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.PoolService;
-import io.nexus.api.service.radius.RadiusReply.GrantedLease;
 import io.nexus.api.service.radius.packet.RadiusPacket;
-import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.api.service.radius.session.GrantedLease;
+import io.nexus.api.service.radius.session.LeaseSource;
+import io.nexus.api.service.radius.session.LoginTransaction;
+import io.nexus.api.service.radius.session.RadiusLease;
+import io.nexus.api.service.radius.session.SessionLogic;
 import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.LoginPolicy;
 import io.nexus.statemachine.model.Reason;
@@ -38,14 +40,14 @@ public final class RadiusAccess implements Scoped<RadiusAccess> {
 
     private final AllocationService allocations;
     private final CatalogueServices catalogue;
-    private final RadiusSessions sessions;
+    private final RadiusLevels levels;
     private final LeaseSourceSelector selector;
     private final PoolService pools;
     private final Scheduler scheduler;
 
     public RadiusAccess(
-            AllocationService allocations, PoolService pools, CatalogueServices catalogue, RadiusSessions sessions) {
-        this(allocations, pools, catalogue, sessions, Scheduler.SYSTEM);
+            AllocationService allocations, PoolService pools, CatalogueServices catalogue, RadiusLevels levels) {
+        this(allocations, pools, catalogue, levels, Scheduler.SYSTEM);
     }
 
     /** @param scheduler ends a response's wait for its rollback */
@@ -53,12 +55,12 @@ public final class RadiusAccess implements Scoped<RadiusAccess> {
             AllocationService allocations,
             PoolService pools,
             CatalogueServices catalogue,
-            RadiusSessions sessions,
+            RadiusLevels levels,
             Scheduler scheduler) {
         this.scheduler = scheduler;
         this.allocations = allocations;
         this.catalogue = catalogue;
-        this.sessions = sessions;
+        this.levels = levels;
         this.pools = pools;
         this.selector = new LeaseSourceSelector(pools, catalogue, allocations.lineLeases());
     }
@@ -68,9 +70,8 @@ public final class RadiusAccess implements Scoped<RadiusAccess> {
                 base.allocations.within(scope),
                 base.pools.within(scope),
                 base.catalogue.within(scope),
-                base.sessions.within(scope),
+                base.levels.within(scope),
                 base.scheduler);
-        allocations.lineLeases().requireAvailable();
     }
 
     @Override
@@ -117,21 +118,13 @@ public final class RadiusAccess implements Scoped<RadiusAccess> {
         List<LeaseSource> sources = selected.stream()
                 .map(source -> source.lastingAtLeast(secondsMin))
                 .toList();
-        LineLogin.Policy linePolicy = new LineLogin.Policy(sources, secondsMin, policy.rejectSecondLine());
-        return begin(packet, linePolicy, deadlineNanos)
+        SessionLogic.Policy linePolicy = new SessionLogic.Policy(sources, secondsMin, policy.rejectSecondLine());
+        return levels.current()
+                .begin(packet, linePolicy, deadlineNanos)
                 .thenCompose(login -> allocateAll(login, sources, policy.admitPartial(), deadlineNanos)
                         .thenCompose(leases -> login.commit(leases, deadlineNanos)
                                 .thenApply(classValue -> RadiusReply.attributes(
                                         packet, leases, isp, options.sendsClass() ? classValue : ""))));
-    }
-
-    private CompletableFuture<LoginTransaction> begin(
-            RadiusPacket packet, LineLogin.Policy linePolicy, long deadlineNanos) {
-        if (allocations.lineLeases().isAvailable()) {
-            return LineLogin.begin(allocations.lineLeases(), sessions, packet, linePolicy, deadlineNanos);
-        }
-        return sessions.begin(packet, deadlineNanos)
-                .thenApply(login -> new BaseLevelLogin(allocations, sessions, login));
     }
 
     /** The result of one source: exactly one of granted and problem is null. */
@@ -140,10 +133,10 @@ public final class RadiusAccess implements Scoped<RadiusAccess> {
             @Nullable Granted granted,
             @Nullable Problem problem) {
         /** True if the address family is unavailable, as opposed to the login being refused. */
-        boolean isUnavailable(int featureLevel) {
+        boolean isUnavailable(LoginTransaction login) {
             return problem != null
                     && source.requested() == null
-                    && (featureLevel < FeatureLevel.LEVEL_2 || !problem.equals(LineLeaseService.REPLICA_BEHIND))
+                    && login.permitsPartialLogin(problem)
                     && (problem.reason() == Reason.POOL_EXHAUSTED
                             || problem.reason() == Reason.POOL_DRAINING
                             || StatusTable.row(problem.reason()).retryable());
@@ -168,19 +161,18 @@ public final class RadiusAccess implements Scoped<RadiusAccess> {
         List<GrantedLease> leases = new ArrayList<>();
         List<SourceResult> failed = new ArrayList<>();
         Problem cause = null;
-        int level = allocations.lineLeases().featureLevel();
         for (SourceResult result : results) {
             if (result.granted != null) {
                 leases.add(new GrantedLease(result.granted.view(), result.source));
             } else {
                 failed.add(result);
-                cause = cause == null || !result.isUnavailable(level) ? result.problem : cause;
+                cause = cause == null || !result.isUnavailable(login) ? result.problem : cause;
             }
         }
         if (cause == null) {
             return CompletableFuture.completedFuture(leases);
         }
-        if (admitsPartial && !leases.isEmpty() && failed.stream().allMatch(result -> result.isUnavailable(level))) {
+        if (admitsPartial && !leases.isEmpty() && failed.stream().allMatch(result -> result.isUnavailable(login))) {
             return rollBack(login, failed).thenApply(done -> leases);
         }
         RuntimeException rejection = cause.exception();

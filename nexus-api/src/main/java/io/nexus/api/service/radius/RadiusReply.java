@@ -1,8 +1,9 @@
 package io.nexus.api.service.radius;
 
-import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.radius.packet.ClassAttribute;
 import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.api.service.radius.session.GrantedLease;
+import io.nexus.api.service.radius.session.RadiusLease;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.PoolEntry;
@@ -19,20 +20,10 @@ import org.jspecify.annotations.Nullable;
  * Stateless.
  */
 final class RadiusReply {
-    /** Three reports per lease time let a lease survive two lost reports. */
-    static final int REPORTS_PER_LEASE = 3;
-    /** The shortest Acct-Interim-Interval that RFC 2869, section 5.16, allows. */
-    static final long REPORT_SECONDS_MIN = 60;
-
-    static final String INTERIM_INTERVAL = "Acct-Interim-Interval";
-
     private static final List<String> IPV4_DNS = List.of("MS-Primary-DNS-Server", "MS-Secondary-DNS-Server");
     private static final List<String> IPV6_DNS = List.of("DNS-Server-IPv6-Address");
 
     private RadiusReply() {}
-
-    /** A lease of the login and its source. */
-    record GrantedLease(AllocationView view, LeaseSource source) {}
 
     /**
      * Values by attribute name. The ISP's own attributes override the DNS servers and the interval, but never a lease, and its
@@ -46,32 +37,34 @@ final class RadiusReply {
         List<Prefix> dnsServers = new ArrayList<>();
         long shortestLeaseSeconds = Long.MAX_VALUE;
         for (GrantedLease lease : leases) {
-            if (lease.source.requested() == null) { // a static address is in the reply already
-                RadiusAttribute attribute = lease.source.attribute();
-                Prefix prefix = lease.view.allocation().prefix();
+            if (lease.source().requested() == null) { // a static address is in the reply already
+                RadiusAttribute attribute = lease.source().attribute();
+                Prefix prefix = lease.view().allocation().prefix();
                 boolean isAddress = attribute == RadiusAttribute.FRAMED_IP_ADDRESS
                         || attribute == RadiusAttribute.FRAMED_IPV6_ADDRESS;
                 reply.put(
                         attribute.text(),
                         List.of(isAddress ? prefix.address() : prefix.address() + "/" + prefix.length()));
             }
-            PoolEntry pool = lease.view.pool();
+            PoolEntry pool = lease.view().pool();
             if (pool != null) {
                 pool.spec().dns().stream()
                         .filter(server -> !dnsServers.contains(server))
                         .forEach(dnsServers::add);
             }
             // A permanent allocation needs reports too: they show that its line is still online.
-            shortestLeaseSeconds = Math.min(shortestLeaseSeconds, lease.source.leaseSeconds());
+            shortestLeaseSeconds = Math.min(shortestLeaseSeconds, lease.source().leaseSeconds());
         }
         if (shortestLeaseSeconds != Long.MAX_VALUE) {
-            reply.put(INTERIM_INTERVAL, List.of(Long.toString(shortestLeaseSeconds / REPORTS_PER_LEASE)));
+            reply.put(
+                    RadiusLease.INTERIM_INTERVAL,
+                    List.of(Long.toString(shortestLeaseSeconds / RadiusLease.REPORTS_PER_LEASE)));
         }
         putDnsServers(reply, isp == null || isp.dns().isEmpty() ? dnsServers : isp.dns());
         if (isp != null) {
             isp.attributes().forEach((name, value) -> {
                 if (leases.stream()
-                        .noneMatch(lease -> lease.source.attribute().text().equalsIgnoreCase(name))) {
+                        .noneMatch(lease -> lease.source().attribute().text().equalsIgnoreCase(name))) {
                     reply.put(name, List.of(value));
                 }
             });

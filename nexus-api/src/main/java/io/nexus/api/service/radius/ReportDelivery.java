@@ -8,6 +8,8 @@ import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.radius.packet.ClassAttribute;
 import io.nexus.api.service.radius.packet.ReportedAddresses;
 import io.nexus.api.service.radius.packet.Subscriber;
+import io.nexus.api.service.radius.session.RadiusLease;
+import io.nexus.api.service.radius.session.RadiusSessions;
 import io.nexus.api.service.read.StoredUnit;
 import io.nexus.statemachine.command.Outcome.Reported;
 import io.nexus.statemachine.command.SessionCommand.Report;

@@ -2,6 +2,7 @@ package io.nexus.api.service.radius;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.api.service.radius.session.LeaseSource;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.PoolEntry;

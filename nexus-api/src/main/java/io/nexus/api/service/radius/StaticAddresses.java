@@ -3,6 +3,8 @@ package io.nexus.api.service.radius;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.service.radius.session.LeaseSource;
+import io.nexus.api.service.radius.session.RadiusLease;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.AddressText;

@@ -1,4 +1,4 @@
-/** Handles RADIUS logins and accounting that FreeRADIUS forwards over HTTP. */
+/** Decides RADIUS logins and accounting, whichever transport has received the packet. */
 @NullMarked
 package io.nexus.api.service.radius;
 

@@ -23,7 +23,8 @@ import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.query.AllocationQueryService;
 import io.nexus.api.service.radius.RadiusAccess;
 import io.nexus.api.service.radius.RadiusAccounting;
-import io.nexus.api.service.radius.RadiusSessions;
+import io.nexus.api.service.radius.RadiusLevels;
+import io.nexus.api.service.radius.session.RadiusSessions;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.api.tls.NodeTls;
 import io.nexus.api.transport.http.route.ActivityRoutes;
@@ -249,15 +250,16 @@ public final class HttpServer implements AutoCloseable {
 
     private RadiusRoutes radiusRoutes() {
         RadiusSessions sessions = new RadiusSessions(services.records(), services.clock());
+        RadiusLevels levels = new RadiusLevels(
+                services.allocations(),
+                services.lookups(),
+                services.pools(),
+                services.bngReleases(),
+                sessions,
+                services.clock());
         return new RadiusRoutes(
-                new RadiusAccess(services.allocations(), services.pools(), services.catalogue(), sessions),
-                new RadiusAccounting(
-                        services.allocations(),
-                        services.lookups(),
-                        services.pools(),
-                        services.bngReleases(),
-                        sessions,
-                        services.clock()));
+                new RadiusAccess(services.allocations(), services.pools(), services.catalogue(), levels),
+                new RadiusAccounting(levels));
     }
 
     private void recordMetrics(Context context) {

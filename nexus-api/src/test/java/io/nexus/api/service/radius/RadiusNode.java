@@ -4,6 +4,7 @@ import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.api.service.radius.session.RadiusSessions;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -21,11 +22,15 @@ final class RadiusNode implements AutoCloseable {
     };
     final RadiusSessions sessions = new RadiusSessions(cluster.records, clock);
     private final RadiusAccess access =
-            new RadiusAccess(cluster.allocations, cluster.pools, cluster.catalogue, sessions);
+            new RadiusAccess(cluster.allocations, cluster.pools, cluster.catalogue, levels());
 
     /** Of this node, or of another one, as far as it matters: each call makes one. */
     RadiusAccounting accounting() {
-        return new RadiusAccounting(
+        return new RadiusAccounting(levels());
+    }
+
+    private RadiusLevels levels() {
+        return new RadiusLevels(
                 cluster.allocations, cluster.lookupService, cluster.pools, cluster.gateways, sessions, clock);
     }
 

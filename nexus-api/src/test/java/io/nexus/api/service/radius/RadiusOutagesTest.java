@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.api.local.LocalCluster;
+import io.nexus.api.service.radius.level0.BaseLevelSessions;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.record.RecordKind;
 import io.nexus.statemachine.model.AllocType;
@@ -87,7 +88,10 @@ class RadiusOutagesTest {
         // Between the look at the session's record and the write of its end: the node looks at its clock there.
         node.meanwhile(() -> login(JANE, "v4"));
         RadiusPacket stop = new RadiusPacket(attributes, JANE, GATEWAY, 0);
-        assertThat(node.sessions.stop(stop, LocalCluster.deadline()).join()).isFalse();
+        assertThat(new BaseLevelSessions(node.sessions)
+                        .stop(stop, LocalCluster.deadline())
+                        .join())
+                .isFalse();
         assertThat(state(JANE)).isEqualTo("accepted");
     }
 

@@ -6,8 +6,9 @@ import io.nexus.api.service.pool.IspService;
 import io.nexus.api.service.radius.LoginOptions;
 import io.nexus.api.service.radius.RadiusAccess;
 import io.nexus.api.service.radius.RadiusAccounting;
-import io.nexus.api.service.radius.RadiusSessions;
+import io.nexus.api.service.radius.RadiusLevels;
 import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.api.service.radius.session.RadiusSessions;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -42,8 +43,10 @@ final class RadiusEndpoint {
         this.isp = isp;
         InstantSource clock = () -> Instant.ofEpochMilli(loop.now());
         RadiusSessions sessions = new RadiusSessions(node.records, clock);
-        access = new RadiusAccess(node.allocations, node.pools, node.catalogue, sessions, loop::after);
-        accounting = new RadiusAccounting(node.allocations, node.lookups, node.pools, node.gateways, sessions, clock);
+        RadiusLevels levels =
+                new RadiusLevels(node.allocations, node.lookups, node.pools, node.gateways, sessions, clock);
+        access = new RadiusAccess(node.allocations, node.pools, node.catalogue, levels, loop::after);
+        accounting = new RadiusAccounting(levels);
     }
 
     static CompletableFuture<?> putIsp(SimulatedNode node, Isp isp, List<String> pools) {

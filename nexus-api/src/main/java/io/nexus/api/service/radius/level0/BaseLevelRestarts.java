@@ -1,4 +1,4 @@
-package io.nexus.api.service.radius;
+package io.nexus.api.service.radius.level0;
 
 import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.radius.packet.RadiusPacket;
@@ -8,8 +8,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Handles Accounting-On and Accounting-Off at feature level 0 by releasing the BNG's leases. {@link BngRestarts}
- * replaces this class once the upgrade is finalized.
+ * Handles Accounting-On and Accounting-Off at feature level 0 by releasing the BNG's leases.
  *
  * <p>A BNG retransmits the report until it is answered, and may have new sessions by then. So only leases from before
  * the restart may be released. The restart time is the time at which the RADIUS server received the report, minus

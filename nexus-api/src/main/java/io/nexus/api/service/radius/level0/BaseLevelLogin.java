@@ -1,8 +1,10 @@
-package io.nexus.api.service.radius;
+package io.nexus.api.service.radius.level0;
 
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.AllocationService.Granted;
-import io.nexus.api.service.radius.RadiusReply.GrantedLease;
+import io.nexus.api.service.radius.session.GrantedLease;
+import io.nexus.api.service.radius.session.LeaseSource;
+import io.nexus.api.service.radius.session.LoginTransaction;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.statemachine.model.Allocation;
 import java.util.List;
@@ -10,12 +12,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A login at feature level 0, which has one lease for each user name and pool. */
-record BaseLevelLogin(AllocationService allocations, RadiusSessions sessions, RadiusSessions.Login login)
+record BaseLevelLogin(AllocationService allocations, BaseLevelSessions sessions, BaseLevelSessions.Login login)
         implements LoginTransaction {
     @Override
     public CompletableFuture<Granted> allocate(LeaseSource source, long deadlineNanos) {
         return allocations.allocate(
-                RadiusLease.request(login.packet(), source.id(), source.ip(), source.leaseSeconds()), deadlineNanos);
+                BaseLevelLogic.request(login.packet(), source.id(), source.ip(), source.leaseSeconds()), deadlineNanos);
     }
 
     @Override

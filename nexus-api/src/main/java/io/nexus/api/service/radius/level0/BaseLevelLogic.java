@@ -1,4 +1,4 @@
-package io.nexus.api.service.radius;
+package io.nexus.api.service.radius.level0;
 
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
@@ -10,6 +10,11 @@ import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.api.service.radius.session.LoginTransaction;
+import io.nexus.api.service.radius.session.RadiusLease;
+import io.nexus.api.service.radius.session.RadiusSessions;
+import io.nexus.api.service.radius.session.SessionLogic;
+import io.nexus.api.service.radius.session.SessionLogic.Policy;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.statemachine.model.AddressPlan;
@@ -29,8 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Handles accounting at feature level 0, which has one lease for each user name and must behave like nodes of the first
- * release. {@link SessionAccounting} replaces it once the upgrade is finalized.
+ * Handles logins and accounting at feature level 0, which has one lease for each user name.
  *
  * <p>Start and Interim-Update renew the subscriber's leases, and allocate a reported address again if its lease has
  * expired. Stop releases them. Accounting-On and Accounting-Off release all leases of the BNG. A report releases only
@@ -39,8 +43,9 @@ import java.util.stream.Stream;
  *
  * <p>Thread-safe, never blocks; futures fail with {@link io.nexus.api.error.ProblemException}.
  */
-final class BaseLevelAccounting {
+public final class BaseLevelLogic implements SessionLogic {
     private static final Requests.Freshness LINEARIZABLE = new Requests.Freshness("", 0, true);
+    private static final long MILLIS_PER_SECOND = 1_000;
     private static final Set<Reason> ALREADY_RELEASED = Set.of(Reason.NO_SUCH_ALLOCATION, Reason.GENERATION_CHANGED);
 
     private final AllocationService allocations;
@@ -48,9 +53,9 @@ final class BaseLevelAccounting {
     private final PoolService pools;
     private final BaseLevelRestarts restarts;
     private final InstantSource clock;
-    private final RadiusSessions sessions;
+    private final BaseLevelSessions sessions;
 
-    BaseLevelAccounting(
+    public BaseLevelLogic(
             AllocationService allocations,
             LookupService lookups,
             PoolService pools,
@@ -62,16 +67,30 @@ final class BaseLevelAccounting {
         this.pools = pools;
         this.restarts = new BaseLevelRestarts(bngReleases, clock);
         this.clock = clock;
-        this.sessions = sessions;
+        this.sessions = new BaseLevelSessions(sessions);
     }
 
-    CompletableFuture<Void> restart(RadiusPacket packet, long deadlineNanos) {
+    @Override
+    public CompletableFuture<LoginTransaction> begin(RadiusPacket packet, Policy policy, long deadlineNanos) {
+        return sessions.begin(packet, deadlineNanos)
+                .thenApply(login -> new BaseLevelLogin(allocations, sessions, login));
+    }
+
+    @Override
+    public CompletableFuture<Void> report(RadiusPacket packet, boolean isStop, String space, long deadlineNanos) {
+        return isStop
+                ? stop(packet.requireSubscriber(), space, deadlineNanos)
+                : renew(packet.requireSubscriber(), space, deadlineNanos);
+    }
+
+    @Override
+    public CompletableFuture<Void> restart(RadiusPacket packet, long deadlineNanos) {
         return restarts.report(packet, deadlineNanos);
     }
 
     /* --------------- Start and Interim-Update --------------- */
 
-    CompletableFuture<Void> renew(RadiusPacket packet, String space, long deadlineNanos) {
+    private CompletableFuture<Void> renew(RadiusPacket packet, String space, long deadlineNanos) {
         return sessions.status(packet).thenCompose(status -> switch (status) {
             case LATEST ->
                 lookups.bySubscriberLocal(packet.subscriber())
@@ -152,11 +171,43 @@ final class BaseLevelAccounting {
     }
 
     private AllocateRequest renewal(RadiusPacket packet, PoolEntry pool, Allocation lease) {
-        return request(packet, pool, lease.prefix(), RadiusLease.seconds(pool.spec(), lease, clock.millis()));
+        return request(packet, pool, lease.prefix(), renewalSeconds(pool.spec(), lease, clock.millis()));
     }
 
     private static AllocateRequest request(RadiusPacket packet, PoolEntry pool, Prefix prefix, long seconds) {
-        return RadiusLease.request(packet, pool.spec().id(), prefix.toString(), seconds);
+        return request(packet, pool.spec().id(), prefix.toString(), seconds);
+    }
+
+    /**
+     * Returns the lease time for a renewal, normally the pool's current one. If the pool's lease time has been
+     * shortened, the BNG still reports at the interval that it got at login. The renewal then lasts long enough for one
+     * such report to be lost.
+     */
+    private static long renewalSeconds(PoolSpec pool, Allocation lease, long nowMillis) {
+        long seconds = RadiusLease.seconds(pool);
+        boolean isLonger = lease.expiresAtMillis() - lease.renewedAtMillis() > seconds * MILLIS_PER_SECOND;
+        long secondsSinceReport = (nowMillis - lease.renewedAtMillis()) / MILLIS_PER_SECOND;
+        return isLonger ? Math.max(seconds, 2 * secondsSinceReport + seconds / RadiusLease.REPORTS_PER_LEASE) : seconds;
+    }
+
+    /**
+     * Builds an allocate request, which also renews a lease that the subscriber already has.
+     *
+     * @param poolId the id of a pool or a pool group
+     * @param ip the requested address; empty for any
+     * @param seconds the lease time, which must be positive: 0 would allocate permanently in a pool without a lease
+     *     time
+     */
+    static AllocateRequest request(RadiusPacket packet, String poolId, String ip, long seconds) {
+        return AllocateRequest.newBuilder()
+                .setSubscriberId(packet.subscriber())
+                .setPoolId(poolId)
+                .setMac(packet.mac())
+                .setIp(ip)
+                .setTtlSeconds(seconds)
+                .setGatewayId(packet.bngId())
+                .setCircuitId(packet.circuit())
+                .build();
     }
 
     /* --------------- Stop --------------- */
@@ -165,7 +216,7 @@ final class BaseLevelAccounting {
      * Checks only after the lookup whether the session is still the latest. That order is safe because the next login
      * writes its session record before it allocates anything.
      */
-    CompletableFuture<Void> stop(RadiusPacket packet, String space, long deadlineNanos) {
+    private CompletableFuture<Void> stop(RadiusPacket packet, String space, long deadlineNanos) {
         return readFromLeaders(packet, space, deadlineNanos)
                 .thenCompose(views -> sessions.stop(packet, deadlineNanos)
                         .thenCompose(isLatest -> isLatest

@@ -1,4 +1,4 @@
-package io.nexus.api.service.radius;
+package io.nexus.api.service.radius.session;
 
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;
@@ -14,19 +14,19 @@ import org.jspecify.annotations.Nullable;
  *     interval
  * @param requested a static address that the RADIUS server has chosen; null for any
  */
-record LeaseSource(
+public record LeaseSource(
         String id,
         List<String> poolIds,
         String space,
         RadiusAttribute attribute,
         long leaseSeconds,
         @Nullable Prefix requested) {
-    LeaseSource lastingAtLeast(long seconds) {
+    public LeaseSource lastingAtLeast(long seconds) {
         return new LeaseSource(id, poolIds, space, attribute, Math.max(seconds, leaseSeconds), requested);
     }
 
     /** The requested address as the services take it; empty for any. */
-    String ip() {
+    public String ip() {
         return requested == null ? "" : requested.toString();
     }
 }

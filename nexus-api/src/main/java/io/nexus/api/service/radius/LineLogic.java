@@ -9,6 +9,10 @@ import io.nexus.api.service.radius.packet.PacketIdentity;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.packet.ReportedAddresses;
 import io.nexus.api.service.radius.packet.Subscriber;
+import io.nexus.api.service.radius.session.LoginTransaction;
+import io.nexus.api.service.radius.session.RadiusSessions;
+import io.nexus.api.service.radius.session.SessionLogic;
+import io.nexus.api.service.radius.session.SessionLogic.Policy;
 import io.nexus.api.service.read.StoredUnit;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.Family;
@@ -18,6 +22,7 @@ import io.nexus.statemachine.model.LeaseMatch;
 import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
+import java.time.InstantSource;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -25,10 +30,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns a Start, Interim-Update or Stop into a {@link SessionReport}, has a {@link ReportDelivery} take it to the pools, and
- * updates the session record. The pools' leaders decide what the report does. Thread-safe, never blocks.
+ * Handles logins and accounting from feature level 1 on, where a lease belongs to an access line. It turns a Start,
+ * Interim-Update or Stop into a {@link SessionReport}, has a {@link ReportDelivery} take it to the pools, and updates
+ * the session record. The pools' leaders decide what the report does. Thread-safe, never blocks.
  */
-final class SessionAccounting {
+final class LineLogic implements SessionLogic {
     private static final long MILLIS_PER_SECOND = 1_000;
     /** RADIUS integers have 32 bits. */
     private static final long INTEGER_MAX = 0xffff_ffffL;
@@ -37,15 +43,33 @@ final class SessionAccounting {
     private final LookupService lookups;
     private final PoolService pools;
     private final RadiusSessions records;
+    private final BngRestarts restarts;
 
-    SessionAccounting(LineLeaseService leases, LookupService lookups, PoolService pools, RadiusSessions records) {
+    LineLogic(
+            LineLeaseService leases,
+            LookupService lookups,
+            PoolService pools,
+            RadiusSessions records,
+            InstantSource clock) {
         this.leases = leases;
         this.lookups = lookups;
         this.pools = pools;
         this.records = records;
+        this.restarts = new BngRestarts(leases, clock);
     }
 
-    CompletableFuture<Void> report(RadiusPacket packet, boolean isStop, String space, long deadlineNanos) {
+    @Override
+    public CompletableFuture<LoginTransaction> begin(RadiusPacket packet, Policy policy, long deadlineNanos) {
+        return LineLogin.begin(leases, records, packet, policy, deadlineNanos);
+    }
+
+    @Override
+    public CompletableFuture<Void> restart(RadiusPacket packet, long deadlineNanos) {
+        return restarts.report(packet, deadlineNanos);
+    }
+
+    @Override
+    public CompletableFuture<Void> report(RadiusPacket packet, boolean isStop, String space, long deadlineNanos) {
         ReportedAddresses addresses = ReportedAddresses.of(packet);
         ClassAttribute classAttribute = ClassAttribute.in(packet);
         int level = leases.featureLevel();
@@ -100,7 +124,7 @@ final class SessionAccounting {
         if (showsOtherSession
                 || (addresses.isOnlyIpv6()
                         && (subscriber.isCrowded()
-                                || subscriber.leases().stream().anyMatch(SessionAccounting::isIpv4)))) {
+                                || subscriber.leases().stream().anyMatch(LineLogic::isIpv4)))) {
             flags.add(Flag.HAS_SIBLINGS);
         }
         return flags;

@@ -1,4 +1,4 @@
-package io.nexus.api.service.radius;
+package io.nexus.api.service.radius.session;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;

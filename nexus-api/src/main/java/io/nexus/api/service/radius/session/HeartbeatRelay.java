@@ -1,4 +1,4 @@
-package io.nexus.api.service.radius;
+package io.nexus.api.service.radius.session;
 
 import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.statemachine.command.ExpiryCommand;
@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * would take, so a pool that cannot be reached counts no time. A limited caller reaches only its own pools. Thread-safe,
  * never blocks.
  */
-final class HeartbeatRelay {
+public final class HeartbeatRelay {
     /** A pool gets at most about this many heartbeats of one BNG in each report interval. */
     private static final int RELAYS_PER_INTERVAL = 4;
 
@@ -28,7 +28,7 @@ final class HeartbeatRelay {
     private final Map<Origin, Long> checkedAtMillis = new ConcurrentHashMap<>();
 
     /** @param instance the pool in which the report was on time */
-    void relay(LineLeaseService leases, int instance, Bng bng, Heartbeat heartbeat, long nowMillis) {
+    public void relay(LineLeaseService leases, int instance, Bng bng, Heartbeat heartbeat, long nowMillis) {
         Origin origin = new Origin(instance, bng);
         if (Math.abs(nowMillis - checkedAtMillis.getOrDefault(origin, 0L)) < BngRow.PRECISION_MILLIS) {
             return;

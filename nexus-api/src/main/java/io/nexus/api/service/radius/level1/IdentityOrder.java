@@ -1,0 +1,86 @@
+package io.nexus.api.service.radius.level1;
+
+import io.nexus.api.service.radius.packet.PacketIdentity;
+import io.nexus.api.service.radius.session.LeaseSource;
+import io.nexus.api.service.read.StoredUnit;
+import io.nexus.statemachine.allocator.ImportedLeases;
+import io.nexus.statemachine.allocator.LineOccupancy;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.LoginAttempt;
+import io.nexus.statemachine.rows.AllocationRow;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiPredicate;
+
+/**
+ * Orders the identities under which a login asks for its lease. The first line of a user name has the <em>plain</em>
+ * identity, which is the name alone, and every further line adds an IAID that is derived from the line.
+ *
+ * <ol>
+ *   <li>The holders of the leases that this line has, or of the requested static address.
+ *   <li>The holders of unused imported leases that record this line.
+ *   <li>The line's own IAID, if an address is held for it and the plain identity is not vacant.
+ *   <li>The plain identity.
+ *   <li>The holders of other unused imported leases.
+ *   <li>The line's own IAID and its successors.
+ * </ol>
+ *
+ * @param has tests a unit of the user name for its occupancy, as the local replica shows it
+ */
+public record IdentityOrder(
+        String subscriber, PacketIdentity identity, LoginAttempt login, BiPredicate<LineOccupancy, StoredUnit> has) {
+    /** Identities that one line tries beyond the plain one. Two lines share a 31-bit IAID only by chance. */
+    public static final int PROBES = 3;
+
+    /** Returns a modifiable set, given the user name's leases and held addresses in the source. */
+    public Set<Identity> of(LeaseSource source, List<StoredUnit> units) {
+        Identity plain = Identity.of(subscriber);
+        Identity own = identity.line().identity(subscriber, identity.bng(), 0);
+        Set<Identity> ordered = new LinkedHashSet<>();
+        for (StoredUnit unit : units) {
+            boolean isWanted = source.requested() == null
+                    ? has.test(LineOccupancy.SAME_LINE, unit)
+                    : unit.prefix().equals(source.requested())
+                            && (unit.row().owner().duid().length == 0 || unit.lineLease() != null);
+            if (isWanted) {
+                ordered.add(unit.row().owner());
+            }
+        }
+        List<AllocationRow> vacant = source.requested() == null ? vacantLeases(units, plain) : List.of();
+        vacant.stream()
+                .filter(lease -> ImportedLeases.recordsLineOf(lease, login, identity.attachment()))
+                .forEach(lease -> ordered.add(lease.owner()));
+        boolean isPlainVacant = units.stream()
+                .anyMatch(unit -> unit.row().owner().equals(plain) && has.test(LineOccupancy.VACANT, unit));
+        if (!isPlainVacant
+                && !login.rejectsSecondLine()
+                && units.stream().anyMatch(unit -> unit.row().owner().equals(own))) {
+            ordered.add(own); // the line returns to its former address
+        }
+        ordered.add(plain);
+        vacant.stream()
+                .filter(lease ->
+                        lease.owner().duid().length == 0 && lease.usage().binding() == null)
+                .forEach(lease -> ordered.add(lease.owner()));
+        for (int probe = 0; probe < PROBES; probe++) {
+            ordered.add(identity.line().identity(subscriber, identity.bng(), probe));
+        }
+        return ordered;
+    }
+
+    /** The unused leases that an import may have created, first those on the login's circuit, then by IAID. */
+    private List<AllocationRow> vacantLeases(List<StoredUnit> units, Identity plain) {
+        String circuit = identity.attachment().circuit();
+        return units.stream()
+                .filter(unit -> has.test(LineOccupancy.VACANT, unit))
+                .map(unit -> Objects.requireNonNull(unit.lineLease()))
+                .filter(lease -> lease.owner().equals(plain) || ImportedLeases.hasImportedIdentity(lease))
+                .sorted(Comparator.comparing((AllocationRow lease) ->
+                                !lease.attachment().circuit().equals(circuit))
+                        .thenComparing(lease -> lease.owner().iaid()))
+                .toList();
+    }
+}

@@ -1,0 +1,224 @@
+package io.nexus.api.service.radius.session;
+
+import io.nexus.api.error.Problems;
+import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.access.Scoped;
+import io.nexus.api.service.radius.packet.PacketIdentity;
+import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.api.service.radius.session.StoppedSessions.Stopped;
+import io.nexus.api.service.record.RecordKind;
+import io.nexus.api.service.record.RecordService;
+import io.nexus.statemachine.model.Prefix;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the session record of each user name, which shows who is online. The Raft log tells a late Stop or report
+ * from a current one, and the record can only make Nexus keep a lease longer. Logins and reports therefore do not wait for the
+ * disk; only a Stop does, because no later packet would correct its record. A record that cannot be written is skipped. Thread-safe, never blocks.
+ */
+public final class RadiusSessions implements Scoped<RadiusSessions> {
+    public static final String STOPPED = "stopped";
+
+    private static final Logger LOG = LoggerFactory.getLogger(RadiusSessions.class);
+    /** Covers the clock skew between nodes and the delay between the Access-Accept and the start of the session. */
+    private static final long SLACK_SECONDS = 5;
+
+    private static final long MILLIS_PER_SECOND = 1_000;
+    private static final List<Object> STAGES = List.of("accepted", "active", STOPPED);
+
+    private final RecordService records;
+    private final InstantSource clock;
+    private final StoppedSessions stopped;
+    private final HeartbeatRelay heartbeats;
+
+    /** False for a limited caller. All tenants share the record of a user name, so it neither reads nor writes any. */
+    private final boolean usesRecords;
+
+    public RadiusSessions(RecordService records, InstantSource clock) {
+        this.records = records;
+        this.clock = clock;
+        this.stopped = new StoppedSessions();
+        this.heartbeats = new HeartbeatRelay();
+        this.usesRecords = true;
+    }
+
+    private RadiusSessions(RadiusSessions base, Scope scope) {
+        this.records = base.records;
+        this.clock = base.clock;
+        this.stopped = base.stopped;
+        this.heartbeats = base.heartbeats;
+        this.usesRecords = scope.isUnlimited();
+    }
+
+    @Override
+    public RadiusSessions within(Scope scope) {
+        return scope.isUnlimited() ? this : new RadiusSessions(this, scope);
+    }
+
+    public RecordService records() {
+        return records;
+    }
+
+    public HeartbeatRelay heartbeats() {
+        return heartbeats;
+    }
+
+    public long nowMillis() {
+        return clock.millis();
+    }
+
+    public long nowSeconds() {
+        return clock.millis() / MILLIS_PER_SECOND;
+    }
+
+    /** Returns the start time of the session that an accounting packet reports. */
+    public long startSeconds(RadiusPacket packet) {
+        return packet.receivedMillis(clock.millis()) / MILLIS_PER_SECOND
+                - packet.integer("Acct-Delay-Time")
+                - packet.integer("Acct-Session-Time");
+    }
+
+    /** Records a login whose leases the Raft log tracks. */
+    public CompletableFuture<Void> loggedIn(
+            RadiusPacket packet, PacketIdentity identity, List<GrantedLease> granted, long deadlineNanos) {
+        String ip = granted.isEmpty()
+                ? ""
+                : granted.get(0).view().allocation().prefix().address();
+        return putBehind(packet, fields(packet, identity, "accepted", ip, nowSeconds()), deadlineNanos);
+    }
+
+    /** Records the end of a line's last session. */
+    public CompletableFuture<Void> loggedOut(RadiusPacket stop, PacketIdentity identity, long deadlineNanos) {
+        if (!usesRecords) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Map<String, Object> fields = fields(stop, identity, STOPPED, ip(stop), startSeconds(stop));
+        return ignoreFailure(records.putDeferred(RecordKind.SESSION, stop.subscriber(), fields, deadlineNanos)
+                .thenAccept(version -> deleteLater(stop.subscriber(), version.text(), deadlineNanos)));
+    }
+
+    private CompletableFuture<Void> putBehind(RadiusPacket packet, Map<String, Object> fields, long deadlineNanos) {
+        return usesRecords
+                ? ignoreFailure(records.putBehind(
+                        RecordKind.SESSION,
+                        packet.subscriber(),
+                        fields,
+                        newer -> isLaterStage(newer, fields),
+                        deadlineNanos))
+                : CompletableFuture.completedFuture(null);
+    }
+
+    /** True if the subscriber's record shows a live session with another id. Also true if the caller cannot use records, which is the result that never ends a lease early. */
+    public CompletableFuture<Boolean> showsOtherSession(RadiusPacket report) {
+        if (!usesRecords) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return readRecord(report)
+                .thenApply(found -> found.filter(stored -> !isStopped(stored))
+                        .filter(stored -> bothHaveSessionIds(stored, report)
+                                ? !report.text("Acct-Session-Id").equals(stored.get("session_id"))
+                                : startedBeforeRecord(stored, report))
+                        .isPresent());
+    }
+
+    /** Records an active session whose leases the Raft log tracks. A record that shows the session's live parent stays as it is. */
+    public CompletableFuture<Void> reportedUnlessParentIsShown(
+            RadiusPacket packet, PacketIdentity identity, long deadlineNanos) {
+        Map<String, Object> fields = fields(packet, identity, "active", ip(packet), startSeconds(packet));
+        String parent = packet.parentSessionId();
+        if (parent.isEmpty()) {
+            return putBehind(packet, fields, deadlineNanos);
+        }
+        return readRecord(packet)
+                .thenCompose(found ->
+                        found.filter(stored -> !isStopped(stored) && parent.equals(stored.get("session_id")))
+                                        .isPresent()
+                                ? CompletableFuture.completedFuture(null)
+                                : putBehind(packet, fields, deadlineNanos));
+    }
+
+    /** Returns whether the stored record shows the same session as the written one, but started or stopped since. */
+    private static boolean isLaterStage(Map<String, Object> stored, Map<String, Object> written) {
+        return Stream.of("session_id", "bng_id")
+                        .allMatch(field -> stored.getOrDefault(field, "").equals(written.getOrDefault(field, "")))
+                && STAGES.indexOf(stored.getOrDefault("state", "")) > STAGES.indexOf(written.getOrDefault("state", ""));
+    }
+
+    public static String ip(RadiusPacket packet) {
+        List<Prefix> addresses = packet.addresses();
+        return addresses.isEmpty() ? "" : addresses.get(0).address();
+    }
+
+    /** Returns the session record, or nothing if it is missing or cannot be read. */
+    public CompletableFuture<Optional<Map<String, Object>>> readRecord(RadiusPacket packet) {
+        if (!usesRecords) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return records.fields(RecordKind.SESSION, packet.subscriber()).exceptionally(thrown -> Optional.empty());
+    }
+
+    private Map<String, Object> fields(
+            RadiusPacket packet, PacketIdentity identity, String state, String ip, long startedSeconds) {
+        return fields(packet, identity.attachment().circuit(), identity.mac(), state, ip, startedSeconds);
+    }
+
+    public Map<String, Object> fields(
+            RadiusPacket packet, String circuit, String mac, String state, String ip, long startedSeconds) {
+        Map<String, Object> fields = new HashMap<>();
+        fields.put("session_id", packet.text("Acct-Session-Id"));
+        fields.put("bng_id", packet.bngId());
+        fields.put("nas_port", packet.text("NAS-Port"));
+        fields.put("circuit_id", circuit);
+        fields.put("mac", mac);
+        fields.put("ip", ip);
+        fields.put("state", state);
+        fields.put("started_at", startedSeconds);
+        fields.put("last_seen_at", nowSeconds());
+        fields.put("input_octets", packet.octets("Input"));
+        fields.put("output_octets", packet.octets("Output"));
+        return fields;
+    }
+
+    /** Notes that the record of this version shows a Stop, and deletes such records that are no longer needed. */
+    public void deleteLater(String subscriber, String version, long deadlineNanos) {
+        for (Stopped old : stopped.add(new Stopped(subscriber, version, clock.millis()))) {
+            ignoreFailure(records.delete(RecordKind.SESSION, old.subscriber(), old.version(), deadlineNanos));
+        }
+    }
+
+    public static boolean isStopped(Map<String, Object> stored) {
+        return STOPPED.equals(stored.get("state"));
+    }
+
+    public static boolean bothHaveSessionIds(Map<String, Object> stored, RadiusPacket packet) {
+        return !packet.text("Acct-Session-Id").isEmpty()
+                && !stored.getOrDefault("session_id", "").equals("");
+    }
+
+    public boolean startedBeforeRecord(Map<String, Object> stored, RadiusPacket packet) {
+        long started = (Long) stored.getOrDefault("started_at", 0L);
+        return startSeconds(packet) + SLACK_SECONDS < started;
+    }
+
+    public static CompletableFuture<Void> ignoreFailure(CompletableFuture<?> write) {
+        return write.handle((done, thrown) -> {
+            logFailure(thrown);
+            return null;
+        });
+    }
+
+    public static void logFailure(@Nullable Throwable thrown) {
+        if (thrown != null) {
+            LOG.atDebug().addKeyValue("reason", Problems.of(thrown).reason()).log("Could not update a session record");
+        }
+    }
+}

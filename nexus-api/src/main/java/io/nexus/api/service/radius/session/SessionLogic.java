@@ -1,0 +1,23 @@
+package io.nexus.api.service.radius.session;
+
+import io.nexus.api.service.radius.packet.RadiusPacket;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** The handling of logins and accounting that differs between feature levels. Thread-safe, never blocks. */
+public interface SessionLogic {
+    /**
+     * What the RADIUS server and the ISP demand of a login.
+     *
+     * @param leaseSecondsMin the shortest lease that fits the ISP's own report interval
+     */
+    record Policy(List<LeaseSource> sources, long leaseSecondsMin, boolean rejectsSecondLine) {}
+
+    CompletableFuture<LoginTransaction> begin(RadiusPacket packet, Policy policy, long deadlineNanos);
+
+    /** Handles a Start, Interim-Update or Stop, whose addresses lie in the given address space. */
+    CompletableFuture<Void> report(RadiusPacket packet, boolean isStop, String space, long deadlineNanos);
+
+    /** Handles an Accounting-On or Accounting-Off. */
+    CompletableFuture<Void> restart(RadiusPacket packet, long deadlineNanos);
+}
