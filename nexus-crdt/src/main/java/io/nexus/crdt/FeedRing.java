@@ -43,8 +43,6 @@ public final class FeedRing {
     }
 
     /**
-     * Creates an empty ring.
-     *
      * @param bytesMax the limit on encoded bytes; the newest change set is retained whatever its size
      * @param stepsMax the limit on the number of change sets
      * @param spare the overflow budget shared with other rings

@@ -16,7 +16,7 @@ public record ReplicaAssignments(ClusterPlan plan, String selfId) {
     public Set<Integer> localSegments() {
         Set<Integer> segments = new TreeSet<>();
         for (int segment = 0; segment < plan.groupCount(); segment++) {
-            if (plan.seats().get(segment).contains(selfId)) {
+            if (plan.voters(segment).contains(selfId)) {
                 segments.add(segment);
             }
         }
@@ -25,7 +25,7 @@ public record ReplicaAssignments(ClusterPlan plan, String selfId) {
 
     /** Returns the nodes that are assigned a voting replica of the segment, preferred leader first. */
     public List<NodeEntry> members(int segment) {
-        return plan.seats().get(segment).stream().map(this::require).toList();
+        return plan.voters(segment).stream().map(this::require).toList();
     }
 
     public @Nullable NodeEntry entry(String nodeId) {

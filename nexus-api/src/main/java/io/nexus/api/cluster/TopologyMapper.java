@@ -43,7 +43,7 @@ public final class TopologyMapper {
                 .setFormatVersion(plan.formatVersion())
                 .setVirtualNodes(plan.virtualNodes());
         plan.nodes().forEach(entry -> message.addNodes(toWire(entry)));
-        for (List<String> replicas : plan.seats()) {
+        for (List<String> replicas : plan.votersBySegment()) {
             message.addSeats(SeatList.newBuilder().addAllNodeIds(replicas));
         }
         return message.build();

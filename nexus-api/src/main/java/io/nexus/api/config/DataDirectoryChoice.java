@@ -26,8 +26,6 @@ final class DataDirectoryChoice {
     private final Path state;
 
     /**
-     * Creates the choice.
-     *
      * @param configured the file's value or the built-in default
      * @param stateDirectories the value of {@value #STATE_DIRECTORY_ENV}
      */

@@ -108,7 +108,7 @@ final class NodeReadiness implements Readiness {
 
     private IntStream replicatedGroups() {
         ClusterPlan topology = cluster.plan();
-        return topology.groups().filter(segment -> !topology.isLone(segment));
+        return topology.groups().filter(segment -> !topology.isSingleReplica(segment));
     }
 
     @Override
@@ -160,7 +160,7 @@ final class NodeReadiness implements Readiness {
 
     private boolean reachesQuorums() {
         return replicatedGroups()
-                .mapToObj(segment -> cluster.plan().seats().get(segment))
+                .mapToObj(segment -> cluster.plan().voters(segment))
                 .allMatch(voters -> voters.stream().filter(this::isUp).count() > voters.size() / 2);
     }
 
@@ -174,7 +174,7 @@ final class NodeReadiness implements Readiness {
                 .filter(segment -> !caughtUpOnce.get(segment) && cluster.stalenessMillis(segment) >= 0)
                 .forEach(caughtUpOnce::set);
         return topology.groups()
-                .filter(segment -> !caughtUpOnce.get(segment) && !topology.isLone(segment))
+                .filter(segment -> !caughtUpOnce.get(segment) && !topology.isSingleReplica(segment))
                 .boxed()
                 .toList();
     }

@@ -365,9 +365,7 @@ public final class RaftSubsystem implements AutoCloseable {
 
     private static List<String> assignedNodes(Supplier<@Nullable ClusterPlan> topology, int segment) {
         ClusterPlan current = topology.get();
-        return current == null || segment >= current.seats().size()
-                ? List.of()
-                : current.seats().get(segment);
+        return current == null || segment >= current.groupCount() ? List.of() : current.voters(segment);
     }
 
     private static List<String> otherAssignedNodes(
@@ -379,8 +377,8 @@ public final class RaftSubsystem implements AutoCloseable {
 
     private static @Nullable String onlyNode(Supplier<@Nullable ClusterPlan> topology, int segment) {
         ClusterPlan current = topology.get();
-        return current != null && current.has(segment) && current.isLone(segment)
-                ? current.seats().get(segment).get(0)
+        return current != null && current.has(segment) && current.isSingleReplica(segment)
+                ? current.voters(segment).get(0)
                 : null;
     }
 

@@ -396,7 +396,7 @@ final class RunningNode implements AutoCloseable {
     }
 
     private boolean mayLead(String nodeId) {
-        NodeStanding membershipState = topology.changes().standing(nodeId);
+        NodeStanding membershipState = topology.changes().membershipState(nodeId);
         return membershipState == NodeStanding.ACTIVE || membershipState == NodeStanding.JOINING;
     }
 }

@@ -37,8 +37,6 @@ public final class PeerDialer {
     private final @Nullable PeerTls tls;
 
     /**
-     * Creates a dialer.
-     *
      * @param clusterId empty while this node has not joined a cluster
      * @param tls null if this node has no certificate
      */

@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 public record AllocationView(
         Allocation allocation, @Nullable PoolEntry pool, String subscriber) {
     public AllocationView(Allocation allocation, @Nullable PoolEntry pool) {
-        this(allocation, pool, allocation.owner().subscriber());
+        this(allocation, pool, allocation.holder().subscriber());
     }
 
     /** The stored subscriber id if it differs from {@link #subscriber}, else empty. */
     public String otherStoredSubscriber() {
-        String stored = allocation.owner().subscriber();
+        String stored = allocation.holder().subscriber();
         return stored.equals(subscriber) ? "" : stored;
     }
 

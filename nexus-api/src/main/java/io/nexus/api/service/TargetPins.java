@@ -36,7 +36,7 @@ public record TargetPins(CommandRouter router) {
 
     /** Identifies one allocation; a later allocation of the same address has another key. */
     public static long key(Allocation allocation) {
-        return ((long) allocation.instance() << 32 | allocation.causalLength()) * GOLDEN_RATIO + allocation.unit();
+        return ((long) allocation.instance() << 32 | allocation.generation()) * GOLDEN_RATIO + allocation.unit();
     }
 
     /** Returns those of the targets that the first attempt had too. */

@@ -41,8 +41,6 @@ final class ChainVerifier {
     private record Result(boolean trusted, long validUntilMillis) {}
 
     /**
-     * Creates a verifier.
-     *
      * @param nodesOnly whether to reject every certificate that is not a node certificate
      */
     ChainVerifier(List<X509Certificate> authorities, List<X509CRL> crls, boolean nodesOnly, InstantSource clock) {

@@ -14,8 +14,6 @@ final class ReloadingTrustManager extends X509ExtendedTrustManager {
     private final boolean namesIssuers;
 
     /**
-     * Creates a trust manager.
-     *
      * @param namesIssuers whether a certificate request lists the accepted CAs. BoringSSL reads that list only once,
      *     and an outdated list would make clients withhold the certificates of a new CA.
      */

@@ -25,7 +25,7 @@ record IndexKey(Kind kind, String name) {
             return List.of(
                     ANY,
                     new IndexKey(Kind.POOL, allocation.poolId()),
-                    new IndexKey(Kind.SUBSCRIBER, allocation.owner().subscriber()),
+                    new IndexKey(Kind.SUBSCRIBER, allocation.holder().subscriber()),
                     new IndexKey(Kind.ADDRESS, allocation.prefix().address()));
         } else if (value instanceof Watched.PoolConfig configured) {
             return List.of(ANY, new IndexKey(Kind.POOL, configured.pool().spec().id()));

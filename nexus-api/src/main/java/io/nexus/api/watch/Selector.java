@@ -115,7 +115,7 @@ record Selector(
 
     private boolean matches(Allocation allocation) {
         return (pool == null || pool.equals(allocation.poolId()))
-                && (subscriber == null || subscriber.equals(allocation.owner().subscriber()))
+                && (subscriber == null || subscriber.equals(allocation.holder().subscriber()))
                 && (space == null || space.equals(allocation.space()))
                 && (address == null || allocation.prefix().contains(address));
     }

@@ -55,8 +55,6 @@ public final class WatchHub implements CommitListener, FeedListener {
     private record Committed(Position after, List<RowUpdate> rows) {}
 
     /**
-     * Creates the hub.
-     *
      * @param streams the number of the hash ring's segments plus the meta group. Single-replica segments may be added
      *     later.
      * @param pools must be notified of each change set before this hub
@@ -227,7 +225,7 @@ public final class WatchHub implements CommitListener, FeedListener {
     }
 
     private static boolean sameAllocation(Watched.Allocated a, Watched.Allocated b) {
-        return a.view().allocation().causalLength() == b.view().allocation().causalLength();
+        return a.view().allocation().generation() == b.view().allocation().generation();
     }
 
     static Watched.PoolConfig poolConfig(byte[] value) {
@@ -273,6 +271,6 @@ public final class WatchHub implements CommitListener, FeedListener {
         Allocation allocation = row.toAllocation(pool, RowKeys.unit(key));
         return new Watched.Allocated(
                 new AllocationView(allocation, pool),
-                AddressConflict.of(allocation.prefix(), row.owner().subscriber(), row.attachment(), row.usage()));
+                AddressConflict.of(allocation.prefix(), row.holder().subscriber(), row.attachment(), row.usage()));
     }
 }

@@ -27,8 +27,6 @@ public final class ClusterSurveyor {
     private final NodeCaller caller;
 
     /**
-     * Creates the surveyor.
-     *
      * @param timeout the limit of each call
      */
     public ClusterSurveyor(ClientSecurity security, Duration timeout) {

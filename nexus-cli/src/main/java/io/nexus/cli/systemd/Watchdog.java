@@ -32,8 +32,6 @@ final class Watchdog {
     private Duration nextCheck = Duration.ZERO;
 
     /**
-     * Creates the watchdog.
-     *
      * @param timeout the unit's {@code WatchdogSec=}
      * @param probe queues a task on the node's heartbeat thread
      */

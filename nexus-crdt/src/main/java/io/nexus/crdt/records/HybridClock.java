@@ -12,8 +12,6 @@ public final class HybridClock {
     private long stateLostUntilMillis = Long.MAX_VALUE;
 
     /**
-     * Creates a clock.
-     *
      * @param maxSkewMillis the maximum clock skew between two nodes
      * @param last the greatest timestamp issued or observed so far, or 0
      */

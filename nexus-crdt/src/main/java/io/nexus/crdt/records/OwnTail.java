@@ -18,8 +18,6 @@ public final class OwnTail {
     private long bytes;
 
     /**
-     * Creates an empty buffer.
-     *
      * @param head the seq of the last write before the first append
      * @param bytesMax the limit on encoded bytes; the newest write is retained whatever its size
      */

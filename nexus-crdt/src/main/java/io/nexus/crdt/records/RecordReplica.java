@@ -70,8 +70,6 @@ public final class RecordReplica {
     }
 
     /**
-     * Creates a replica.
-     *
      * @param self the origin of local writes, all of which must be in the store
      * @param clock used only by this replica, and initialized from the store's clock
      */

@@ -111,11 +111,11 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
     private Identity identity(UnitState unit, SessionReport report) {
         FormerRow former = unit.former();
         if (former != null
-                && former.owner().duid().length == 0
+                && former.holder().duid().length == 0
                 && (former.kind().isForItsOwner() || !report.subscriber().isEmpty())
-                && ReportMatcher.areRelated(former.owner().subscriber(), report.subscriber())
-                && transaction.find(unit.pool(), former.owner()) == null) {
-            return former.owner();
+                && ReportMatcher.areRelated(former.holder().subscriber(), report.subscriber())
+                && transaction.find(unit.pool(), former.holder()) == null) {
+            return former.holder();
         }
         String name = report.subscriber().isEmpty() ? "session:" + report.sessionId() : report.subscriber();
         Identity identity = Identity.of(name);

@@ -104,7 +104,7 @@ final class AddressSelector {
         return unitState != null
                 && unitState.isAllocated()
                 && !isExpired(unitState)
-                && unitState.row().owner().subscriber().equals(holder.subscriber());
+                && unitState.row().holder().subscriber().equals(holder.subscriber());
     }
 
     private static NotSelected notSelected(Rejected rejection) {
@@ -219,11 +219,11 @@ final class AddressSelector {
             case DECLINED -> Rejections.declined(pool, unit);
             case RESTING -> Rejections.quarantined(pool, unit);
             case YIELDING ->
-                former.owner().equals(holder) || former.restedAtMillis() <= now
+                former.holder().equals(holder) || former.restedAtMillis() <= now
                         ? null
                         : Rejections.quarantined(pool, unit);
             case KEPT -> {
-                if (former.owner().equals(holder)) {
+                if (former.holder().equals(holder)) {
                     yield null;
                 }
                 yield former.heldUntilMillis() <= now

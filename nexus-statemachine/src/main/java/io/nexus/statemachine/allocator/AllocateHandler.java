@@ -66,7 +66,7 @@ final class AllocateHandler {
         long ttl = ttlProblem(command, pool) == null ? command.ttlSeconds() : 0;
         return new Request(
                 command.instance(),
-                command.owner(),
+                command.holder(),
                 command.mac(),
                 command.requested(),
                 RequestedLease.of(command.type(), ttl, poolTtl(pool)),
@@ -88,7 +88,7 @@ final class AllocateHandler {
                 commandId,
                 new Request(
                         command.instance(),
-                        command.owner(),
+                        command.holder(),
                         command.mac(),
                         command.requested(),
                         lease,
@@ -275,7 +275,7 @@ final class AllocateHandler {
     }
 
     private static Outcome replayEnded(boolean changed, RecentRow.Ended ended, Request command, PoolState pool) {
-        if (ended.instance() != command.instance() || !ended.row().owner().equals(command.holder())) {
+        if (ended.instance() != command.instance() || !ended.row().holder().equals(command.holder())) {
             return Rejections.idReused("another allocation");
         }
         Allocation first = ended.row().toAllocation(pool.entry(), ended.unit());

@@ -122,7 +122,7 @@ final class BatchTransaction implements AutoCloseable {
     static boolean belongsTo(@Nullable UnitRow row, Identity holder) {
         boolean isIndexed = row instanceof AllocationRow
                 || (row instanceof FormerRow former && former.kind().isForItsOwner());
-        return isIndexed && row != null && row.owner().equals(holder);
+        return isIndexed && row != null && row.holder().equals(holder);
     }
 
     private @Nullable UnitState findStored(PoolState pool, Identity holder, long hash) {
@@ -131,7 +131,7 @@ final class BatchTransaction implements AutoCloseable {
             // If the batch changed a unit and it still belongs to the identity, the caller has found it already.
             if (RowKeys.instance(key) == pool.instance() && !changed.containsKey(id(pool, RowKeys.unit(key)))) {
                 UnitRow row = UnitRow.decode(value);
-                if (row.owner().equals(holder)) {
+                if (row.holder().equals(holder)) {
                     found.add(stored(pool, RowKeys.unit(key), value.clone(), row));
                 }
             }
@@ -151,14 +151,14 @@ final class BatchTransaction implements AutoCloseable {
         for (UnitState unitState : changedBySubscriber.getOrDefault(hash, List.of())) {
             UnitRow now = unitState.currentRow();
             boolean counts = unitState.pool() == pool && now instanceof AllocationRow;
-            count[0] += counts && now != null && now.owner().subscriber().equals(subscriber) ? 1 : 0;
+            count[0] += counts && now != null && now.holder().subscriber().equals(subscriber) ? 1 : 0;
         }
         holders.holdings(hash, (key, value) -> {
             boolean counts = RowKeys.instance(key) == pool.instance()
                     && !changed.containsKey(id(pool, RowKeys.unit(key)))
                     && UnitRow.isAllocation(value);
             count[0] +=
-                    counts && AllocationRow.decode(value).owner().subscriber().equals(subscriber) ? 1 : 0;
+                    counts && AllocationRow.decode(value).holder().subscriber().equals(subscriber) ? 1 : 0;
         });
         return count[0];
     }
@@ -240,8 +240,8 @@ final class BatchTransaction implements AutoCloseable {
             UnitRow row = unitState.currentRow();
             return unitState.pool() != pool
                     || row == null
-                    || !row.owner().subscriber().equals(subscriber)
-                    || !belongsTo(row, row.owner());
+                    || !row.holder().subscriber().equals(subscriber)
+                    || !belongsTo(row, row.holder());
         });
         found.sort(Comparator.comparingLong(UnitState::unit));
         return found;
@@ -373,7 +373,7 @@ final class BatchTransaction implements AutoCloseable {
         }
         history.add(unitState, reason, endedAtMillis);
         unschedule(unitState);
-        unitState.pool().end(unitState.unit(), unitState.row().causalLength(), former);
+        unitState.pool().end(unitState.unit(), unitState.row().generation(), former);
         setFormer(unitState, former);
     }
 
@@ -453,7 +453,7 @@ final class BatchTransaction implements AutoCloseable {
         }
         unitState.setRow(row);
         if (row != null) {
-            long hash = SubscriberHash.of(row.owner().subscriber());
+            long hash = SubscriberHash.of(row.holder().subscriber());
             List<UnitState> ofSubscriber = changedBySubscriber.computeIfAbsent(hash, h -> new ArrayList<>(1));
             if (!ofSubscriber.contains(unitState)) {
                 ofSubscriber.add(unitState);

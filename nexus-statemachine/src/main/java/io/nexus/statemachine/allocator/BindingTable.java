@@ -43,7 +43,7 @@ final class BindingTable {
     Allocation claimed(int group, Identity holder) {
         byte[] row = get(SeatKeys.seat(group, holder));
         Allocation claimed = row == null ? null : SeatRow.decode(row).claimed();
-        return claimed != null && claimed.owner().equals(holder) ? claimed : null;
+        return claimed != null && claimed.holder().equals(holder) ? claimed : null;
     }
 
     /** Stores the subscriber's claim, or deletes it if the allocation is null. */

@@ -47,15 +47,15 @@ record CommandScope(
     /** Returns the scopes of a command. A command that reads several pools has one scope for each. */
     static List<CommandScope> allOf(Command command) {
         if (command instanceof TakeSeat take) {
-            List<CommandScope> all = ofEach(take.group(), take.owner(), take.mac(), take.requested());
-            all.add(of(take.target(), take.owner(), take.mac(), take.requested()));
+            List<CommandScope> all = ofEach(take.group(), take.holder(), take.mac(), take.requested());
+            all.add(of(take.target(), take.holder(), take.mac(), take.requested()));
             return all;
         } else if (command instanceof ClaimSeat claim) {
-            return ofEach(claim.group(), claim.owner(), NO_MAC, null);
+            return ofEach(claim.group(), claim.holder(), NO_MAC, null);
         } else if (command instanceof KeepSeat keep) {
-            return List.of(of(keep.instance(), keep.owner(), keep.mac(), null));
+            return List.of(of(keep.instance(), keep.holder(), keep.mac(), null));
         } else if (command instanceof LeaveSeat leave) {
-            return List.of(of(leave.instance(), leave.owner(), NO_MAC, null));
+            return List.of(of(leave.instance(), leave.holder(), NO_MAC, null));
         } else if (command instanceof AdoptOrphans adopt) {
             return adopt.orphans().stream().map(CommandScope::of).toList();
         }
@@ -72,17 +72,17 @@ record CommandScope(
         if (command instanceof Foresee foresee) {
             return of(foresee.wish());
         } else if (command instanceof Allocate allocate) {
-            return of(allocate.instance(), allocate.owner(), allocate.mac(), allocate.requested());
+            return of(allocate.instance(), allocate.holder(), allocate.mac(), allocate.requested());
         } else if (command instanceof Offer offer) {
-            return of(offer.instance(), offer.owner(), offer.mac(), offer.requested());
+            return of(offer.instance(), offer.holder(), offer.mac(), offer.requested());
         } else if (command instanceof Confirm confirm) {
-            return of(confirm.instance(), confirm.owner(), NO_MAC, confirm.prefix());
+            return of(confirm.instance(), confirm.holder(), NO_MAC, confirm.prefix());
         } else if (command instanceof Renew renew) {
-            return of(renew.instance(), renew.owner(), NO_MAC, null);
+            return of(renew.instance(), renew.holder(), NO_MAC, null);
         } else if (command instanceof Release release) {
-            return of(release.instance(), release.owner(), NO_MAC, release.prefix());
+            return of(release.instance(), release.holder(), NO_MAC, release.prefix());
         } else if (command instanceof Decline decline) {
-            return of(decline.instance(), decline.owner(), NO_MAC, decline.prefix());
+            return of(decline.instance(), decline.holder(), NO_MAC, decline.prefix());
         } else if (command instanceof Reserve reserve) {
             return of(reserve.instance(), null, NO_MAC, reserve.prefix());
         } else if (command instanceof Unreserve unreserve) {
@@ -95,7 +95,7 @@ record CommandScope(
 
     private static CommandScope of(Orphan orphan) {
         AllocationRow row = RecoveryHandler.decode(orphan.row());
-        Identity holder = row == null ? null : row.owner();
+        Identity holder = row == null ? null : row.holder();
         return new CommandScope(orphan.instance(), holder, NO_MAC, null, new long[] {orphan.unit()});
     }
 

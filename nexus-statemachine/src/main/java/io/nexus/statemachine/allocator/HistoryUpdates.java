@@ -132,14 +132,14 @@ final class HistoryUpdates {
      */
     boolean isReleasedSince(PoolState pool, long unit, AllocationRow imported) {
         Entry next = firstAfter(pool, unit, imported.attachedAtMillis());
-        while (next != null && !isRelease(HistoryRow.decode(next.value), imported.owner())) {
+        while (next != null && !isRelease(HistoryRow.decode(next.value), imported.holder())) {
             next = firstAfter(pool, unit, next.endedMillis());
         }
         return next != null;
     }
 
     private static boolean isRelease(HistoryRow entry, Identity holder) {
-        return RELEASE_REASONS.contains(entry.reason()) && entry.owner().equals(holder);
+        return RELEASE_REASONS.contains(entry.reason()) && entry.holder().equals(holder);
     }
 
     /** Returns true if the history shows a reservation of the unit that ended after this time. */

@@ -23,7 +23,7 @@ public final class ImportedLeases {
 
     /** False for a lease with a DUID that a BNG obtained through the API. Only its DHCPv6 client may renew that. */
     public static boolean isOpenToRadius(AllocationRow lease) {
-        return lease.owner().duid().length == 0
+        return lease.holder().duid().length == 0
                 || lease.usage().binding() != null
                 || lease.attachment().gateway().isEmpty();
     }
@@ -33,7 +33,7 @@ public final class ImportedLeases {
      * cannot derive such an identity, so it finds the address only while the lease exists.
      */
     public static boolean hasImportedIdentity(AllocationRow lease) {
-        Identity owner = lease.owner();
+        Identity owner = lease.holder();
         return owner.duid().length > 0 || (owner.iaid() > 0 && owner.iaid() <= LoginHandler.LINES_MAX);
     }
 
@@ -54,12 +54,12 @@ public final class ImportedLeases {
 
     /** Returns the MAC address of the lease, or else the one in its DUID or its DHCPv6 client's name; 0 if unknown. */
     static long device(AllocationRow lease) {
-        byte[] duid = lease.owner().duid();
+        byte[] duid = lease.holder().duid();
         if (lease.mac().length > 0 || duid.length == 0) {
             return number(lease.mac());
         }
-        if (Ids.isMac(lease.owner().subscriber())) {
-            return number(Macs.parse(lease.owner().subscriber()).get());
+        if (Ids.isMac(lease.holder().subscriber())) {
+            return number(Macs.parse(lease.holder().subscriber()).get());
         }
         boolean hasMac = isOfType(duid, DUID_LLT, DUID_LLT_OCTETS) || isOfType(duid, DUID_LL, DUID_LL_OCTETS);
         return hasMac ? number(Arrays.copyOfRange(duid, duid.length - MAC_OCTETS, duid.length)) : 0;

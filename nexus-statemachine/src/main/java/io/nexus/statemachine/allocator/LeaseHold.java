@@ -45,8 +45,8 @@ public record LeaseHold(int instance, long unit, AllocationRow lease, long until
         }
         FormerRow before = unitState.former();
         long millis = Math.max(untilMillis, before == null ? 0 : before.freeAtMillis()) - now;
-        int causalLength = before == null ? lease.causalLength() + 1 : before.causalLength();
-        Identity holder = lease.owner();
+        int causalLength = before == null ? lease.generation() + 1 : before.generation();
+        Identity holder = lease.holder();
         FormerRow after = holderMayReturn(transaction, pool)
                 ? new FormerRow(
                         Kind.KEPT, holder, causalLength, transaction.incarnation(), transaction.seq(), now, millis, 0)
@@ -68,7 +68,7 @@ public record LeaseHold(int instance, long unit, AllocationRow lease, long until
 
     /** A subscriber has at most one address or right to return in a pool, and never a right to a reserved address. */
     private boolean holderMayReturn(BatchTransaction transaction, PoolState pool) {
-        UnitState other = transaction.findIncludingHold(pool, lease.owner());
+        UnitState other = transaction.findIncludingHold(pool, lease.holder());
         return (other == null || other.unit() == unit) && pool.reservations().claimantOf(unit) == null;
     }
 }

@@ -71,7 +71,7 @@ public enum LineOccupancy {
         long device = ImportedLeases.device(lease);
         return isNameShared
                 && lease.type() != AllocType.PERMANENT
-                && lease.owner().duid().length == 0
+                && lease.holder().duid().length == 0
                 && device != 0
                 && login.line().mac() != 0
                 && device != login.line().mac();

@@ -79,7 +79,7 @@ final class LoginHandler {
         Allocation granted = accepted.allocations().get(0);
         PoolState pool = pools.get(granted.instance());
         UnitState lease = pool == null ? null : transaction.unit(pool, granted.unit());
-        if (lease == null || !lease.isAllocated() || lease.row().causalLength() != granted.causalLength()) {
+        if (lease == null || !lease.isAllocated() || lease.row().generation() != granted.generation()) {
             return outcome;
         }
         record(lease, before, command.attempt());
@@ -127,7 +127,7 @@ final class LoginHandler {
         UnitRow found = null;
         for (UnitState unitState : rows) {
             UnitRow row = unitState.currentRow();
-            if (row != null && row.owner().equals(holder) && !(found instanceof AllocationRow)) {
+            if (row != null && row.holder().equals(holder) && !(found instanceof AllocationRow)) {
                 found = row;
             }
         }
@@ -164,7 +164,7 @@ final class LoginHandler {
             otherLines += matcher.isOtherLineOnline(unitState.row()) ? 1 : 0;
             boolean listsSession =
                     occupancy == LineOccupancy.SAME_LINE && isWanted && listsSession(unitState, command.attempt());
-            if (unitState.row().owner().equals(holder)) {
+            if (unitState.row().holder().equals(holder)) {
                 holdsLease = true;
                 ownListsSession |= listsSession;
                 isOwnUnusable |= occupancy == LineOccupancy.OTHER_LINE || !isWanted;

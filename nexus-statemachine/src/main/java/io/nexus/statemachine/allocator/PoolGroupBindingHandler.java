@@ -103,25 +103,25 @@ final class PoolGroupBindingHandler {
 
     private Outcome take(long commandId, TakeSeat take) {
         List<PoolState> localPools = localPools(take.group());
-        PoolState pool = poolWithAllocation(localPools, take.owner());
+        PoolState pool = poolWithAllocation(localPools, take.holder());
         if (pool != null) {
-            return isElsewhere(pool, take) ? rejectAsHeld(pool, take.owner()) : allocate(commandId, take, pool);
+            return isElsewhere(pool, take) ? rejectAsHeld(pool, take.holder()) : allocate(commandId, take, pool);
         }
         pool = poolOfFirstAttempt(localPools, commandId);
         if (pool != null) {
             return allocate(commandId, take, pool);
         }
-        Allocation claimed = bindings.claimed(take.group().group(), take.owner());
+        Allocation claimed = bindings.claimed(take.group().group(), take.holder());
         if (claimed != null) {
             return Accepted.of(false, claimed);
         }
-        pool = take.requested() == null ? poolToReturnTo(localPools, take.owner()) : null;
+        pool = take.requested() == null ? poolToReturnTo(localPools, take.holder()) : null;
         pool = pool == null ? pools.get(take.target()) : pool;
         if (take.target() == 0 && pool == null) {
             return Rejected.because(
                     Reason.NO_SUCH_ALLOCATION,
                     "Subscriber %s has no allocation in the pool group's home segment.",
-                    take.owner().subscriber());
+                    take.holder().subscriber());
         }
         return pool == null ? Rejections.unknownPool(take.target()) : allocate(commandId, take, pool);
     }
@@ -191,7 +191,7 @@ final class PoolGroupBindingHandler {
                         commandId,
                         new Command.Offer(
                                 pool.instance(),
-                                take.owner(),
+                                take.holder(),
                                 take.mac(),
                                 take.requested(),
                                 take.ttlSeconds(),
@@ -201,7 +201,7 @@ final class PoolGroupBindingHandler {
                         commandId,
                         new Command.Allocate(
                                 pool.instance(),
-                                take.owner(),
+                                take.holder(),
                                 take.mac(),
                                 take.requested(),
                                 take.type(),
@@ -249,12 +249,12 @@ final class PoolGroupBindingHandler {
     }
 
     private Outcome claim(ClaimSeat claim) {
-        PoolState pool = poolWithAllocation(localPools(claim.group()), claim.owner());
-        UnitState unitState = pool == null ? null : transaction.find(pool, claim.owner());
+        PoolState pool = poolWithAllocation(localPools(claim.group()), claim.holder());
+        UnitState unitState = pool == null ? null : transaction.find(pool, claim.holder());
         if (unitState != null) {
             return Accepted.of(false, unitState.allocation());
         }
-        Allocation stored = bindings.claimed(claim.group().group(), claim.owner());
+        Allocation stored = bindings.claimed(claim.group().group(), claim.holder());
         Allocation next = claim.next();
         Holding wanted = next == null ? null : Holding.of(next);
         if (stored != null
@@ -264,19 +264,19 @@ final class PoolGroupBindingHandler {
         if (stored == null && (claim.expected() != null || next == null)) {
             return Accepted.UNCHANGED;
         }
-        if (next != null && !next.owner().equals(claim.owner())) {
+        if (next != null && !next.holder().equals(claim.holder())) {
             return Rejections.invalid("subscriber_id", "does not match the holder of the claimed allocation");
         }
-        bindings.claim(claim.group().group(), claim.owner(), next);
+        bindings.claim(claim.group().group(), claim.holder(), next);
         return next == null ? Accepted.CHANGED : Accepted.of(true, next);
     }
 
     private Outcome forget(ForgetClaim forget) {
-        Allocation claimed = bindings.claimed(forget.group(), forget.owner());
+        Allocation claimed = bindings.claimed(forget.group(), forget.holder());
         if (claimed == null || !Holding.of(claimed).equals(forget.expected())) {
             return Accepted.UNCHANGED;
         }
-        bindings.claim(forget.group(), forget.owner(), null);
+        bindings.claim(forget.group(), forget.holder(), null);
         return Accepted.CHANGED;
     }
 
@@ -289,21 +289,21 @@ final class PoolGroupBindingHandler {
         if (pool.isSealed()) {
             return Rejections.sealed(pool);
         }
-        UnitState unitState = transaction.findIncludingHold(pool, keep.owner());
+        UnitState unitState = transaction.findIncludingHold(pool, keep.holder());
         if (unitState != null && unitState.isAllocated()) {
-            if (unitState.row().causalLength() == keep.generation()) {
+            if (unitState.row().generation() == keep.generation()) {
                 return extend(commandId, keep, unitState);
             }
             return keep.mayReturn() // the caller claims it: it may be an offer that was not claimed in time
                     ? Accepted.of(false, unitState.allocation())
-                    : Rejections.generationChanged(pool, keep.owner(), keep.generation());
+                    : Rejections.generationChanged(pool, keep.holder(), keep.generation());
         }
         if (deduplicator.find(commandId) != null) {
             return offer(commandId, keep, pool); // replays the first outcome
         }
         return unitState != null && keep.mayReturn() && isReturnable(pool, unitState)
                 ? offer(keep.returnId(), keep, pool)
-                : Rejections.noAllocation(pool, keep.owner(), null);
+                : Rejections.noAllocation(pool, keep.holder(), null);
     }
 
     /** Extends the claimed allocation. An offer request extends only an offer; any other request also confirms it. */
@@ -340,7 +340,7 @@ final class PoolGroupBindingHandler {
         return allocateHandler.offer(
                 commandId,
                 new Command.Offer(
-                        keep.instance(), keep.owner(), keep.mac(), null, RETURN_OFFER_SECONDS, keep.attachment()),
+                        keep.instance(), keep.holder(), keep.mac(), null, RETURN_OFFER_SECONDS, keep.attachment()),
                 pool);
     }
 }

@@ -292,7 +292,7 @@ final class PoolState {
 
     /** Loads a stored allocation row. */
     void load(long unit, AllocationRow row) {
-        int causalLength = row.causalLength();
+        int causalLength = row.generation();
         Invariant.check(!sealed, "unit %d is allocated in sealed pool %d", unit, instance());
         Invariant.check(isInside(unit), "unit %d is not in pool %d", unit, instance());
         Invariant.check(isValidGeneration(causalLength), "causal length %d does not fit floor %d", causalLength, floor);
@@ -306,8 +306,7 @@ final class PoolState {
     /** Adds a former row for a unit that has no row yet. */
     void load(long unit, FormerRow former) {
         Invariant.check(isInside(unit), "unit %d is not in pool %d", unit, instance());
-        Invariant.check(
-                former.causalLength() <= floor, "causal length %d is above floor %d", former.causalLength(), floor);
+        Invariant.check(former.generation() <= floor, "causal length %d is above floor %d", former.generation(), floor);
         occupy(unit);
         holds.add(unit, former);
     }

@@ -123,7 +123,7 @@ final class RecoveryHandler {
     private static boolean hasNoAllocation(BatchTransaction transaction, Map<Integer, PoolState> pools, TakeSeat take) {
         for (int instance : take.group().locals()) {
             PoolState pool = pools.get(instance);
-            if (pool != null && transaction.find(pool, take.owner()) != null) {
+            if (pool != null && transaction.find(pool, take.holder()) != null) {
                 return false;
             }
         }
@@ -184,19 +184,19 @@ final class RecoveryHandler {
                 || !mayHaveHolder(pool.plan(), orphan.unit())) {
             return null;
         }
-        pool.raiseFloor(imported.causalLength());
+        pool.raiseFloor(imported.generation());
         transaction.pools().touch(pool);
         UnitState unitState = transaction.unit(pool, orphan.unit());
         if (unitState.isAllocated()) {
             AllocationRow local = unitState.row();
-            boolean same = local.owner().equals(imported.owner());
+            boolean same = local.holder().equals(imported.holder());
             count.collided += same ? 0 : 1;
             if (same && imported.outlasts(local)) {
                 transaction.replace(unitState, extended(local, imported, transaction));
             }
             return unitState;
         }
-        UnitState ofHolder = transaction.findIncludingHold(pool, imported.owner());
+        UnitState ofHolder = transaction.findIncludingHold(pool, imported.holder());
         UnitState otherAllocation = ofHolder != null && ofHolder.isAllocated() ? ofHolder : null;
         boolean isExpired = imported.endedBy(transaction.clockMillis())
                 && !transaction.guard().keeps(pool, imported);
@@ -209,11 +209,11 @@ final class RecoveryHandler {
             return otherAllocation; // another replica reported the same orphan
         }
         Claimant claimant = pool.reservations().claimantOf(orphan.unit());
-        boolean isReserved = claimant != null && !claimant.is(imported.owner(), imported.mac());
+        boolean isReserved = claimant != null && !claimant.is(imported.holder(), imported.mac());
         if (ofHolder != null && otherAllocation == null && !isReserved && ofHolder.unit() != orphan.unit()) {
             transaction.dropRightToReturn(ofHolder); // one allocation or right to return per subscriber and pool
         }
-        int generation = Math.max(imported.causalLength(), pool.nextCausalLength());
+        int generation = Math.max(imported.generation(), pool.nextCausalLength());
         long earliest = transaction.history().lastEnd(pool, orphan.unit());
         UnitState allocated = transaction.allocate(
                 pool, orphan.unit(), toLocalRow(imported, generation, earliest, transaction), false);
@@ -228,7 +228,7 @@ final class RecoveryHandler {
 
     private static boolean isQuarantinedLongEnough(FormerRow former, AllocationRow imported) {
         boolean isSameHolder =
-                former.kind() == FormerRow.Kind.DECLINED && former.owner().equals(imported.owner());
+                former.kind() == FormerRow.Kind.DECLINED && former.holder().equals(imported.holder());
         long end = imported.type() == AllocType.PERMANENT ? Long.MAX_VALUE : imported.expiresAtMillis();
         return isSameHolder && former.restedAtMillis() >= Math.min(end, former.endedAtMillis() + QUARANTINE_MILLIS_MAX);
     }
@@ -274,7 +274,7 @@ final class RecoveryHandler {
         long attachedAt = isSameAttachment
                 ? local.attachedAtMillis()
                 : Math.max(transaction.clockMillis(), local.allocatedAtMillis());
-        int generation = Math.max(local.causalLength(), imported.causalLength());
+        int generation = Math.max(local.generation(), imported.generation());
         return toLocalRow(imported, generation, local.allocatedAtMillis(), attachedAt, transaction);
     }
 
@@ -290,7 +290,7 @@ final class RecoveryHandler {
                 transaction.incarnation(),
                 transaction.seq(),
                 imported.commandId(),
-                imported.owner(),
+                imported.holder(),
                 imported.mac(),
                 allocatedAtMillis,
                 Math.max(Math.min(imported.renewedAtMillis(), transaction.clockMillis()), allocatedAtMillis),
@@ -317,8 +317,8 @@ final class RecoveryHandler {
         long quarantineMillis = before == null ? inUseMillis : Math.max(inUseMillis, before.restedAtMillis() - now);
         return new FormerRow(
                 FormerRow.Kind.DECLINED,
-                allocated.owner(),
-                allocated.causalLength() + 1,
+                allocated.holder(),
+                allocated.generation() + 1,
                 transaction.incarnation(),
                 transaction.seq(),
                 now,

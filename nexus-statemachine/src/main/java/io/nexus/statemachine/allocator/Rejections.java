@@ -151,7 +151,7 @@ final class Rejections {
         return Rejected.because(
                 Reason.ADDRESS_TAKEN,
                 "Subscriber %s already holds %s in pool %s. Release it to get another address.",
-                unitState.row().owner().subscriber(),
+                unitState.row().holder().subscriber(),
                 unitState.allocation().prefix(),
                 unitState.pool().entry().spec().id());
     }

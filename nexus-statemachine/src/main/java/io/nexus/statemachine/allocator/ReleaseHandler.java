@@ -52,12 +52,12 @@ final class ReleaseHandler {
 
     private static Request toRequest(Release command) {
         return new Request(
-                command.instance(), command.owner(), command.prefix(), command.generation(), command.gateway(), false);
+                command.instance(), command.holder(), command.prefix(), command.generation(), command.gateway(), false);
     }
 
     private static Request toRequest(Decline command) {
         return new Request(
-                command.instance(), command.owner(), command.prefix(), command.generation(), command.gateway(), true);
+                command.instance(), command.holder(), command.prefix(), command.generation(), command.gateway(), true);
     }
 
     /** The common fields of a Release or Decline command. */
@@ -167,10 +167,10 @@ final class ReleaseHandler {
 
     /** Ends an offer early, with the same effect as its expiry. Any other allocation stays. */
     Outcome withdraw(SeatCommand.LeaveSeat command, @Nullable PoolState pool) {
-        UnitState unitState = pool == null || pool.isSealed() ? null : transaction.find(pool, command.owner());
+        UnitState unitState = pool == null || pool.isSealed() ? null : transaction.find(pool, command.holder());
         if (unitState == null
                 || !unitState.row().stage().isOffer()
-                || unitState.row().causalLength() != command.generation()) {
+                || unitState.row().generation() != command.generation()) {
             return Accepted.UNCHANGED;
         }
         Allocation allocation = unitState.allocation();

@@ -66,8 +66,8 @@ public final class Remains {
             long quarantineMillis = Math.max(foreignMillis, terms.quarantineSeconds() * MILLIS_PER_SECOND);
             return new FormerRow(
                     Kind.DECLINED,
-                    row.owner(),
-                    row.causalLength() + 1,
+                    row.holder(),
+                    row.generation() + 1,
                     end.incarnation,
                     end.seq,
                     end.atMillis,
@@ -96,8 +96,8 @@ public final class Remains {
     private static FormerRow former(Kind kind, AllocationRow row, End end, long heldSeconds, long quarantineSeconds) {
         return new FormerRow(
                 kind,
-                row.owner(),
-                row.causalLength() + 1,
+                row.holder(),
+                row.generation() + 1,
                 end.incarnation,
                 end.seq,
                 end.atMillis,
@@ -109,8 +109,8 @@ public final class Remains {
     static FormerRow strictQuarantine(FormerRow quarantined, BatchTransaction transaction) {
         return new FormerRow(
                 Kind.DECLINED,
-                quarantined.owner(),
-                quarantined.causalLength(),
+                quarantined.holder(),
+                quarantined.generation(),
                 transaction.incarnation(),
                 transaction.seq(),
                 quarantined.endedAtMillis(),
@@ -127,8 +127,8 @@ public final class Remains {
     static FormerRow quarantineOnly(FormerRow former, BatchTransaction transaction) {
         return new FormerRow(
                 Kind.RESTING,
-                former.owner(),
-                former.causalLength(),
+                former.holder(),
+                former.generation(),
                 transaction.incarnation(),
                 transaction.seq(),
                 former.endedAtMillis(),

@@ -28,22 +28,22 @@ final class RenewHandler {
     }
 
     Outcome renew(long commandId, Renew command, @Nullable PoolState pool) {
-        Rejected rejection = validate(commandId, command.instance(), command.owner(), command.attachment(), pool);
+        Rejected rejection = validate(commandId, command.instance(), command.holder(), command.attachment(), pool);
         if (rejection != null || pool == null) {
             return rejection == null ? Rejections.unknownPool(command.instance()) : rejection;
         }
         if (command.ttlSeconds() < 0) {
             return Rejections.invalid("ttl_seconds", "must not be negative, but is " + command.ttlSeconds());
         }
-        UnitState unitState = transaction.find(pool, command.owner());
+        UnitState unitState = transaction.find(pool, command.holder());
         if (unitState == null) {
-            return Rejections.noAllocation(pool, command.owner(), null);
+            return Rejections.noAllocation(pool, command.holder(), null);
         }
         if (unitState.row().commandId() == commandId) {
             return Rejections.idReused("the allocation");
         }
         if (!unitState.matchesGeneration(command.generation())) {
-            return Rejections.generationChanged(pool, command.owner(), command.generation());
+            return Rejections.generationChanged(pool, command.holder(), command.generation());
         }
         RequestedLease requestedLease =
                 RequestedLease.ofRenewal(unitState.row(), command.ttlSeconds(), AllocateHandler.poolTtl(pool));
@@ -51,15 +51,15 @@ final class RenewHandler {
     }
 
     Outcome confirm(long commandId, Confirm command, @Nullable PoolState pool) {
-        Rejected rejection = validate(commandId, command.instance(), command.owner(), command.attachment(), pool);
+        Rejected rejection = validate(commandId, command.instance(), command.holder(), command.attachment(), pool);
         if (rejection != null || pool == null) {
             return rejection == null ? Rejections.unknownPool(command.instance()) : rejection;
         }
-        UnitState unitState = transaction.find(pool, command.owner());
+        UnitState unitState = transaction.find(pool, command.holder());
         Prefix prefix = command.prefix();
         if (unitState == null
                 || (prefix != null && !prefix.equals(unitState.allocation().prefix()))) {
-            return Rejections.noAllocation(pool, command.owner(), prefix);
+            return Rejections.noAllocation(pool, command.holder(), prefix);
         }
         if (unitState.row().commandId() == commandId) {
             return Rejections.idReused("the offer");

@@ -206,7 +206,7 @@ final class ReportHandler {
         } else if (!unitState.isAllocated()) {
             reclaim(commandId, unitState);
         } else if (isLineLease(unitState)
-                || !ReportMatcher.areRelated(unitState.row().owner().subscriber(), report.subscriber())) {
+                || !ReportMatcher.areRelated(unitState.row().holder().subscriber(), report.subscriber())) {
             trackForeign(unitState);
         }
     }
@@ -240,7 +240,7 @@ final class ReportHandler {
         SessionTracker.Result result = tracker.open(!isStoppedId
                 && !hasOtherLease
                 && (timer == null || matcher.singlesOut(binding.line(), reference, isPortShared)));
-        String subscriber = row.owner().subscriber();
+        String subscriber = row.holder().subscriber();
         if (isStop && timer != null && timer.isOlderThanLogin(result)) {
             matches.add(new LeaseMatch(subscriber, binding, result.session().login(), false, true));
         } else if (isStop) {
@@ -407,7 +407,7 @@ final class ReportHandler {
         AllocationRow row = lease.row();
         return new AddressConflict(
                 pool.plan().prefix(lease.unit()),
-                Party.holder(row.owner().subscriber(), row.attachment(), holder),
+                Party.holder(row.holder().subscriber(), row.attachment(), holder),
                 new Party(report.subscriber(), report.bng().describe(), report.sessionId()));
     }
 }

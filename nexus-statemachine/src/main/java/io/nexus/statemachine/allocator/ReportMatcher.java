@@ -200,10 +200,10 @@ record ReportMatcher(SessionReport report) {
     }
 
     private boolean isSameName(AllocationRow lease) {
-        return lease.owner().subscriber().equals(report.subscriber());
+        return lease.holder().subscriber().equals(report.subscriber());
     }
 
     private boolean isRelatedName(AllocationRow lease) {
-        return areRelated(lease.owner().subscriber(), report.subscriber());
+        return areRelated(lease.holder().subscriber(), report.subscriber());
     }
 }

@@ -116,11 +116,11 @@ record RequestedLease(AllocType type, long ttlMillis, boolean isByDefault) {
         long leaseMillis = isPermanent ? 0 : deadline - clockMillis;
         return new AllocationRow(
                 strongest,
-                row.causalLength(),
+                row.generation(),
                 transaction.incarnation(),
                 transaction.seq(),
                 row.commandId(),
-                row.owner(),
+                row.holder(),
                 row.mac(),
                 row.allocatedAtMillis(),
                 renewed,

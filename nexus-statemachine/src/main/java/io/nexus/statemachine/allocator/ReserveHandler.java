@@ -71,7 +71,7 @@ final class ReserveHandler {
         }
         UnitState unitState = transaction.unit(pool, unit);
         if (unitState.isAllocated()
-                && !claimant.is(unitState.row().owner(), unitState.row().mac())) {
+                && !claimant.is(unitState.row().holder(), unitState.row().mac())) {
             return Rejections.taken(pool, unit);
         }
         clearHold(unitState, claimant);
@@ -87,7 +87,7 @@ final class ReserveHandler {
     private void clearHold(UnitState unitState, Claimant claimant) {
         FormerRow former = unitState.former();
         if (former != null && former.kind() != FormerRow.Kind.DECLINED) {
-            boolean isForLastHolder = former.kind().isForItsOwner() && claimant.is(former.owner(), NO_MAC);
+            boolean isForLastHolder = former.kind().isForItsOwner() && claimant.is(former.holder(), NO_MAC);
             FormerRow quarantined = isForLastHolder ? null : Remains.withoutRightToReturn(former, transaction);
             transaction.setFormer(
                     unitState, former, quarantined == null ? null : Remains.strictQuarantine(quarantined, transaction));
@@ -126,7 +126,7 @@ final class ReserveHandler {
         if (unitState.currentRow() == null && ended + quarantineMillis > now) {
             Identity holder = last == null
                     ? identityOf(claimant)
-                    : HistoryRow.decode(last.value()).owner();
+                    : HistoryRow.decode(last.value()).holder();
             int causalLength = pool.nextCausalLength() - 1;
             transaction.addFormer(
                     unitState,

@@ -62,11 +62,11 @@ final class SegmentDeduplicator {
         if (deduplicator.find(commandId) != null) {
             return true;
         } else if (command instanceof Command.Allocate allocate) {
-            return createdBy(commandId, allocate.owner(), allocate.instance()) != null;
+            return createdBy(commandId, allocate.holder(), allocate.instance()) != null;
         } else if (command instanceof Command.Offer offer) {
-            return createdBy(commandId, offer.owner(), offer.instance()) != null;
+            return createdBy(commandId, offer.holder(), offer.instance()) != null;
         }
-        return command instanceof TakeSeat take && createdBy(commandId, take.owner()) != null;
+        return command instanceof TakeSeat take && createdBy(commandId, take.holder()) != null;
     }
 
     private Outcome once(long commandId, Once once, Function<Command, Outcome> engine) {
@@ -115,11 +115,11 @@ final class SegmentDeduplicator {
     /** The holder whose lease the command extends; null for any other command. */
     private static @Nullable Identity renewer(Command command) {
         if (command instanceof Command.Renew renew) {
-            return renew.owner();
+            return renew.holder();
         } else if (command instanceof Command.Confirm confirm) {
-            return confirm.owner();
+            return confirm.holder();
         }
-        return command instanceof KeepSeat keep ? keep.owner() : null;
+        return command instanceof KeepSeat keep ? keep.holder() : null;
     }
 
     /**
@@ -150,7 +150,7 @@ final class SegmentDeduplicator {
             TakeSeat take,
             RecentRow.@Nullable Entry recorded,
             Function<Command, Outcome> engine) {
-        Allocation first = firstAllocation(commandId, recorded, take.owner());
+        Allocation first = firstAllocation(commandId, recorded, take.holder());
         if (first != null) {
             return take.requested() == null || take.requested().equals(first.prefix())
                     ? new Replayed(Accepted.of(first.commandId() == commandId, first))

@@ -50,12 +50,12 @@ final class UnitRestorer {
             addToHistory(pool, unit, imported);
             return conflict;
         }
-        UnitState ofHolder = mayBeInUse ? null : transaction.findIncludingHold(pool, imported.owner());
+        UnitState ofHolder = mayBeInUse ? null : transaction.findIncludingHold(pool, imported.holder());
         if (ofHolder != null && ofHolder.unit() != unit) {
             transaction.dropRightToReturn(ofHolder); // one allocation or right to return per subscriber and pool
         }
-        pool.raiseFloor(imported.causalLength());
-        int generation = exact ? imported.causalLength() : Math.max(imported.causalLength(), pool.nextCausalLength());
+        pool.raiseFloor(imported.generation());
+        int generation = exact ? imported.generation() : Math.max(imported.generation(), pool.nextCausalLength());
         FormerRow before = unitState.former();
         UnitState allocated = transaction.allocate(
                 pool, unit, RecoveryHandler.toLocalRow(imported, generation, 0, transaction), false);
@@ -74,8 +74,10 @@ final class UnitRestorer {
     Conflict conflict(PoolState pool, long unit, AllocationRow imported, boolean exact) {
         UnitState unitState = transaction.unit(pool, unit);
         if (unitState.isAllocated()) {
-            boolean same = unitState.row().owner().equals(imported.owner());
-            return same ? null : new Conflict(Why.TAKEN, unitState.row().owner().subscriber());
+            boolean same = unitState.row().holder().equals(imported.holder());
+            return same
+                    ? null
+                    : new Conflict(Why.TAKEN, unitState.row().holder().subscriber());
         }
         if (pool.isSealed()
                 || (!exact && !RecoveryHandler.mayHaveHolder(pool.plan(), unit))
@@ -83,7 +85,7 @@ final class UnitRestorer {
                 || isUsedSince(unitState, imported.attachedAtMillis())) {
             return new Conflict(Why.ENDED, "");
         }
-        UnitState ofHolder = transaction.findIncludingHold(pool, imported.owner());
+        UnitState ofHolder = transaction.findIncludingHold(pool, imported.holder());
         if (ofHolder != null && ofHolder.isAllocated()) {
             return new Conflict(Why.HAS_OTHER, ofHolder.allocation().prefix().toString());
         }
@@ -92,12 +94,12 @@ final class UnitRestorer {
             return new Conflict(Why.ENDED, ""); // the holder had another address later
         }
         Claimant claimant = pool.reservations().claimantOf(unit);
-        if (claimant != null && !claimant.is(imported.owner(), imported.mac())) {
+        if (claimant != null && !claimant.is(imported.holder(), imported.mac())) {
             return new Conflict(Why.RESERVED, claimant.toString());
         }
         int limit = exact ? 0 : pool.terms().subscriberLimit();
         boolean isOneTooMany =
-                limit > 0 && transaction.count(pool, imported.owner().subscriber()) >= limit;
+                limit > 0 && transaction.count(pool, imported.holder().subscriber()) >= limit;
         return isOneTooMany ? new Conflict(Why.HAS_OTHER, "as many allocations as the pool allows") : null;
     }
 
@@ -142,8 +144,8 @@ final class UnitRestorer {
         if (unitState.isAllocated()) {
             boolean isLost = imported.kind().isForItsOwner()
                     && !isExpired
-                    && !unitState.row().owner().equals(imported.owner());
-            return isLost ? new Conflict(Why.TAKEN, unitState.row().owner().subscriber()) : null;
+                    && !unitState.row().holder().equals(imported.holder());
+            return isLost ? new Conflict(Why.TAKEN, unitState.row().holder().subscriber()) : null;
         }
         boolean keepsLruOrder = pool.terms().policy() == AllocPolicy.LRU
                 && imported.kind() != FormerRow.Kind.DECLINED
@@ -152,7 +154,7 @@ final class UnitRestorer {
         if (write && matters && !isUsedSince(unitState, imported.endedAtMillis())) {
             FormerRow former = restrictRightToReturn(pool, unit, withLocalVersion(imported));
             if (former != null) {
-                pool.raiseFloor(former.causalLength() + 1);
+                pool.raiseFloor(former.generation() + 1);
                 transaction.addFormer(unitState, former);
             }
         }
@@ -165,15 +167,16 @@ final class UnitRestorer {
             FormerRow quarantined = Remains.withoutRightToReturn(former, transaction);
             return quarantined == null ? null : Remains.strictQuarantine(quarantined, transaction);
         }
-        boolean isSecond = former.kind().isForItsOwner() && transaction.findIncludingHold(pool, former.owner()) != null;
+        boolean isSecond =
+                former.kind().isForItsOwner() && transaction.findIncludingHold(pool, former.holder()) != null;
         return isSecond ? Remains.withoutRightToReturn(former, transaction) : former;
     }
 
     private FormerRow withLocalVersion(FormerRow imported) {
         return new FormerRow(
                 imported.kind(),
-                imported.owner(),
-                imported.causalLength(),
+                imported.holder(),
+                imported.generation(),
                 transaction.incarnation(),
                 transaction.seq(),
                 imported.endedAtMillis(),

@@ -61,7 +61,7 @@ final class UnitState {
 
     /** Returns true if the allocation has this generation, or if the argument is 0. */
     boolean matchesGeneration(int generation) {
-        return generation == 0 || row().causalLength() == generation;
+        return generation == 0 || row().generation() == generation;
     }
 
     void setRow(@Nullable UnitRow row) {

@@ -56,7 +56,8 @@ final class AuditedPool {
 
     void unit(long unit, UnitRow row, Findings findings) {
         if (!isInside(unit)) {
-            findings.add(Kind.POOL, "%s is outside the pool's range but has a row for %s", describe(unit), row.owner());
+            findings.add(
+                    Kind.POOL, "%s is outside the pool's range but has a row for %s", describe(unit), row.holder());
             return;
         }
         CountersRow storedCounters = counters;
@@ -66,26 +67,26 @@ final class AuditedPool {
             leaving += plan.stays(unit) ? 0 : 1;
             findings.check(!sealed, Kind.POOL, "%s is allocated in a deleted pool", describe(unit));
             findings.check(
-                    allocation.causalLength() <= floor + 1,
+                    allocation.generation() <= floor + 1,
                     Kind.CAUSAL_LENGTH,
                     "%s has causal length %d, which is too large for the pool's floor of %d",
                     describe(unit),
-                    allocation.causalLength(),
+                    allocation.generation(),
                     floor);
             findings.check(
                     entry.revision() > 0 ? !plan.isGivenUp(unit) : !plan.isWithheld(unit),
                     Kind.WITHHELD,
                     "%s is excluded from allocation but held by %s",
                     describe(unit),
-                    allocation.owner().subscriber());
+                    allocation.holder().subscriber());
         } else if (row instanceof FormerRow former) {
             blocked++;
             findings.check(
-                    former.causalLength() <= floor,
+                    former.generation() <= floor,
                     Kind.CAUSAL_LENGTH,
                     "%s has causal length %d, which is too large for the pool's floor of %d",
                     describe(unit),
-                    former.causalLength(),
+                    former.generation(),
                     floor);
         }
     }
@@ -105,12 +106,12 @@ final class AuditedPool {
                 claimant);
         if (row instanceof AllocationRow allocation) {
             findings.check(
-                    claimant.is(allocation.owner(), allocation.mac()),
+                    claimant.is(allocation.holder(), allocation.mac()),
                     Kind.RESERVATION,
                     "%s is reserved for %s but held by %s",
                     describe(unit),
                     claimant,
-                    allocation.owner().subscriber());
+                    allocation.holder().subscriber());
         } else if (row instanceof FormerRow former) {
             findings.check(
                     !former.kind().isForItsOwner(),
@@ -118,7 +119,7 @@ final class AuditedPool {
                     "%s is reserved for %s but on hold for %s",
                     describe(unit),
                     claimant,
-                    former.owner().subscriber());
+                    former.holder().subscriber());
         }
     }
 

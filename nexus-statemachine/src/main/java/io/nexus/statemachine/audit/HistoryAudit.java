@@ -44,7 +44,7 @@ final class HistoryAudit {
                 Kind.HISTORY,
                 "%s was held by %s from %d, but by the previous holder until %d",
                 unitName,
-                row.owner().subscriber(),
+                row.holder().subscriber(),
                 began,
                 before);
         checkAgainstCurrentRow(unitName, units.at(RowKeys.allocation(RowKeys.instance(key), RowKeys.unit(key))), ended);
@@ -100,7 +100,7 @@ final class HistoryAudit {
                     Kind.HISTORY,
                     "%s has been held by %s since %d, but a history entry ends at %d",
                     unitName,
-                    allocation.owner().subscriber(),
+                    allocation.holder().subscriber(),
                     allocation.attachedAtMillis(),
                     ended);
         } else if (row instanceof FormerRow former) {
@@ -109,7 +109,7 @@ final class HistoryAudit {
                     Kind.HISTORY,
                     "%s was released by %s at %d, but a history entry ends at %d",
                     unitName,
-                    former.owner().subscriber(),
+                    former.holder().subscriber(),
                     former.endedAtMillis(),
                     ended);
         }

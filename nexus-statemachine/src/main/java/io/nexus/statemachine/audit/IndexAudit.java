@@ -107,19 +107,19 @@ final class IndexAudit {
             try {
                 UnitRow row = UnitRow.decode(value);
                 findings.check(
-                        holders.computeIfAbsent(instance, i -> new HashSet<>()).add(row.owner()),
+                        holders.computeIfAbsent(instance, i -> new HashSet<>()).add(row.holder()),
                         Kind.OWNER,
                         "%s holds %s and another unit of the same pool",
-                        row.owner().subscriber(),
+                        row.holder().subscriber(),
                         pool.describe(RowKeys.unit(key)));
                 if (row instanceof AllocationRow) {
                     int count = held.computeIfAbsent(instance, i -> new HashMap<>())
-                            .merge(row.owner().subscriber(), 1, Integer::sum);
+                            .merge(row.holder().subscriber(), 1, Integer::sum);
                     findings.check(
                             pool.limit() == 0 || count != pool.limit() + 1,
                             Kind.LIMIT,
                             "%s exceeds the limit of %d allocations in pool %s",
-                            row.owner().subscriber(),
+                            row.holder().subscriber(),
                             pool.limit(),
                             pool.entry().spec().id());
                 }
@@ -161,7 +161,7 @@ final class IndexAudit {
 
     private static String subscriber(byte[] value) {
         try {
-            return UnitRow.decode(value).owner().subscriber();
+            return UnitRow.decode(value).holder().subscriber();
         } catch (MalformedBytes | IllegalArgumentException e) {
             return "an unknown subscriber";
         }

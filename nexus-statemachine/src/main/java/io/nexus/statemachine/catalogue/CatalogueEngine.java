@@ -276,7 +276,8 @@ public final class CatalogueEngine implements Engine {
         if (refusal != null) {
             return refusal;
         }
-        SingleReplicaPlacement placement = spec.isLone() ? placeSingleReplica(command.nodes(), current, pending) : null;
+        SingleReplicaPlacement placement =
+                spec.isSingleReplica() ? placeSingleReplica(command.nodes(), current, pending) : null;
         if (placement != null && placement.refusal() != null) {
             return placement.refusal();
         }

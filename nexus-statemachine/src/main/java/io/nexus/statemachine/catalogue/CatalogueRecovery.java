@@ -83,7 +83,7 @@ final class CatalogueRecovery {
     private static void recordIncarnation(
             Incarnation next, ClusterPlan plan, long version, PendingRows pending, PlanStore store) {
         pending.put(CatalogueKeys.incarnation(next.segment()), IncarnationCodec.encode(next));
-        List<List<String>> assignments = new ArrayList<>(plan.seats());
+        List<List<String>> assignments = new ArrayList<>(plan.votersBySegment());
         assignments.set(next.segment(), next.members());
         store.store(
                 next.segment(),

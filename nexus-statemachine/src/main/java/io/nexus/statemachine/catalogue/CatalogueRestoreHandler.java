@@ -104,7 +104,7 @@ final class CatalogueRestoreHandler {
             return refusal;
         }
         int segment = segment(place.pool(), plan);
-        if (spec.isLone() && !place.ended()) {
+        if (spec.isSingleReplica() && !place.ended()) {
             SingleReplicaPlacement placement = placeSingleReplica(place, plan, pending);
             if (placement.refusal() != null) {
                 return placement.refusal();
@@ -128,7 +128,7 @@ final class CatalogueRestoreHandler {
         byte[] key = CatalogueKeys.segmentMap(place.origin(), place.pool().segment());
         byte[] stored = pending.get(key);
         int segment = stored == null ? 0 : new ByteReader(stored).u16();
-        if (plan.has(segment) && plan.isLone(segment)) {
+        if (plan.has(segment) && plan.isSingleReplica(segment)) {
             return SingleReplicaPlacement.existing(plan, segment);
         }
         SingleReplicaPlacement chosen = singleReplicaPlacer.choose(place.nodes(), plan, pending);

@@ -64,7 +64,7 @@ record MembershipPolicy(ClusterState state, ClusterPlan plan, long clockMillis) 
             return unchanged(state);
         }
         for (NodeEntry node : plan.nodes()) {
-            boolean removed = changes().standing(node.nodeId()) == NodeStanding.REMOVED;
+            boolean removed = changes().membershipState(node.nodeId()) == NodeStanding.REMOVED;
             if (!removed && !command.confirmedNodeIds().contains(node.nodeId())) {
                 return refused(
                         state,
@@ -74,7 +74,8 @@ record MembershipPolicy(ClusterState state, ClusterPlan plan, long clockMillis) 
                         command.level());
             }
         }
-        return changed(state.with(plan.next(plan.nodes(), plan.seats()).withFeatureLevel(command.level())));
+        return changed(
+                state.with(plan.next(plan.nodes(), plan.votersBySegment()).withFeatureLevel(command.level())));
     }
 
     private MembershipDecision changeAddresses(ChangeNodeAddresses command) {
@@ -95,7 +96,7 @@ record MembershipPolicy(ClusterState state, ClusterPlan plan, long clockMillis) 
         }
         List<NodeEntry> nodes = new ArrayList<>(plan.nodes());
         nodes.replaceAll(entry -> entry.nodeId().equals(node.nodeId()) ? node : entry);
-        return changed(state.with(plan.next(nodes, plan.seats())));
+        return changed(state.with(plan.next(nodes, plan.votersBySegment())));
     }
 
     /* Joining */
@@ -154,7 +155,9 @@ record MembershipPolicy(ClusterState state, ClusterPlan plan, long clockMillis) 
         tokens.replaceAll(
                 each -> each.equals(token) ? new JoinToken(token.hash(), token.expiresMillis(), node.nodeId()) : each);
         return changed(new ClusterState(
-                plan.next(nodes, plan.seats()), state.changes().with(node.nodeId(), NodeStanding.JOINING), tokens));
+                plan.next(nodes, plan.votersBySegment()),
+                state.changes().with(node.nodeId(), NodeStanding.JOINING),
+                tokens));
     }
 
     /**
@@ -194,7 +197,7 @@ record MembershipPolicy(ClusterState state, ClusterPlan plan, long clockMillis) 
                     ? unchanged(state)
                     : refused(state, "node", "Node %s is not in the cluster.", nodeId);
         }
-        NodeStanding currentState = changes().standing(nodeId);
+        NodeStanding currentState = changes().membershipState(nodeId);
         if (currentState == targetState) {
             return unchanged(state);
         }
@@ -224,12 +227,12 @@ record MembershipPolicy(ClusterState state, ClusterPlan plan, long clockMillis) 
     private boolean hasOtherRemainingNode(String nodeId) {
         return plan.nodes().stream()
                 .map(NodeEntry::nodeId)
-                .anyMatch(other ->
-                        !other.equals(nodeId) && changes().standing(other).keepsSeats());
+                .anyMatch(other -> !other.equals(nodeId)
+                        && changes().membershipState(other).keepsSeats());
     }
 
     private MembershipDecision drop(String nodeId, NodeStanding currentState) {
-        boolean hasReplica = plan.seats().stream().anyMatch(members -> members.contains(nodeId));
+        boolean hasReplica = plan.votersBySegment().stream().anyMatch(members -> members.contains(nodeId));
         boolean hasMove = changes().moves().stream().anyMatch(move -> move.concerns(nodeId));
         if (!currentState.departs() || hasReplica || hasMove) {
             return refused(
@@ -243,7 +246,8 @@ record MembershipPolicy(ClusterState state, ClusterPlan plan, long clockMillis) 
         List<NodeEntry> nodes = plan.nodes().stream()
                 .filter(node -> !node.nodeId().equals(nodeId))
                 .toList();
-        return changed(state.with(plan.next(nodes, plan.seats())).with(changes().without(nodeId)));
+        return changed(state.with(plan.next(nodes, plan.votersBySegment()))
+                .with(changes().without(nodeId)));
     }
 
     private ClusterChanges changes() {

@@ -30,7 +30,7 @@ record NodeReplacement(ClusterPlan current, String oldNodeId, NodeEntry node) {
         List<NodeEntry> nodes = new ArrayList<>(current.nodes());
         nodes.replaceAll(entry -> entry.nodeId().equals(oldNodeId) ? node : entry);
         List<List<String>> assignments = new ArrayList<>();
-        for (List<String> group : current.seats()) {
+        for (List<String> group : current.votersBySegment()) {
             List<String> members = new ArrayList<>(group);
             members.replaceAll(member -> member.equals(oldNodeId) ? node.nodeId() : member);
             assignments.add(members);

@@ -55,7 +55,7 @@ record ReplicaMovePolicy(ClusterState state, ClusterPlan plan, long clockMillis)
         if (changes().moves().size() >= ClusterChanges.MOVES_MAX) {
             return "The cluster is already moving " + ClusterChanges.MOVES_MAX + " replicas, which is the limit.";
         }
-        List<String> replicas = plan.seats().get(segment);
+        List<String> replicas = plan.voters(segment);
         if (!command.from().isEmpty() && !replicas.contains(command.from())) {
             return "Node " + command.from() + " has no voting replica of segment " + segment + ".";
         }
@@ -65,7 +65,7 @@ record ReplicaMovePolicy(ClusterState state, ClusterPlan plan, long clockMillis)
                     : "Segment " + segment + " must keep its last voting replica.";
         }
         boolean isEligible = plan.names(command.to())
-                && changes().standing(command.to()) == NodeStanding.ACTIVE
+                && changes().membershipState(command.to()) == NodeStanding.ACTIVE
                 && !replicas.contains(command.to());
         return isEligible
                 ? ""
@@ -106,10 +106,10 @@ record ReplicaMovePolicy(ClusterState state, ClusterPlan plan, long clockMillis)
     MembershipDecision preferLeader(PreferOwner command) {
         if (command.planVersion() != plan.version()
                 || !plan.has(command.segment())
-                || !plan.seats().get(command.segment()).contains(command.nodeId())) {
+                || !plan.voters(command.segment()).contains(command.nodeId())) {
             return refused(state, "segment", "The topology has changed since the preferred leader was proposed.");
         }
-        if (plan.seats().get(command.segment()).get(0).equals(command.nodeId())) {
+        if (plan.voters(command.segment()).get(0).equals(command.nodeId())) {
             return unchanged(state);
         }
         return changed(state.with(plan.reseated(command.segment(), replicas -> {

@@ -31,8 +31,7 @@ record SingleReplicaPlacement(
 
     /** Returns the placement in an existing single-replica segment. */
     static SingleReplicaPlacement existing(ClusterPlan plan, int segment) {
-        return new SingleReplicaPlacement(
-                plan, segment, plan.seats().get(segment).get(0), false, null);
+        return new SingleReplicaPlacement(plan, segment, plan.voters(segment).get(0), false, null);
     }
 
     /**
@@ -44,7 +43,7 @@ record SingleReplicaPlacement(
             List<String> candidates, ClusterState state, ClusterPlan plan, PoolIndex pools) {
         List<String> eligible = plan.nodes().stream()
                 .map(NodeEntry::nodeId)
-                .filter(node -> state.changes().standing(node) == NodeStanding.ACTIVE)
+                .filter(node -> state.changes().membershipState(node) == NodeStanding.ACTIVE)
                 .filter(node -> candidates.isEmpty() || candidates.contains(node))
                 .toList();
         if (eligible.isEmpty()) {
@@ -82,7 +81,7 @@ record SingleReplicaPlacement(
                 .max()
                 .orElse(0);
         while (plan != null && !plan.has(last)) {
-            plan = addSegment(plan, plan.seats().get(META_SEGMENT).get(0));
+            plan = addSegment(plan, plan.voters(META_SEGMENT).get(0));
         }
         return plan == null || plan.equals(state.plan()) ? state : state.with(plan);
     }
@@ -92,7 +91,7 @@ record SingleReplicaPlacement(
     }
 
     private static ClusterPlan addSegment(ClusterPlan plan, String node) {
-        List<List<String>> assignments = new ArrayList<>(plan.seats());
+        List<List<String>> assignments = new ArrayList<>(plan.votersBySegment());
         assignments.add(List.of(node));
         return plan.next(plan.nodes(), assignments);
     }
@@ -113,7 +112,7 @@ record SingleReplicaPlacement(
     }
 
     private static boolean isSingleReplicaOn(ClusterPlan plan, int segment, String node) {
-        return plan.isLone(segment) && plan.seats().get(segment).contains(node);
+        return plan.isSingleReplica(segment) && plan.voters(segment).contains(node);
     }
 
     private static SingleReplicaPlacement refused(ClusterPlan plan, String detail) {

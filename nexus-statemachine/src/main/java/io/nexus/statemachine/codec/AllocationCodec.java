@@ -33,14 +33,12 @@ public final class AllocationCodec {
         writer.string(allocation.poolId()).string(allocation.space());
         writer.vint31(allocation.instance()).vint(allocation.unit());
         PrefixCodec.write(writer, allocation.prefix());
-        IdentityCodec.write(writer, allocation.owner());
+        IdentityCodec.write(writer, allocation.holder());
         writer.bytes(allocation.mac()).u8(allocation.type().code());
         writer.vint(allocation.allocatedAtMillis())
                 .vint(allocation.renewedAtMillis())
                 .vint(allocation.expiresAtMillis());
-        writer.vint31(allocation.causalLength())
-                .vint31(allocation.incarnation())
-                .vint(allocation.seq());
+        writer.vint31(allocation.generation()).vint31(allocation.incarnation()).vint(allocation.seq());
         writer.u64(allocation.commandId()).u8(allocation.stage().ordinal());
         writeAttachment(writer, allocation.attachment());
     }

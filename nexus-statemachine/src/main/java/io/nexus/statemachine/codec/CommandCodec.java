@@ -122,7 +122,7 @@ public final class CommandCodec {
 
     private static void writeOfferOrReservationCommand(ByteWriter writer, Command command) {
         if (command instanceof Offer offer) {
-            IdentityCodec.write(writer.u8(OFFER).vint31(offer.instance()), offer.owner());
+            IdentityCodec.write(writer.u8(OFFER).vint31(offer.instance()), offer.holder());
             writeOptional(writer.bytes(offer.mac()), offer.requested());
             AllocationCodec.writeAttachment(writer.vint(offer.ttlSeconds()), offer.attachment());
         } else if (command instanceof Confirm confirm) {
@@ -263,7 +263,7 @@ public final class CommandCodec {
     }
 
     private static void writeAllocate(ByteWriter writer, Allocate allocate) {
-        IdentityCodec.write(writer.vint31(allocate.instance()), allocate.owner());
+        IdentityCodec.write(writer.vint31(allocate.instance()), allocate.holder());
         writeOptional(writer.bytes(allocate.mac()), allocate.requested());
         writer.u8(allocTypeCode(allocate.type())).vint(allocate.ttlSeconds());
         AllocationCodec.writeAttachment(writer, allocate.attachment());

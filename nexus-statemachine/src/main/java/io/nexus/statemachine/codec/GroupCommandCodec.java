@@ -133,12 +133,12 @@ final class GroupCommandCodec {
         if (command instanceof TakeSeat take) {
             writeGroup(writer.u8(TAKE), take.group());
             writer.vint31(take.target());
-            writeRequest(writer, take.isOffer(), take.owner(), take.mac(), take.type(), take.ttlSeconds());
+            writeRequest(writer, take.isOffer(), take.holder(), take.mac(), take.type(), take.ttlSeconds());
             CommandCodec.writeOptional(writer, take.requested());
             AllocationCodec.writeAttachment(writer, take.attachment());
         } else if (command instanceof ClaimSeat claim) {
             writeGroup(writer.u8(CLAIM), claim.group());
-            IdentityCodec.write(writer, claim.owner());
+            IdentityCodec.write(writer, claim.holder());
             writeHolding(writer, claim.expected());
             writer.bool(claim.remembers()).bool(claim.next() != null);
             if (claim.next() != null) {
@@ -150,13 +150,13 @@ final class GroupCommandCodec {
                     .vint31(keep.generation())
                     .bool(keep.mayReturn())
                     .u64(keep.returnId());
-            writeRequest(writer, keep.isOffer(), keep.owner(), keep.mac(), keep.type(), keep.ttlSeconds());
+            writeRequest(writer, keep.isOffer(), keep.holder(), keep.mac(), keep.type(), keep.ttlSeconds());
             AllocationCodec.writeAttachment(writer, keep.attachment());
         } else if (command instanceof LeaveSeat leave) {
-            IdentityCodec.write(writer.u8(LEAVE).vint31(leave.instance()), leave.owner());
+            IdentityCodec.write(writer.u8(LEAVE).vint31(leave.instance()), leave.holder());
             writer.vint31(leave.generation());
         } else if (command instanceof ForgetClaim forget) {
-            IdentityCodec.write(writer.u8(FORGET).vint31(forget.group()), forget.owner());
+            IdentityCodec.write(writer.u8(FORGET).vint31(forget.group()), forget.holder());
             writeHolding(writer, forget.expected());
         }
     }

@@ -25,7 +25,7 @@ public final class PlanCodec {
         ListCodec.write(writer, plan.nodes(), PlanCodec::writeNode);
         writer.vint31(plan.segmentCount()).u64(plan.hashSeed());
         writer.vint31(plan.formatVersion()).vint31(plan.virtualNodes());
-        ListCodec.write(writer, plan.seats(), PlanCodec::writeReplicas);
+        ListCodec.write(writer, plan.votersBySegment(), PlanCodec::writeReplicas);
     }
 
     static ClusterPlan read(ByteReader reader) {

@@ -77,7 +77,7 @@ public final class PoolEntryCodec {
         boolean isShrunk = !spec.extent().equals(PoolExtent.of(spec.cidr()));
         int allFlags = flags
                 | (gateway != null ? GATEWAY : 0)
-                | (spec.isLone() ? SINGLE_REPLICA : 0)
+                | (spec.isSingleReplica() ? SINGLE_REPLICA : 0)
                 | (isShrunk ? SHRUNK : 0);
         boolean hasOptions = !spec.options().equals(PoolOptions.DEFAULT);
         writer.vint31(spec.unitLength()).u8(allFlags | (hasOptions ? OPTIONS : 0));

@@ -23,7 +23,7 @@ final class ReleaseCodec {
     static void write(ByteWriter writer, Release release) {
         boolean anyGeneration = release.generation() == 0;
         int type = !release.gateway().isEmpty() ? RELEASE_AT_BNG : anyGeneration ? RELEASE : RELEASE_GENERATION;
-        write(writer.u8(type), release.instance(), release.owner(), release.prefix());
+        write(writer.u8(type), release.instance(), release.holder(), release.prefix());
         if (type != RELEASE) {
             writer.vint31(release.generation());
         }
@@ -34,7 +34,7 @@ final class ReleaseCodec {
 
     static void write(ByteWriter writer, Decline decline) {
         boolean atAnyBng = decline.gateway().isEmpty();
-        write(writer.u8(atAnyBng ? DECLINE : DECLINE_AT_BNG), decline.instance(), decline.owner(), decline.prefix());
+        write(writer.u8(atAnyBng ? DECLINE : DECLINE_AT_BNG), decline.instance(), decline.holder(), decline.prefix());
         writer.vint31(decline.generation());
         if (!atAnyBng) {
             writer.string(decline.gateway());

@@ -22,7 +22,7 @@ final class RenewalCodec {
         boolean anyGeneration = renew.generation() == 0;
         boolean isAttached = !renew.attachment().isNone();
         int type = isAttached ? RENEW_ATTACHED : anyGeneration ? RENEW : RENEW_GENERATION;
-        IdentityCodec.write(writer.u8(type).vint31(renew.instance()), renew.owner());
+        IdentityCodec.write(writer.u8(type).vint31(renew.instance()), renew.holder());
         writer.vint(renew.ttlSeconds());
         if (!anyGeneration || isAttached) {
             writer.vint31(renew.generation());
@@ -35,7 +35,7 @@ final class RenewalCodec {
     static void write(ByteWriter writer, Confirm confirm) {
         boolean isAttached = !confirm.attachment().isNone();
         writer.u8(isAttached ? CONFIRM_ATTACHED : CONFIRM).vint31(confirm.instance());
-        IdentityCodec.write(writer, confirm.owner());
+        IdentityCodec.write(writer, confirm.holder());
         CommandCodec.writeOptional(writer, confirm.prefix());
         writer.u8(CommandCodec.allocTypeCode(confirm.type())).vint(confirm.ttlSeconds());
         if (isAttached) {

@@ -53,7 +53,7 @@ final class RestoreCodec {
         } else if (command instanceof PlacePool place) {
             PoolEntryCodec.write(writer.u8(PLACE_POOL).u64(place.origin()), place.pool());
             writer.bool(place.ended());
-            if (place.pool().spec().isLone()) {
+            if (place.pool().spec().isSingleReplica()) {
                 ListCodec.write(writer, place.nodes(), ByteWriter::string);
             }
         } else if (command instanceof RestoreGroup restore) {
@@ -113,7 +113,7 @@ final class RestoreCodec {
         long origin = reader.u64();
         PoolEntry pool = PoolEntryCodec.read(reader);
         boolean ended = reader.bool();
-        List<String> nodes = pool.spec().isLone() ? ListCodec.read(reader, 1, ByteReader::string) : List.of();
+        List<String> nodes = pool.spec().isSingleReplica() ? ListCodec.read(reader, 1, ByteReader::string) : List.of();
         return new PlacePool(origin, pool, ended, nodes);
     }
 

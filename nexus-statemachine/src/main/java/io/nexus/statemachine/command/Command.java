@@ -84,6 +84,11 @@ public sealed interface Command {
                 long ttlSeconds) {
             this(instance, owner, mac, requested, type, ttlSeconds, Attachment.NONE);
         }
+
+        /** Returns the same as {@link #owner()}. */
+        public Identity holder() {
+            return owner;
+        }
     }
 
     /**
@@ -108,7 +113,12 @@ public sealed interface Command {
             @Nullable Prefix requested,
             long ttlSeconds,
             Attachment attachment)
-            implements Command {}
+            implements Command {
+        /** Returns the same as {@link #owner()}. */
+        public Identity holder() {
+            return owner;
+        }
+    }
 
     /**
      * Turns an offer into an allocation, or extends an allocation that is already confirmed.
@@ -130,6 +140,11 @@ public sealed interface Command {
                 int instance, Identity owner, @Nullable Prefix prefix, @Nullable AllocType type, long ttlSeconds) {
             this(instance, owner, prefix, type, ttlSeconds, Attachment.NONE);
         }
+
+        /** Returns the same as {@link #owner()}. */
+        public Identity holder() {
+            return owner;
+        }
     }
 
     /**
@@ -144,6 +159,11 @@ public sealed interface Command {
             implements Command {
         public Decline(int instance, Identity owner, @Nullable Prefix prefix) {
             this(instance, owner, prefix, 0, "");
+        }
+
+        /** Returns the same as {@link #owner()}. */
+        public Identity holder() {
+            return owner;
         }
     }
 
@@ -163,6 +183,11 @@ public sealed interface Command {
         public Renew(int instance, Identity owner, long ttlSeconds) {
             this(instance, owner, ttlSeconds, 0);
         }
+
+        /** Returns the same as {@link #owner()}. */
+        public Identity holder() {
+            return owner;
+        }
     }
 
     /**
@@ -181,6 +206,11 @@ public sealed interface Command {
 
         public Release(int instance, Identity owner, @Nullable Prefix prefix) {
             this(instance, owner, prefix, 0);
+        }
+
+        /** Returns the same as {@link #owner()}. */
+        public Identity holder() {
+            return owner;
         }
     }
 

@@ -49,7 +49,12 @@ public sealed interface SeatCommand extends Command.Further {
             @Nullable AllocType type,
             long ttlSeconds,
             Attachment attachment)
-            implements SeatCommand {}
+            implements SeatCommand {
+        /** Returns the same as {@link #owner()}. */
+        public Identity holder() {
+            return owner;
+        }
+    }
 
     /**
      * Makes an allocation in another segment the subscriber's binding, if the current claim is the expected one, and
@@ -64,12 +69,17 @@ public sealed interface SeatCommand extends Command.Further {
             Identity owner,
             @Nullable Holding expected,
             @Nullable Allocation next,
-            boolean remembers) implements SeatCommand {}
+            boolean remembers) implements SeatCommand {
+        /** Returns the same as {@link #owner()}. */
+        public Identity holder() {
+            return owner;
+        }
+    }
 
     /** Identifies one allocation permanently, because an address never has the same generation twice. */
     record Holding(int instance, Prefix prefix, int generation) {
         public static Holding of(Allocation allocation) {
-            return new Holding(allocation.instance(), allocation.prefix(), allocation.causalLength());
+            return new Holding(allocation.instance(), allocation.prefix(), allocation.generation());
         }
     }
 
@@ -94,13 +104,28 @@ public sealed interface SeatCommand extends Command.Further {
             @Nullable AllocType type,
             long ttlSeconds,
             Attachment attachment)
-            implements SeatCommand {}
+            implements SeatCommand {
+        /** Returns the same as {@link #owner()}. */
+        public Identity holder() {
+            return owner;
+        }
+    }
 
     /**
      * Withdraws an offer that did not become a binding. A confirmed allocation stays. The pool's segment applies it.
      */
-    record LeaveSeat(int instance, Identity owner, int generation) implements SeatCommand {}
+    record LeaveSeat(int instance, Identity owner, int generation) implements SeatCommand {
+        /** Returns the same as {@link #owner()}. */
+        public Identity holder() {
+            return owner;
+        }
+    }
 
     /** Deletes the expected claim after its allocation or its pool group has ended. The home segment applies it. */
-    record ForgetClaim(int group, Identity owner, Holding expected) implements SeatCommand {}
+    record ForgetClaim(int group, Identity owner, Holding expected) implements SeatCommand {
+        /** Returns the same as {@link #owner()}. */
+        public Identity holder() {
+            return owner;
+        }
+    }
 }

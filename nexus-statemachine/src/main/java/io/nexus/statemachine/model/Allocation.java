@@ -70,4 +70,14 @@ public record Allocation(
                 Stage.ACTIVE,
                 Attachment.NONE);
     }
+
+    /** Returns the same as {@link #owner()}. */
+    public Identity holder() {
+        return owner;
+    }
+
+    /** Returns the same as {@link #causalLength()}. */
+    public int generation() {
+        return causalLength;
+    }
 }

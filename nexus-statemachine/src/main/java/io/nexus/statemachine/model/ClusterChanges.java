@@ -29,8 +29,13 @@ public record ClusterChanges(
     }
 
     /** Returns the node's membership state. */
-    public NodeStanding standing(String nodeId) {
+    public NodeStanding membershipState(String nodeId) {
         return standings.getOrDefault(nodeId, NodeStanding.ACTIVE);
+    }
+
+    /** Returns the same as {@link #membershipState(String)}. */
+    public NodeStanding standing(String nodeId) {
+        return membershipState(nodeId);
     }
 
     /** Returns the segment's replica move, or null if none is in progress. */
@@ -92,7 +97,7 @@ public record ClusterChanges(
      * state, except that {@link NodeStanding#REMOVED} becomes {@link NodeStanding#ACTIVE}.
      */
     public ClusterChanges renamed(String oldNodeId, String newNodeId) {
-        NodeStanding standing = standing(oldNodeId);
+        NodeStanding standing = membershipState(oldNodeId);
         boolean isAffected =
                 standing != NodeStanding.ACTIVE || moves.stream().anyMatch(move -> move.concerns(oldNodeId));
         if (!isAffected) {

@@ -88,8 +88,23 @@ public record ClusterPlan(
     }
 
     /** Returns whether the number is beyond the ring, where segments permanently have a single voting replica. */
-    public boolean isLone(int segment) {
+    public boolean isSingleReplica(int segment) {
         return segment > segmentCount;
+    }
+
+    /** Returns the same as {@link #isSingleReplica(int)}. */
+    public boolean isLone(int segment) {
+        return isSingleReplica(segment);
+    }
+
+    /** Returns the node ids of the segment's voting replicas, preferred leader first. */
+    public List<String> voters(int segment) {
+        return seats.get(segment);
+    }
+
+    /** Returns the {@linkplain #voters(int) voters} of all Raft groups, indexed by segment. */
+    public List<List<String>> votersBySegment() {
+        return seats;
     }
 
     /* Derived versions */

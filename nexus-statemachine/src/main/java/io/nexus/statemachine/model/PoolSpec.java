@@ -349,11 +349,16 @@ public record PoolSpec(
     }
 
     /**
-     * Returns whether this is a single-replica ("lone") pool. One node decides and stores its allocations, so it keeps
+     * Returns whether this is a single-replica pool. One node decides and stores its allocations, so it keeps
      * serving on that node in any partition, but an acknowledged allocation is durable on only one disk.
      */
-    public boolean isLone() {
+    public boolean isSingleReplica() {
         return replicas == 1;
+    }
+
+    /** Returns the same as {@link #isSingleReplica()}. */
+    public boolean isLone() {
+        return isSingleReplica();
     }
 
     public PoolSpec {

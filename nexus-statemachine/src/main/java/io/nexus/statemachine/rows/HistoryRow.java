@@ -49,10 +49,15 @@ public record HistoryRow(
         return new HistoryRow(
                 reason,
                 ended.type(),
-                ended.owner(),
+                ended.holder(),
                 ended.mac(),
                 ended.attachment(),
                 nowMillis - ended.attachedAtMillis());
+    }
+
+    /** Returns the same as {@link #owner()}. */
+    public Identity holder() {
+        return owner;
     }
 
     public byte[] encode() {

@@ -42,7 +42,7 @@ public final class LineKeys {
 
     /** Returns the keys of a row. */
     public static long[] of(UnitRow row) {
-        LineKeys keys = new LineKeys().identity(row.owner());
+        LineKeys keys = new LineKeys().identity(row.holder());
         if (row instanceof AllocationRow lease) {
             LeaseUsage.Binding binding = lease.usage().binding();
             if (binding != null) {

@@ -33,9 +33,19 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
     int HAS_ATTACHMENT = 0x80;
 
     /** Returns the current or previous holder. */
+    default Identity holder() {
+        return owner();
+    }
+
+    /** Returns the unit's causal length: odd while the unit is allocated, and even after the allocation has ended. */
+    default int generation() {
+        return causalLength();
+    }
+
+    /** Returns the same as {@link #holder()}. */
     Identity owner();
 
-    /** Returns the causal length, which is odd while the unit is allocated and even after the allocation has ended. */
+    /** Returns the same as {@link #generation()}. */
     int causalLength();
 
     byte[] encode();

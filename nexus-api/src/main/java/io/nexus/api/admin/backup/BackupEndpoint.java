@@ -56,8 +56,6 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
     private final IntPredicate intact;
 
     /**
-     * Creates the endpoint.
-     *
      * @param cluster has no cluster id until the node has joined a cluster
      * @param intact false for a segment whose local replica may be corrupt or is being replaced; such a replica is not
      *     served

@@ -30,8 +30,6 @@ final class BackupStreamWriter<M> {
     private int bytes;
 
     /**
-     * Creates the writer.
-     *
      * @param toMessage wraps a chunk of encoded rows in a response
      */
     BackupStreamWriter(ServerCallStreamObserver<M> out, Function<ByteString, M> toMessage) {

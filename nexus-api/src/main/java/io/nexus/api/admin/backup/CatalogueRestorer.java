@@ -42,8 +42,6 @@ public final class CatalogueRestorer {
     private final PoolGroupAccess groups;
 
     /**
-     * Creates the restorer.
-     *
      * @param reader required by {@link PoolGroupAccess}; a restore does not use it to read bindings
      */
     public CatalogueRestorer(PoolResolver poolResolver, CommandRouter router, CommandIds ids, PoolGroupReader reader) {
@@ -130,7 +128,7 @@ public final class CatalogueRestorer {
         for (Allocation bound : bindings) {
             Allocation translated = translate(group, bound);
             if (translated != null) {
-                all.add(groups.claim(group, translated.owner(), null, translated, deadlineNanos)
+                all.add(groups.claim(group, translated.holder(), null, translated, deadlineNanos)
                         .thenAccept(ignored -> {}));
             }
         }
@@ -157,13 +155,13 @@ public final class CatalogueRestorer {
                         pool.instance(),
                         unit.getAsLong(),
                         bound.prefix(),
-                        bound.owner(),
+                        bound.holder(),
                         bound.mac(),
                         bound.type(),
                         bound.allocatedAtMillis(),
                         bound.renewedAtMillis(),
                         bound.expiresAtMillis(),
-                        bound.causalLength(),
+                        bound.generation(),
                         1,
                         0,
                         bound.commandId(),

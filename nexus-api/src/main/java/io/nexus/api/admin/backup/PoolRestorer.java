@@ -277,8 +277,8 @@ public final class PoolRestorer {
             byte[] value = Objects.requireNonNull(row.value());
             try {
                 return switch (RowKeys.kind(row.key())) {
-                    case RowKeys.ALLOCATION -> UnitRow.decode(value).owner().subscriber();
-                    case RowKeys.HISTORY -> HistoryRow.decode(value).owner().subscriber();
+                    case RowKeys.ALLOCATION -> UnitRow.decode(value).holder().subscriber();
+                    case RowKeys.HISTORY -> HistoryRow.decode(value).holder().subscriber();
                     default -> ReservationRow.decode(value).claimant().toString();
                 };
             } catch (RuntimeException e) {

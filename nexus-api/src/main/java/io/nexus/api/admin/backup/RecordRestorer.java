@@ -35,8 +35,6 @@ public final class RecordRestorer {
     private final Executor readers;
 
     /**
-     * Creates the restorer.
-     *
      * @param readers runs the reads that may block on disk
      */
     public RecordRestorer(Records records, CommandRouter router, CommandIds ids, Executor readers) {

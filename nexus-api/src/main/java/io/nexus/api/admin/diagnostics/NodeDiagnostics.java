@@ -32,8 +32,6 @@ public final class NodeDiagnostics {
     private final SharedProbe<List<PortProbe>> ports;
 
     /**
-     * Creates the service.
-     *
      * @param tls null if this node has no certificate
      */
     public NodeDiagnostics(NodeConfig config, @Nullable NodeTls tls, IntSupplier featureLevel, PeerProber peers) {

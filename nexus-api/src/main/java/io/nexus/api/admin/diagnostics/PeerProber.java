@@ -51,7 +51,8 @@ public final class PeerProber {
             configured.others().forEach(address -> probes.add(probe(Port.PEER, address, "")));
         }
         for (NodeEntry node : current.listed()) {
-            if (!node.nodeId().equals(selfId) && current.changes().standing(node.nodeId()) != NodeStanding.REMOVED) {
+            if (!node.nodeId().equals(selfId)
+                    && current.changes().membershipState(node.nodeId()) != NodeStanding.REMOVED) {
                 probes.add(probe(Port.PEER, node.peerAddr(), node.nodeId()));
                 probes.add(probe(Port.RAFT, node.raftAddr(), node.nodeId()));
             }

@@ -18,8 +18,6 @@ final class SharedProbe<T> {
     private @Nullable CompletableFuture<T> latest;
 
     /**
-     * Creates the limit.
-     *
      * @param probe starts a run; must not block
      * @param reuse the time from the end of one run to the earliest start of the next
      */

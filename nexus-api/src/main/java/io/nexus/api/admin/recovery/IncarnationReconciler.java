@@ -157,7 +157,7 @@ public final class IncarnationReconciler implements AutoCloseable {
         if (initialMembers != null) {
             return () -> recordAfter(segment, decided, context.control().createGroup(segment, initialMembers));
         }
-        boolean assigned = topology.current().seats().get(segment).contains(context.selfId())
+        boolean assigned = topology.current().voters(segment).contains(context.selfId())
                 && (segment != 0 || context.incarnations().assignsMetaReplica(decided, context.selfId()));
         return assigned ? () -> recordAfter(segment, decided, context.control().createEmpty(segment)) : null;
     }
@@ -212,7 +212,7 @@ public final class IncarnationReconciler implements AutoCloseable {
      * start a second, empty history.
      */
     private boolean shouldBootstrap(int segment) {
-        return topology.current().isLone(segment)
+        return topology.current().isSingleReplica(segment)
                 && !context.files().isBootstrapped(segment)
                 && context.selfId().equals(context.incarnations().bootstrapNode(segment));
     }

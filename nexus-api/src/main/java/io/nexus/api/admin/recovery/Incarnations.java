@@ -27,8 +27,6 @@ public final class Incarnations {
     private @Nullable Position cachedPosition;
 
     /**
-     * Creates the view.
-     *
      * @param catalogue the store of segment 0
      */
     public Incarnations(SegmentStore catalogue, RecoveryFiles files) {
@@ -65,10 +63,7 @@ public final class Incarnations {
         byte[] plan =
                 position == null || position.incarnation() != incarnation ? null : catalogue.get(CatalogueKeys.plan());
         return plan != null
-                && PlanCodec.decode(ByteBuffer.wrap(plan))
-                        .seats()
-                        .get(META_SEGMENT)
-                        .contains(nodeId);
+                && PlanCodec.decode(ByteBuffer.wrap(plan)).voters(META_SEGMENT).contains(nodeId);
     }
 
     /**

@@ -37,8 +37,6 @@ final class OrphanCollector {
     }
 
     /**
-     * Creates the collector.
-     *
      * @param acceptDataLoss true to continue if no reachable node has the orphans of an earlier recovery
      */
     OrphanCollector(RecoveryFiles files, Nodes nodes, boolean acceptDataLoss) {

@@ -61,7 +61,7 @@ public final class OrphanRecorder implements FeedListener {
             rows.scan(RowKeys.allOf(RowKeys.ALLOCATION), (key, value) -> {
                 if (UnitRow.decode(value) instanceof AllocationRow row && !isInHistory(row, oldPosition, branches)) {
                     Orphan orphan = new Orphan(RowKeys.instance(key), RowKeys.unit(key), value.clone());
-                    OrphanSearch.Candidate found = new OrphanSearch.Candidate(orphan, row.owner());
+                    OrphanSearch.Candidate found = new OrphanSearch.Candidate(orphan, row.holder());
                     if (!alreadyFound.contains(LeaseKey.of(found))) {
                         pages.add(found, selfId);
                     }

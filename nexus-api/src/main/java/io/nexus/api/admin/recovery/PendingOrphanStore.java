@@ -114,7 +114,7 @@ final class PendingOrphanStore {
             Orphan orphan =
                     new Orphan(found.get("instance").asInt(), found.get("unit").asLong(), row);
             orphans.put(
-                    new OrphanSearch.Candidate(orphan, UnitRow.decode(row).owner()),
+                    new OrphanSearch.Candidate(orphan, UnitRow.decode(row).holder()),
                     ReplicaReport.unreachable("", found.get("found_on").asText()));
         }
         return orphans;

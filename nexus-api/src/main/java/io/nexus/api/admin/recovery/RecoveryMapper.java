@@ -25,7 +25,7 @@ final class RecoveryMapper {
             message.setSource(source.name());
         }
         plan.members().forEach(member -> message.addMembers(NodeEntry.nameOf(member, peerClient.nodes())));
-        List<String> voters = topology.current().seats().get(plan.segment());
+        List<String> voters = topology.current().voters(plan.segment());
         plan.replicas().forEach(replica -> message.addCopies(replicaMessage(replica, plan, voters)));
         TailPlan tails = plan.tails();
         if (tails.replayed() != null) {

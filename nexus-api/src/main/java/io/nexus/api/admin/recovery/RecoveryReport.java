@@ -97,16 +97,16 @@ final class RecoveryReport {
                 .findFirst()
                 .orElse(null);
         if (current != null) {
-            boolean sameHolder = current.owner().equals(candidate.holder());
+            boolean sameHolder = current.holder().equals(candidate.holder());
             return address(
                     candidate,
                     sameHolder ? AdoptionOutcome.ADOPTED : AdoptionOutcome.COLLIDED,
                     foundOn,
-                    current.owner().subscriber());
+                    current.holder().subscriber());
         }
         return allocations.stream()
                 .filter(allocation -> allocation.instance() == orphan.instance()
-                        && allocation.owner().equals(candidate.holder()))
+                        && allocation.holder().equals(candidate.holder()))
                 .findFirst()
                 .map(instead -> address(
                         candidate,

@@ -160,7 +160,7 @@ final class RecoveryRun implements RecoverySequencer.Steps {
     private RebuildPlan plan(int segment, List<ReplicaReport> replicas, Map<String, InspectReply> replies) {
         return RebuildPlan.of(
                 segment,
-                context.topology().current().seats().get(segment),
+                context.topology().current().voters(segment),
                 replicas,
                 request.getSource(),
                 peerClient.highestIncarnation(segment, replies),

@@ -67,8 +67,6 @@ final class AllocationCache implements WatchListener {
     private record Tombstone(int instance, long generation, long createdNanos) {}
 
     /**
-     * Creates an empty cache.
-     *
      * @param onReconnect runs without the lock when the watch delivers its first event after a disconnect; must not
      *     block
      */

@@ -43,8 +43,6 @@ final class OfflineQueue {
     private @Nullable String closeMessage;
 
     /**
-     * Creates an empty queue.
-     *
      * @param maxInFlight the maximum number of requests in flight
      */
     OfflineQueue(int capacity, int maxInFlight) {

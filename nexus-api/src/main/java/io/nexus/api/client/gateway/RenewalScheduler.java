@@ -23,8 +23,6 @@ final class RenewalScheduler {
     private final Map<String, PoolQueue> pools = new LinkedHashMap<>();
 
     /**
-     * Creates an empty scheduler.
-     *
      * @param maxInFlight the maximum number of renewals in flight
      */
     RenewalScheduler(int maxInFlight) {

@@ -36,8 +36,6 @@ public final class NodeSet implements AutoCloseable {
     private boolean closed;
 
     /**
-     * Creates an empty set.
-     *
      * @param maxNodes the maximum number of nodes, at least 1
      */
     public NodeSet(int maxNodes, ChannelFactory channels) {

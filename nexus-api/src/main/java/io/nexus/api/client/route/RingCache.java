@@ -42,8 +42,6 @@ public final class RingCache {
     private volatile long minRefreshIntervalNanos = MIN_REFRESH_INTERVAL_NANOS;
 
     /**
-     * Creates an empty cache.
-     *
      * @param enabled false to disable fetching and routing
      * @param discoversNodes whether to add discovered nodes to {@code nodes}
      * @param maxAge the age at which a ring in use is refreshed, because leadership also moves without failures

@@ -268,7 +268,8 @@ final class BootstrapPolicy {
             return "the nodes in the topology differ from the peer list";
         }
         Set<String> ids = proposed.nodes().stream().map(NodeEntry::nodeId).collect(Collectors.toSet());
-        if (ids.size() != addresses.size() || !proposed.seats().stream().allMatch(ids::containsAll)) {
+        if (ids.size() != addresses.size()
+                || !proposed.votersBySegment().stream().allMatch(ids::containsAll)) {
             return "the topology is inconsistent";
         }
         if (!proposed.nodes().contains(config.self().entry(identity.nodeId()))) {

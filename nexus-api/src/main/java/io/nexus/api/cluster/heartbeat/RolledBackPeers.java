@@ -35,7 +35,7 @@ public final class RolledBackPeers {
      * Raft group.
      */
     public Optional<DataDirectoryException> checkMajority(ClusterPlan plan) {
-        return plan.seats().stream().anyMatch(this::hasRolledBackMajority)
+        return plan.votersBySegment().stream().anyMatch(this::hasRolledBackMajority)
                 ? Optional.of(stopException(plan))
                 : Optional.empty();
     }

@@ -42,7 +42,7 @@ final class ConfigurationChangePlanner {
     ReplicaOperation next(ClusterPlan plan, GroupState state) {
         int segment = state.segment();
         List<String> members = state.members();
-        List<String> assigned = plan.seats().get(segment);
+        List<String> assigned = plan.voters(segment);
         List<String> surplus = members.stream()
                 .filter(node -> !assigned.contains(node))
                 .sorted(Comparator.comparing((String node) -> !isDown(node)).thenComparing(Comparator.naturalOrder()))
@@ -83,7 +83,7 @@ final class ConfigurationChangePlanner {
     /** Returns an assigned node that is not in the configuration yet and has started its empty replica. */
     private @Nullable NodeEntry findIncoming(ClusterPlan plan, GroupState state) {
         ReplicaAssignments assignments = new ReplicaAssignments(plan, self.selfId());
-        return plan.seats().get(state.segment()).stream()
+        return plan.voters(state.segment()).stream()
                 .filter(node -> !state.members().contains(node))
                 .filter(node -> !node.equals(self.selfId()) && isReadyToJoin(node, state.segment()))
                 .sorted()

@@ -72,7 +72,7 @@ public record Degradation(List<Integer> segments, List<String> warnings) {
                     snapshot,
                     entry,
                     snapshot.segments()
-                            .filter(snapshot.plan()::isLone)
+                            .filter(snapshot.plan()::isSingleReplica)
                             .filter(segment -> snapshot.changes().moveOf(segment) == null)
                             .boxed()
                             .toList());

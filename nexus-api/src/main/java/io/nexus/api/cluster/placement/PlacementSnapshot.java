@@ -49,11 +49,11 @@ record PlacementSnapshot(
     }
 
     NodeStanding membershipState(String nodeId) {
-        return changes.standing(nodeId);
+        return changes.membershipState(nodeId);
     }
 
     List<String> assignedNodes(int segment) {
-        return plan.seats().get(segment);
+        return plan.voters(segment);
     }
 
     /** Returns all segments, starting with the meta group. */
@@ -63,7 +63,7 @@ record PlacementSnapshot(
 
     /** Returns all segments except the single-replica ones. */
     IntStream replicated() {
-        return segments().filter(segment -> !plan.isLone(segment));
+        return segments().filter(segment -> !plan.isSingleReplica(segment));
     }
 
     /**

@@ -124,7 +124,7 @@ final class ProgressEvaluator {
         boolean hasReplicas = snapshot.segments().anyMatch(segment -> {
             Set<String> members = snapshot.membersOf(segment);
             if (members == null) { // a leaderless single-replica segment on another node must not delay this one
-                return !snapshot.plan().isLone(segment)
+                return !snapshot.plan().isSingleReplica(segment)
                         || snapshot.assignedNodes(segment).contains(node);
             }
             return snapshot.assignedNodes(segment).contains(node) || members.contains(node);

@@ -179,7 +179,7 @@ public final class ReplicaReconciler {
     public @Nullable String removal() {
         TopologyTracker.Snapshot snapshot = topology.snapshot();
         ClusterPlan plan = snapshot.plan();
-        return !plan.names(self.selfId()) || snapshot.changes().standing(self.selfId()) == NodeStanding.REMOVED
+        return !plan.names(self.selfId()) || snapshot.changes().membershipState(self.selfId()) == NodeStanding.REMOVED
                 ? notAMemberProblem("topology version " + plan.version())
                 : removalReportedByPeers(plan);
     }
@@ -372,7 +372,7 @@ public final class ReplicaReconciler {
         return snapshot.changes().moves().stream()
                 .filter(move -> move.to().equals(self.selfId()))
                 .map(SeatMove::segment)
-                .filter(segment -> !snapshot.plan().seats().get(segment).contains(self.selfId()))
+                .filter(segment -> !snapshot.plan().voters(segment).contains(self.selfId()))
                 .collect(Collectors.toSet());
     }
 

@@ -44,12 +44,12 @@ final class TargetPlacement {
                 .filter(node -> snapshot.membershipState(node).keepsSeats())
                 .toList();
         if (staying.isEmpty()) {
-            return plan.seats();
+            return plan.votersBySegment();
         }
         List<String> reachable = staying.stream()
                 .filter(node -> !isUnreachableTooLong(snapshot, node))
                 .filter(node -> !snapshot.excluded().contains(node)
-                        || plan.seats().stream().anyMatch(assigned -> assigned.contains(node)))
+                        || plan.votersBySegment().stream().anyMatch(assigned -> assigned.contains(node)))
                 .toList();
         boolean enough = reachable.size() >= replicaCount(staying.size());
         List<String> eligible = enough ? reachable : staying;
@@ -61,19 +61,19 @@ final class TargetPlacement {
             target = new CachedTarget(plan, staying, eligible, compute(plan, staying, eligible));
             cached = target;
         }
-        return SingleReplicaPlacement.addTo(target.assignments, snapshot);
+        return SingleReplicaTargets.addTo(target.assignments, snapshot);
     }
 
     private List<List<String>> compute(ClusterPlan plan, List<String> staying, List<String> eligible) {
         HashRing ring = HashRing.of(plan.hashSeed(), plan.virtualNodes(), eligible);
         List<List<String>> assignments = new ArrayList<>(
                 RingPlanner.assign(ring, plan.segmentCount(), settings.replicationFactor(), ringAssignments(plan)));
-        assignments.set(0, metaAssignment(ring, plan.seats().get(0), staying));
+        assignments.set(0, metaAssignment(ring, plan.voters(0), staying));
         return List.copyOf(assignments);
     }
 
     private static List<List<String>> ringAssignments(ClusterPlan plan) {
-        return plan.seats().subList(0, plan.segmentCount() + 1);
+        return plan.votersBySegment().subList(0, plan.segmentCount() + 1);
     }
 
     boolean isUnreachableTooLong(PlacementSnapshot snapshot, String nodeId) {

@@ -19,8 +19,6 @@ public final class CoalescingTask {
     private final AtomicInteger pendingWakeUps = new AtomicInteger();
 
     /**
-     * Creates the task.
-     *
      * @param onRejected runs on the waking thread if the executor rejects the task, as it does after shutdown
      */
     public CoalescingTask(Executor executor, Runnable task, Runnable onRejected) {

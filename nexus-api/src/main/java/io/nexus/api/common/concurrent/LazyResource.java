@@ -25,8 +25,6 @@ public final class LazyResource<T> implements AutoCloseable {
     private @Nullable T open;
 
     /**
-     * Creates the holder.
-     *
      * @param opener opens the resource; its future completes empty if the resource is unavailable
      * @param release releases the resource
      */

@@ -28,8 +28,6 @@ public final class WaiterRegistry<K, C, R> {
     private record Waiter<C, R>(C condition, CompletableFuture<R> result) {}
 
     /**
-     * Creates an empty registry.
-     *
      * @param timeoutResult the result of a wait that times out, or that is refused because {@code maxWaiters} are
      *     waiting
      */

@@ -41,12 +41,12 @@ public record Members(@Nullable ClusterPlan plan, ClusterChanges changes) {
         if (problem != null) {
             return problem;
         }
-        return changes.standing(nodeId) == NodeStanding.REMOVED ? "node " + node.name() + REMOVED : null;
+        return changes.membershipState(nodeId) == NodeStanding.REMOVED ? "node " + node.name() + REMOVED : null;
     }
 
     /** Returns whether the topology lists the node, and not as removed. */
     public boolean contains(String nodeId) {
-        return byId(nodeId).isPresent() && changes.standing(nodeId) != NodeStanding.REMOVED;
+        return byId(nodeId).isPresent() && changes.membershipState(nodeId) != NodeStanding.REMOVED;
     }
 
     public boolean anyIdentifiedBy(NodeCertificate certificate) {

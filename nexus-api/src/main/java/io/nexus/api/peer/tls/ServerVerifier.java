@@ -29,8 +29,6 @@ public final class ServerVerifier extends X509ExtendedTrustManager {
     private record Handshake(List<X509Certificate> serverChain, X509Certificate ownCertificate) {}
 
     /**
-     * Creates a verifier.
-     *
      * @param identityCheck returns why a certificate is not that of the expected node, or null
      */
     ServerVerifier(

@@ -82,8 +82,6 @@ final class BatchScheduler {
     }
 
     /**
-     * Creates a scheduler.
-     *
      * @param clock returns nanoseconds, like {@link System#nanoTime}
      * @param maxLinger the upper bound of the linger timeout
      * @param cpuPressure returns the CPU pressure, from 0 to 1; at 0 the scheduler never lingers

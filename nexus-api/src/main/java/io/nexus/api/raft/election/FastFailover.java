@@ -77,8 +77,6 @@ public final class FastFailover extends SuccessionServiceGrpc.SuccessionServiceI
             Threads.daemons("raft-candidate").fixedPool(MAX_PARALLEL_ELECTIONS, new LinkedBlockingQueue<>());
 
     /**
-     * Creates the service.
-     *
      * @param preference returns the nodes assigned to a segment, with the preferred leader first
      * @param mayLead returns false for a drained node
      */

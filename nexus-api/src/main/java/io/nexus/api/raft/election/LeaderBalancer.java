@@ -292,10 +292,10 @@ public final class LeaderBalancer {
 
     private @Nullable String preferredLeader(int segment) {
         ClusterPlan current = topology.get();
-        if (current == null || segment >= current.seats().size()) {
+        if (current == null || segment >= current.groupCount()) {
             return null;
         }
-        List<String> assigned = current.seats().get(segment);
+        List<String> assigned = current.voters(segment);
         return assigned.isEmpty() ? null : assigned.get(0);
     }
 

@@ -45,8 +45,6 @@ final class GroupAdmin implements AutoCloseable {
     private final ExecutorService thread = Threads.daemons("raft-group-changes").fixedPool(1);
 
     /**
-     * Creates the admin.
-     *
      * @param groupIds returns the id of the segment's running Raft group, or else the id that a new one should have
      */
     GroupAdmin(

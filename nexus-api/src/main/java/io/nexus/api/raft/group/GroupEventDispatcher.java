@@ -23,8 +23,6 @@ public final class GroupEventDispatcher implements GroupHooks {
     private final FatalHandler fatal;
 
     /**
-     * Creates a dispatcher.
-     *
      * @param changeListener receives each change set of a Raft group, in order, on the group's updater thread
      * @param onLeaderStatusChanged receives the segment whose leader or leader status has changed
      * @param onStopped receives the segment whose replica stopped because an invariant was violated

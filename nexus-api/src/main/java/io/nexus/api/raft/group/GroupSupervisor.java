@@ -91,7 +91,7 @@ public final class GroupSupervisor {
     private Set<Integer> assignedSegments() {
         Set<Integer> segments = new TreeSet<>();
         ClusterPlan current = topology.get();
-        List<List<String>> assignments = current == null ? List.of() : current.seats();
+        List<List<String>> assignments = current == null ? List.of() : current.votersBySegment();
         for (int segment = 0; segment < assignments.size(); segment++) {
             if (assignments.get(segment).contains(groups.nodeId())) {
                 segments.add(segment);

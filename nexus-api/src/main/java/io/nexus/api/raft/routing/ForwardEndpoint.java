@@ -29,8 +29,6 @@ public final class ForwardEndpoint extends ForwardServiceGrpc.ForwardServiceImpl
     private final PauseGuard pauseGuard;
 
     /**
-     * Creates the endpoint.
-     *
      * @param router decides which commands may enter a log
      * @param worker writes the responses; must run one task at a time
      */

@@ -46,8 +46,6 @@ public final class ForwardLinks implements AutoCloseable {
     }
 
     /**
-     * Creates the links.
-     *
      * @param worker must run one task at a time
      */
     public ForwardLinks(Peers peers, String clusterId, Executor worker, Limits limits, ConsensusMetrics metrics) {

@@ -39,8 +39,6 @@ final class OutageTracker {
     }
 
     /**
-     * Creates a tracker.
-     *
      * @param failFastAfter the duration after which an outage counts as long; must exceed a normal failover
      * @param leaders returns the leader of a segment, as far as this node knows
      */

@@ -46,8 +46,6 @@ final class RoutedCommand implements CommandAttempt.Callback {
     }
 
     /**
-     * Creates the command.
-     *
      * @param responseDeadlineNanos the {@link System#nanoTime} at which the router gives up, shortly before the
      *     caller's deadline
      */

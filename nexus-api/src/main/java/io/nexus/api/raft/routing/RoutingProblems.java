@@ -17,8 +17,6 @@ public final class RoutingProblems {
     private final IntFunction<@Nullable String> onlyNode;
 
     /**
-     * Creates the factory.
-     *
      * @param nodeName maps a node id to its display name
      * @param onlyNode returns the node id of a single-replica segment, and null for other segments
      */

@@ -28,8 +28,6 @@ final class RaftConnectionMonitor extends ServerTransportFilter implements Serve
     private final Consumer<String> onClosed;
 
     /**
-     * Creates the filter.
-     *
      * @param onClosed receives the peer's node id on a Ratis thread; must not block
      */
     RaftConnectionMonitor(Consumer<String> onClosed) {

@@ -43,8 +43,6 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
     private final ExecutorService executor = Threads.daemons("raft-grpc").fixedPool(THREADS);
 
     /**
-     * Creates the customizer.
-     *
      * @param nodeId the id of this node; messages addressed to another id are refused
      * @param lastSyncedIndex returns the index of a Raft group's last log entry on disk, or -1 if the group is not
      *     running

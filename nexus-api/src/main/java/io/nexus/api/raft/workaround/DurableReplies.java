@@ -41,8 +41,6 @@ public final class DurableReplies implements ServerInterceptor, AutoCloseable {
             Threads.daemons("raft-replies").scheduler();
 
     /**
-     * Creates the interceptor.
-     *
      * @param lastSyncedIndex returns the index of a Raft group's last log entry on disk, or -1 if the group is not
      *     running
      */

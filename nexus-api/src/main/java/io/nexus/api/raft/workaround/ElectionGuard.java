@@ -31,8 +31,6 @@ public final class ElectionGuard {
     private final TornAppendTracker tornAppends;
 
     /**
-     * Creates the guard.
-     *
      * @param diskStalled must not block
      * @param appliedBeyondLog returns the last entry that the store has applied, if the group's log may lack it
      */

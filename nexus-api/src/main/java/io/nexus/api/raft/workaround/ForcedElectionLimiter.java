@@ -56,8 +56,6 @@ public final class ForcedElectionLimiter implements InvocationHandler {
     private record PreVote(long term, long sentNanos) {}
 
     /**
-     * Creates the handler.
-     *
      * @param maxRoundNanos the longest time that Ratis waits for votes
      */
     private ForcedElectionLimiter(

@@ -37,8 +37,6 @@ final class RecordFetches {
     }
 
     /**
-     * Creates an empty queue.
-     *
      * @param endListener notified of each transfer that has ended, before the next one starts
      */
     RecordFetches(Records records, Peers peers, RecordMetrics metrics, Consumer<RecordPull> endListener) {

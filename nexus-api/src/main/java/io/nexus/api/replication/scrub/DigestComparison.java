@@ -68,7 +68,7 @@ final class DigestComparison {
     }
 
     private List<String> voters(int segment) {
-        List<List<String>> assignments = cluster.plan().seats();
+        List<List<String>> assignments = cluster.plan().votersBySegment();
         return segment < assignments.size() ? assignments.get(segment) : List.of();
     }
 }

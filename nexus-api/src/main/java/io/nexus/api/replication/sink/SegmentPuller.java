@@ -48,8 +48,6 @@ public final class SegmentPuller implements SegmentSource {
     private final FeedMetrics metrics;
 
     /**
-     * Creates the puller.
-     *
      * @param listener notified of each install, on the caller's thread
      */
     public SegmentPuller(

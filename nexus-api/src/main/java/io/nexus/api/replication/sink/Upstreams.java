@@ -83,7 +83,7 @@ final class Upstreams {
     }
 
     private List<String> voters(int stream) {
-        List<List<String>> assignments = cluster.plan().seats();
+        List<List<String>> assignments = cluster.plan().votersBySegment();
         return stream < assignments.size() ? assignments.get(stream) : List.of();
     }
 

@@ -45,8 +45,6 @@ public final class FeedHub implements FeedListener {
     private volatile CorruptionListener corruptionListener = segment -> {};
 
     /**
-     * Creates the hub.
-     *
      * @param streams the number of the hash ring's segments plus the meta group. Single-replica segments may be added
      *     later.
      */

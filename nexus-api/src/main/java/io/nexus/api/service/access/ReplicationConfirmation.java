@@ -48,7 +48,7 @@ public final class ReplicationConfirmation {
 
     private CompletableFuture<List<String>> poll(Token write, long untilNanos) {
         List<NodeEntry> behind = cluster.plan().nodes().stream()
-                .filter(node -> cluster.changes().standing(node.nodeId()) != NodeStanding.REMOVED)
+                .filter(node -> cluster.changes().membershipState(node.nodeId()) != NodeStanding.REMOVED)
                 .filter(node -> !hasApplied(node.nodeId(), write))
                 .toList();
         boolean mayConfirm =

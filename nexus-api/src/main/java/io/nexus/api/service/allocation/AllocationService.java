@@ -322,10 +322,10 @@ public final class AllocationService implements Scoped<AllocationService> {
                                     ids.ofAllocation(
                                             "renew all",
                                             allocation.poolId(),
-                                            allocation.owner(),
+                                            allocation.holder(),
                                             idempotency.requestId()),
                                     idempotency,
-                                    pool -> new Command.Renew(allocation.instance(), allocation.owner(), ttl),
+                                    pool -> new Command.Renew(allocation.instance(), allocation.holder(), ttl),
                                     deadlineNanos)))
                     .thenApply(all -> all.stream()
                             .map(result -> new Renewed(firstView(result), result.token()).requestedAs(subscriber))
@@ -348,7 +348,7 @@ public final class AllocationService implements Scoped<AllocationService> {
                                 ids.ofAllocation(
                                         "release all",
                                         allocation.poolId(),
-                                        allocation.owner(),
+                                        allocation.holder(),
                                         idempotency.requestId()),
                                 idempotency,
                                 pool -> release(allocation),
@@ -364,7 +364,7 @@ public final class AllocationService implements Scoped<AllocationService> {
 
     private static Command release(Allocation allocation) {
         return new Command.Release(
-                allocation.instance(), allocation.owner(), allocation.prefix(), allocation.causalLength());
+                allocation.instance(), allocation.holder(), allocation.prefix(), allocation.generation());
     }
 
     /**

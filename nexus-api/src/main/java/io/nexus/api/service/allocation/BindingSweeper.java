@@ -136,7 +136,7 @@ public final class BindingSweeper implements AutoCloseable {
             }
         }
         obsoleteSinceNanos.remove(claimKey);
-        ForgetClaim command = new ForgetClaim(group, claimed.owner(), Holding.of(claimed));
+        ForgetClaim command = new ForgetClaim(group, claimed.holder(), Holding.of(claimed));
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(INTERVAL_SECONDS);
         CompletableFuture<CommandResult> unused = router.submit(segment, ids.next(), command, deadline)
                 .whenComplete((result, thrown) -> {
@@ -166,11 +166,11 @@ public final class BindingSweeper implements AutoCloseable {
 
     private static boolean belongsToHolder(Allocation claimed, @Nullable UnitRow row) {
         if (row instanceof AllocationRow allocation) {
-            return allocation.owner().equals(claimed.owner());
+            return allocation.holder().equals(claimed.holder());
         }
         return row instanceof FormerRow former
                 && former.kind().isForItsOwner()
-                && former.owner().equals(claimed.owner());
+                && former.holder().equals(claimed.holder());
     }
 
     @Override

@@ -271,7 +271,7 @@ final class PoolGroupAllocator {
                                 found -> deduplicated(
                                         spec.confirmClaim(
                                                 found,
-                                                binding.causalLength(),
+                                                binding.generation(),
                                                 spec.acceptsAnyAddress(),
                                                 access.ids().next()),
                                         TargetPins.key(binding)),
@@ -359,7 +359,7 @@ final class PoolGroupAllocator {
                         .submit(
                                 pool.segment(),
                                 access.ids().next(),
-                                new LeaveSeat(pool.instance(), spec.holder(), offered.causalLength()),
+                                new LeaveSeat(pool.instance(), spec.holder(), offered.generation()),
                                 deadlineNanos)
                         .handle((result, thrown) -> thrown == null);
     }

@@ -50,10 +50,10 @@ final class PoolGroupCalls {
         CommandFactory factory = (pool, binding, isHome) -> {
             requireBoundAddress(spec.ip(), pool, binding);
             return isHome || !spec.isConfirm()
-                    ? spec.command(pool, holder, binding.causalLength())
+                    ? spec.command(pool, holder, binding.generation())
                     : new KeepSeat(
                             pool.instance(),
-                            binding.causalLength(),
+                            binding.generation(),
                             false,
                             0,
                             false,
@@ -72,7 +72,7 @@ final class PoolGroupCalls {
             GroupEntry group, Identity holder, ReleaseSpec spec, long commandId, long deadlineNanos) {
         CommandFactory factory = (pool, binding, isHome) -> {
             requireBoundAddress(spec.ip(), pool, binding);
-            return spec.command(pool, holder, binding.causalLength());
+            return spec.command(pool, holder, binding.generation());
         };
         Idempotency idempotency = spec.idempotency();
         // The literal is hashed into the command id, so it must never change.
@@ -100,7 +100,7 @@ final class PoolGroupCalls {
             throw Problem.of(
                             Reason.NO_SUCH_ALLOCATION,
                             "Subscriber %s does not hold address %s.",
-                            binding.owner().subscriber(),
+                            binding.holder().subscriber(),
                             ip)
                     .exception();
         }
@@ -260,7 +260,7 @@ final class PoolGroupCalls {
         PoolEntry pool = group.pool(binding.instance());
         if (pool == null) {
             return CompletableFuture.failedFuture(
-                    noAllocation(binding.owner(), group.entry().id()).exception());
+                    noAllocation(binding.holder(), group.entry().id()).exception());
         }
         Command command = factory.of(pool, binding, group.isHome(pool));
         Idempotency idempotency = ids.idempotency();

@@ -191,9 +191,9 @@ public final class ClusterService {
                 topology.segments()
                         .mapToObj(segment -> new RingSegment(
                                 segment,
-                                topology.isLone(segment) ? 0 : arcs.start(segment),
-                                topology.isLone(segment) ? 0 : arcs.end(segment),
-                                topology.seats().get(segment),
+                                topology.isSingleReplica(segment) ? 0 : arcs.start(segment),
+                                topology.isSingleReplica(segment) ? 0 : arcs.end(segment),
+                                topology.voters(segment),
                                 sources.raftGroups().leader(segment),
                                 poolsOf(segment, pools)))
                         .toList());
@@ -203,7 +203,7 @@ public final class ClusterService {
         int led = (int) topology.groups()
                 .filter(segment -> Objects.equals(sources.raftGroups().leader(segment), node.nodeId()))
                 .count();
-        int hosted = (int) topology.seats().stream()
+        int hosted = (int) topology.votersBySegment().stream()
                 .filter(replicaNodes -> replicaNodes.contains(node.nodeId()))
                 .count();
         return new NodeStatus(
@@ -211,7 +211,7 @@ public final class ClusterService {
                 sources.cluster().liveness(node.nodeId()),
                 led,
                 hosted,
-                sources.cluster().changes().standing(node.nodeId()));
+                sources.cluster().changes().membershipState(node.nodeId()));
     }
 
     private List<PoolEntry> poolsIn(Scope scope) {
@@ -232,7 +232,7 @@ public final class ClusterService {
         long staleness = sources.cluster().stalenessMillis(segment);
         @Nullable FollowState followState = sources.replicas().state(segment);
         List<String> members =
-                group.members().isEmpty() ? sources.cluster().plan().seats().get(segment) : group.members();
+                group.members().isEmpty() ? sources.cluster().plan().voters(segment) : group.members();
         String condition =
                 condition(group.condition(), followState, sources.intact().test(segment), position != null, staleness);
         return new SegmentStatus(
@@ -257,7 +257,7 @@ public final class ClusterService {
     /** Returns whether the segment is an unused single-replica segment that merely lacks its leader. */
     private boolean isDormant(int segment, String condition) {
         return (condition.equals("stale") || condition.equals("catching-up"))
-                && sources.cluster().plan().isLone(segment)
+                && sources.cluster().plan().isSingleReplica(segment)
                 && sources.pools().isUnused(segment);
     }
 

@@ -230,7 +230,7 @@ public final class MembershipService {
     public CompletableFuture<StateChange> leave(
             String node, boolean undo, Idempotency idempotency, long deadlineNanos) {
         NodeEntry entry = find(node);
-        NodeStanding current = cluster.changes().standing(entry.nodeId());
+        NodeStanding current = cluster.changes().membershipState(entry.nodeId());
         CatalogueCalls.Call call = catalogue.call("leave", node, idempotency, deadlineNanos, entry.nodeId(), undo);
         return undo
                 ? changeState(call, entry, NodeStanding.LEAVING, NodeStanding.ACTIVE)
@@ -251,7 +251,7 @@ public final class MembershipService {
                             entry.name())
                     .exception();
         }
-        NodeStanding current = cluster.changes().standing(entry.nodeId());
+        NodeStanding current = cluster.changes().membershipState(entry.nodeId());
         return changeState(
                 catalogue.call("remove", node, idempotency, deadlineNanos, entry.nodeId()),
                 entry,

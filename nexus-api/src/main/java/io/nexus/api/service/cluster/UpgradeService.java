@@ -88,7 +88,7 @@ public final class UpgradeService {
                     .exception();
         }
         List<CompletableFuture<Report>> reports = topology.nodes().stream()
-                .filter(node -> cluster.changes().standing(node.nodeId()) != NodeStanding.REMOVED)
+                .filter(node -> cluster.changes().membershipState(node.nodeId()) != NodeStanding.REMOVED)
                 .map(probe)
                 .toList();
         return CompletableFuture.allOf(reports.toArray(CompletableFuture<?>[]::new))

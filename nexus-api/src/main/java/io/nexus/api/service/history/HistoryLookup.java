@@ -121,7 +121,7 @@ public final class HistoryLookup implements Scoped<HistoryLookup> {
         ClusterView cluster = sources.cluster();
         ClusterPlan topology = cluster.plan();
         topology.segments()
-                .filter(segment -> !topology.isLone(segment) && cluster.stalenessMillis(segment) < 0)
+                .filter(segment -> !topology.isSingleReplica(segment) && cluster.stalenessMillis(segment) < 0)
                 .forEach(segments::add);
         return segments.isEmpty() ? Set.of(META_SEGMENT) : segments;
     }

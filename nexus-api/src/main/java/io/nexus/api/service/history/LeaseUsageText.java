@@ -18,8 +18,8 @@ final class LeaseUsageText {
         if (!lease.attachment().circuit().isEmpty()) {
             clauses.add("line " + lease.attachment().circuit());
         }
-        if (lease.owner().iaid() != 0) {
-            clauses.add("IAID " + Integer.toUnsignedString(lease.owner().iaid()));
+        if (lease.holder().iaid() != 0) {
+            clauses.add("IAID " + Integer.toUnsignedString(lease.holder().iaid()));
         }
         for (AccountingSession session : lease.usage().sessions()) {
             if (session.state() != AccountingSession.State.STOPPED) {

@@ -156,7 +156,7 @@ public final class UnitReader {
             UnitRow row = UnitRow.decode(value);
             PoolEntry pool = directory.byInstance(RowKeys.instance(key));
             if (pool != null
-                    && row.owner().subscriber().equals(subscriber)) { // another subscriber may have the same hash
+                    && row.holder().subscriber().equals(subscriber)) { // another subscriber may have the same hash
                 UnitView view = view(pool, RowKeys.unit(key), row);
                 if (view.holder() != null) { // null if a bulk release of its BNG has freed the unit
                     found.add(view);
@@ -229,24 +229,24 @@ public final class UnitReader {
     private static Description describeAllocation(AllocationRow row, long nowMillis) {
         State state = row.stage().isOffer() ? State.OFFERED : State.ACTIVE;
         String explanation = row.stage().isOffer()
-                ? "offered to " + row.owner().subscriber() + "; the offer expires unless it is confirmed by "
+                ? "offered to " + row.holder().subscriber() + "; the offer expires unless it is confirmed by "
                         + formatTime(row.expiresAtMillis())
                 : row.expiresAtMillis() == 0
-                        ? "permanently allocated to " + row.owner().subscriber()
-                        : "allocated to " + row.owner().subscriber() + " until " + formatTime(row.expiresAtMillis())
+                        ? "permanently allocated to " + row.holder().subscriber()
+                        : "allocated to " + row.holder().subscriber() + " until " + formatTime(row.expiresAtMillis())
                                 + (row.endedBy(nowMillis)
                                         ? ", and kept since because its holder may not have been able to renew it"
                                         : " unless it is renewed");
         return new Description(
                 state,
-                row.owner(),
+                row.holder(),
                 row.allocatedAtMillis(),
                 row.expiresAtMillis(),
                 explanation + LeaseUsageText.of(row));
     }
 
     private static Description describeFormer(FormerRow former, long nowMillis) {
-        String lastHolder = former.owner().subscriber();
+        String lastHolder = former.holder().subscriber();
         String freeAt = formatTime(former.freeAtMillis());
         if (former.kind() == FormerRow.Kind.DECLINED) {
             return describe(
@@ -281,7 +281,7 @@ public final class UnitReader {
     }
 
     private static Description describe(State state, FormerRow former, String explanation) {
-        return new Description(state, former.owner(), former.endedAtMillis(), former.freeAtMillis(), explanation);
+        return new Description(state, former.holder(), former.endedAtMillis(), former.freeAtMillis(), explanation);
     }
 
     private static Description describeUnused(PoolEntry pool, long unit, @Nullable Claimant claimant) {

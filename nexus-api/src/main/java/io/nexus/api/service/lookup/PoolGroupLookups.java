@@ -90,7 +90,7 @@ public final class PoolGroupLookups {
     }
 
     private static String holder(Allocation allocation) {
-        return allocation.owner().subscriber();
+        return allocation.holder().subscriber();
     }
 
     /** One lookup by an id that names a pool group or that this node does not know. */

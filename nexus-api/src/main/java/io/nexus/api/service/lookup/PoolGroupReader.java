@@ -81,7 +81,7 @@ public final class PoolGroupReader implements Scoped<PoolGroupReader> {
             NodeRows.HoldingVisitor visitor = (segment, key, value) -> {
                 UnitRow row = UnitRow.decode(value);
                 PoolEntry pool = directory.byInstance(RowKeys.instance(key));
-                if (pool != null && row.owner().subscriber().equals(subscriber)) {
+                if (pool != null && row.holder().subscriber().equals(subscriber)) {
                     units.add(new StoredUnit(pool, RowKeys.unit(key), row));
                 }
             };
@@ -118,7 +118,7 @@ public final class PoolGroupReader implements Scoped<PoolGroupReader> {
                     UnitRow row = UnitRow.decode(value);
                     PoolEntry pool = directory.byInstance(RowKeys.instance(key));
                     if (pool == null
-                            || !row.owner().equals(holder)
+                            || !row.holder().equals(holder)
                             || !group.pools().contains(pool.spec().id())) {
                         return;
                     }
@@ -134,6 +134,6 @@ public final class PoolGroupReader implements Scoped<PoolGroupReader> {
         byte[] binding = rows.segment(group.home()).get(SeatKeys.seat(group.instance(), holder));
         Allocation bound = binding == null ? null : SeatRow.decode(binding).claimed();
         return new HolderState(
-                bound != null && bound.owner().equals(holder) ? bound : null, allocations, reclaimablePools);
+                bound != null && bound.holder().equals(holder) ? bound : null, allocations, reclaimablePools);
     }
 }

@@ -142,7 +142,7 @@ public final class SubscriberResolver {
     }
 
     private static String holder(List<Allocation> held) {
-        return held.get(0).owner().subscriber();
+        return held.get(0).holder().subscriber();
     }
 
     private static Identity renamed(Identity given, String subscriber) {

@@ -105,7 +105,7 @@ final class DefaultGatewayCheck {
                                 + " Release it first, or choose another gateway.",
                         gateway.address(),
                         pool.id(),
-                        answer.allocations().get(0).owner().subscriber())
+                        answer.allocations().get(0).holder().subscriber())
                 .exception();
     }
 }

@@ -30,7 +30,7 @@ public record SingleReplicaPools(ClusterView cluster, int replication) {
      * @param requestedNode a node name or id; empty for any
      */
     public List<String> candidateNodes(PoolSpec spec, String requestedNode) {
-        if (!spec.isLone()) {
+        if (!spec.isSingleReplica()) {
             if (!requestedNode.isEmpty()) {
                 throw Problem.field("node", "Only a single-replica pool can be placed on a node. Set replicas to 1.")
                         .exception();
@@ -52,9 +52,9 @@ public record SingleReplicaPools(ClusterView cluster, int replication) {
     @Nullable
     String nodeOf(PoolEntry pool) {
         ClusterPlan topology = cluster.plan();
-        if (!topology.has(pool.segment()) || !topology.isLone(pool.segment())) {
+        if (!topology.has(pool.segment()) || !topology.isSingleReplica(pool.segment())) {
             return null;
         }
-        return NodeEntry.nameOf(topology.seats().get(pool.segment()).get(0), topology.nodes());
+        return NodeEntry.nameOf(topology.voters(pool.segment()).get(0), topology.nodes());
     }
 }

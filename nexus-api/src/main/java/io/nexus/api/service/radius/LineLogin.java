@@ -154,7 +154,7 @@ final class LineLogin implements LoginTransaction {
     private boolean isSeenByLeader(LeaseSource source, StoredUnit unit) {
         return featureLevel < FeatureLevel.LEVEL_2
                 || source.poolIds().size() == 1
-                || unit.row().owner().equals(Identity.of(subscriber.id()));
+                || unit.row().holder().equals(Identity.of(subscriber.id()));
     }
 
     @Override
@@ -166,7 +166,7 @@ final class LineLogin implements LoginTransaction {
         return Futures.either(
                 leases.login(
                         request(source, own.pool().spec().id()),
-                        List.of(own.row().owner()),
+                        List.of(own.row().holder()),
                         deadlineNanos),
                 CompletableFuture::completedFuture,
                 // The lease that the replica shows may have ended, and its pool may have no room for another.
@@ -206,7 +206,7 @@ final class LineLogin implements LoginTransaction {
                 .findFirst()
                 .filter(own -> units.stream()
                         .anyMatch(other ->
-                                other.row().owner().equals(own.row().owner()) && is(LineOccupancy.OTHER_LINE, other)))
+                                other.row().holder().equals(own.row().holder()) && is(LineOccupancy.OTHER_LINE, other)))
                 .orElse(null);
     }
 
@@ -231,8 +231,8 @@ final class LineLogin implements LoginTransaction {
             // needs the plain one first, which leads to the other line's pool in a group.
             for (StoredUnit unit : units) {
                 if (is(LineOccupancy.OTHER_LINE, unit)
-                        && ordered.remove(unit.row().owner())) {
-                    ordered.add(unit.row().owner());
+                        && ordered.remove(unit.row().holder())) {
+                    ordered.add(unit.row().holder());
                 }
             }
         }

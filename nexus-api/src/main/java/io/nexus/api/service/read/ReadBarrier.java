@@ -336,7 +336,7 @@ final class ReadBarrier {
          * that pool sealed. A replicated segment is still awaited, since its leader returns without the operator's help.
          */
         private boolean isDispensable(int segment) {
-            return cluster.plan().isLone(segment) && directory.isUnused(segment);
+            return cluster.plan().isSingleReplica(segment) && directory.isUnused(segment);
         }
     }
 }

@@ -145,7 +145,7 @@ public final class StoreReader {
             AllocationRow row = AllocationRow.decode(value);
             PoolEntry pool = directory.byInstance(RowKeys.instance(key));
             boolean isSameSubscriber =
-                    row.owner().subscriber().equals(subscriber); // another subscriber may have the same hash
+                    row.holder().subscriber().equals(subscriber); // another subscriber may have the same hash
             if (isSameSubscriber && pool != null && query.covers(pool)) {
                 found.computeIfAbsent(segment, s -> new ArrayList<>()).add(row.toAllocation(pool, RowKeys.unit(key)));
             }

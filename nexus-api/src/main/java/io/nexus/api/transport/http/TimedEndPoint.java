@@ -39,8 +39,6 @@ final class TimedEndPoint extends SocketChannelEndPoint {
     private long phaseStartNanos = System.nanoTime();
 
     /**
-     * Creates the endpoint.
-     *
      * @param failures null if the port has no TLS
      */
     TimedEndPoint(

@@ -55,8 +55,6 @@ public final class AllocationsSubtree implements Subtree {
     private final Set<Integer> allSegments;
 
     /**
-     * Creates the subtree.
-     *
      * @param segments the number of segments, excluding the meta group
      */
     public AllocationsSubtree(NodeStore store, PoolDirectory pools, ValueRenderer values, int segments) {
@@ -148,7 +146,7 @@ public final class AllocationsSubtree implements Subtree {
     private List<AllocationView> ofSubscriber(String subscriberId) {
         String subscriber = Ids.subscriber(subscriberId);
         return ofHash(SubscriberHash.of(subscriber)).stream()
-                .filter(view -> view.allocation().owner().subscriber().equals(subscriber))
+                .filter(view -> view.allocation().holder().subscriber().equals(subscriber))
                 .sorted(Comparator.comparing(view -> view.allocation().prefix()))
                 .toList();
     }
@@ -224,7 +222,7 @@ public final class AllocationsSubtree implements Subtree {
             List<Long> hashes = store.subscriberHashes(from, max);
             for (long hash : hashes) {
                 List<Child> found = ofHash(hash).stream()
-                        .map(view -> view.allocation().owner().subscriber())
+                        .map(view -> view.allocation().holder().subscriber())
                         .distinct()
                         .sorted()
                         .map(Child::directory)

@@ -30,8 +30,6 @@ public final class Keyspace {
     private final Executor executor;
 
     /**
-     * Creates the key space.
-     *
      * @param subtrees the subtrees, whose names must differ
      * @param executor runs the blocking reads, and throws a {@link ProblemException} when it is overloaded
      */

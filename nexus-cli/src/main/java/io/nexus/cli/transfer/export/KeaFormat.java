@@ -50,8 +50,6 @@ public final class KeaFormat implements LeaseFormat {
     private long permanent;
 
     /**
-     * Creates the format.
-     *
      * @param givenSubnetIds Kea's subnet ids by pool id; the other subnets are numbered in address order
      */
     public KeaFormat(Family family, Map<String, Long> givenSubnetIds, long nowSeconds) {

@@ -72,8 +72,6 @@ public final class RadippoolFormat implements LeaseFormat {
     private long tooWide;
 
     /**
-     * Creates the format.
-     *
      * @param nasAddresses NAS-IP-Address by BNG id, or by {@code *} for all other allocations
      * @param macExample any MAC address in the notation that the BNGs use in Calling-Station-Id
      */

@@ -73,7 +73,7 @@ public final class OrphanSearch {
         }
         if (!covers(sourceRow == null ? null : sourceRow.value(), row) && !inSourceHistory.test(row)) {
             Orphan orphan = new Orphan(RowKeys.instance(divergedRow.key()), RowKeys.unit(divergedRow.key()), value);
-            found.add(new Candidate(orphan, row.owner()));
+            found.add(new Candidate(orphan, row.holder()));
         }
     }
 
@@ -81,7 +81,7 @@ public final class OrphanSearch {
     public static boolean covers(byte @Nullable [] other, AllocationRow row) {
         return other != null
                 && UnitRow.decode(other) instanceof AllocationRow known
-                && known.owner().equals(row.owner())
+                && known.holder().equals(row.holder())
                 && !row.outlasts(known);
     }
 

@@ -206,7 +206,7 @@ public final class ScratchCopy implements AutoCloseable {
     }
 
     private static OrphanSearch.Candidate found(int instance, long unit, AllocationRow row) {
-        return new OrphanSearch.Candidate(new Orphan(instance, unit, row.encode()), row.owner());
+        return new OrphanSearch.Candidate(new Orphan(instance, unit, row.encode()), row.holder());
     }
 
     /**

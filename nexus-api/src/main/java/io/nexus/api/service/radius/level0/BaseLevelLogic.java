@@ -265,10 +265,10 @@ public final class BaseLevelLogic implements SessionLogic {
 
     private CompletableFuture<Void> release(Allocation allocation, long deadlineNanos) {
         ReleaseRequest request = ReleaseRequest.newBuilder()
-                .setSubscriberId(allocation.owner().subscriber())
+                .setSubscriberId(allocation.holder().subscriber())
                 .setPoolId(allocation.poolId())
                 .setIp(allocation.prefix().toString())
-                .setGeneration(allocation.causalLength())
+                .setGeneration(allocation.generation())
                 .setGatewayId(allocation.attachment().gateway())
                 .build();
         return allocations.release(request, deadlineNanos).handle((done, thrown) -> {
@@ -292,6 +292,6 @@ public final class BaseLevelLogic implements SessionLogic {
 
     /** An allocation with a DUID belongs to a DHCPv6 client, and RADIUS leaves it alone. */
     private static boolean hasNoDuid(AllocationView view) {
-        return view.allocation().owner().duid().length == 0;
+        return view.allocation().holder().duid().length == 0;
     }
 }

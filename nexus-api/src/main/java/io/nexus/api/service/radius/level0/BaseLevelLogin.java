@@ -28,10 +28,10 @@ record BaseLevelLogin(AllocationService allocations, BaseLevelSessions sessions,
         Allocation lease = granted.view().allocation();
         return allocations.release(
                 ReleaseRequest.newBuilder()
-                        .setSubscriberId(lease.owner().subscriber())
+                        .setSubscriberId(lease.holder().subscriber())
                         .setPoolId(lease.poolId())
                         .setIp(lease.prefix().toString())
-                        .setGeneration(lease.causalLength())
+                        .setGeneration(lease.generation())
                         .setGatewayId(lease.attachment().gateway())
                         .build(),
                 deadlineNanos);

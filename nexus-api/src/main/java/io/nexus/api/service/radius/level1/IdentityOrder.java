@@ -44,27 +44,27 @@ public record IdentityOrder(
             boolean isWanted = source.requested() == null
                     ? has.test(LineOccupancy.SAME_LINE, unit)
                     : unit.prefix().equals(source.requested())
-                            && (unit.row().owner().duid().length == 0 || unit.lineLease() != null);
+                            && (unit.row().holder().duid().length == 0 || unit.lineLease() != null);
             if (isWanted) {
-                ordered.add(unit.row().owner());
+                ordered.add(unit.row().holder());
             }
         }
         List<AllocationRow> vacant = source.requested() == null ? vacantLeases(units, plain) : List.of();
         vacant.stream()
                 .filter(lease -> ImportedLeases.recordsLineOf(lease, login, identity.attachment()))
-                .forEach(lease -> ordered.add(lease.owner()));
+                .forEach(lease -> ordered.add(lease.holder()));
         boolean isPlainVacant = units.stream()
-                .anyMatch(unit -> unit.row().owner().equals(plain) && has.test(LineOccupancy.VACANT, unit));
+                .anyMatch(unit -> unit.row().holder().equals(plain) && has.test(LineOccupancy.VACANT, unit));
         if (!isPlainVacant
                 && !login.rejectsSecondLine()
-                && units.stream().anyMatch(unit -> unit.row().owner().equals(own))) {
+                && units.stream().anyMatch(unit -> unit.row().holder().equals(own))) {
             ordered.add(own); // the line returns to its former address
         }
         ordered.add(plain);
         vacant.stream()
                 .filter(lease ->
-                        lease.owner().duid().length == 0 && lease.usage().binding() == null)
-                .forEach(lease -> ordered.add(lease.owner()));
+                        lease.holder().duid().length == 0 && lease.usage().binding() == null)
+                .forEach(lease -> ordered.add(lease.holder()));
         for (int probe = 0; probe < PROBES; probe++) {
             ordered.add(identity.line().identity(subscriber, identity.bng(), probe));
         }
@@ -77,10 +77,10 @@ public record IdentityOrder(
         return units.stream()
                 .filter(unit -> has.test(LineOccupancy.VACANT, unit))
                 .map(unit -> Objects.requireNonNull(unit.lineLease()))
-                .filter(lease -> lease.owner().equals(plain) || ImportedLeases.hasImportedIdentity(lease))
+                .filter(lease -> lease.holder().equals(plain) || ImportedLeases.hasImportedIdentity(lease))
                 .sorted(Comparator.comparing((AllocationRow lease) ->
                                 !lease.attachment().circuit().equals(circuit))
-                        .thenComparing(lease -> lease.owner().iaid()))
+                        .thenComparing(lease -> lease.holder().iaid()))
                 .toList();
     }
 }

@@ -68,7 +68,7 @@ public final class ApiV1Json {
                 .put("prefix", allocation.prefix().length())
                 .put("timestamp", time(allocation.allocatedAtMillis()))
                 .put("alloc_type", allocation.type().name().toLowerCase(Locale.ROOT))
-                .put("epoch", allocation.causalLength());
+                .put("epoch", allocation.generation());
         if (!view.otherStoredSubscriber().isEmpty()) {
             json.put("stored_subscriber_id", view.otherStoredSubscriber());
         }
@@ -83,9 +83,9 @@ public final class ApiV1Json {
         if (allocation.mac().length > 0) {
             json.put("mac", MAC.formatHex(allocation.mac()));
         }
-        if (allocation.owner().duid().length > 0) {
-            json.put("duid", DUID.formatHex(allocation.owner().duid()));
-            json.put("iaid", Integer.toUnsignedLong(allocation.owner().iaid()));
+        if (allocation.holder().duid().length > 0) {
+            json.put("duid", DUID.formatHex(allocation.holder().duid()));
+            json.put("iaid", Integer.toUnsignedLong(allocation.holder().iaid()));
         }
         putAttachment(json, allocation.attachment());
         json.put("space", allocation.space());
@@ -194,7 +194,7 @@ public final class ApiV1Json {
             ObjectNode metadata = json.putObject("metadata");
             spec.metadata().forEach(metadata::put);
         }
-        if (spec.isLone()) {
+        if (spec.isSingleReplica()) {
             json.put("replicas", spec.replicas());
         }
         putLeasePolicy(json, spec.terms());

@@ -28,19 +28,19 @@ final class AllocationCsv {
         Allocation allocation = view.allocation();
         return line(List.of(
                 allocation.poolId(),
-                allocation.owner().subscriber(),
+                allocation.holder().subscriber(),
                 allocation.prefix().address(),
                 allocation.prefix().length(),
                 allocation.type().name().toLowerCase(Locale.ROOT),
                 MAC.formatHex(allocation.mac()),
-                DUID.formatHex(allocation.owner().duid()),
-                allocation.owner().iaid() == 0
+                DUID.formatHex(allocation.holder().duid()),
+                allocation.holder().iaid() == 0
                         ? ""
-                        : Integer.toUnsignedLong(allocation.owner().iaid()),
+                        : Integer.toUnsignedLong(allocation.holder().iaid()),
                 time(allocation.allocatedAtMillis()),
                 time(allocation.expiresAtMillis()),
                 time(allocation.renewedAtMillis()),
-                allocation.causalLength(),
+                allocation.generation(),
                 allocation.stage().isOffer() ? "OFFERED" : "ACTIVE",
                 allocation.attachment().gateway(),
                 allocation.attachment().circuit()));

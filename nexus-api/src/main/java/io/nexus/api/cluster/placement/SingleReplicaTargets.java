@@ -12,8 +12,8 @@ import java.util.Optional;
  * leaves, and then moves to the eligible node with the fewest such segments. An unreachable node keeps its replica,
  * because no other node has the Raft log. All methods are pure.
  */
-final class SingleReplicaPlacement {
-    private SingleReplicaPlacement() {}
+final class SingleReplicaTargets {
+    private SingleReplicaTargets() {}
 
     /**
      * Appends the targets of the single-replica segments.
@@ -49,7 +49,7 @@ final class SingleReplicaPlacement {
 
     private static long singleReplicaCount(PlacementSnapshot snapshot, String node) {
         return snapshot.segments()
-                .filter(segment -> snapshot.plan().isLone(segment)
+                .filter(segment -> snapshot.plan().isSingleReplica(segment)
                         && snapshot.assignedNodes(segment).contains(node))
                 .count();
     }
