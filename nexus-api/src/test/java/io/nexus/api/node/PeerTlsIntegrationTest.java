@@ -209,7 +209,7 @@ class PeerTlsIntegrationTest {
             assertThat(heartbeatFailure(peer, id)).contains("it refuses this node");
             assertThatThrownBy(() -> raft.preVote(id, id(0))).hasMessageContaining("is not a known member");
         }
-        await().untilAsserted(this::assertNewcomerIsOutOfService);
+        await().ignoreExceptions().untilAsserted(this::assertNewcomerIsOutOfService);
         nodes.stop(NEWCOMER);
         nodes.start(NEWCOMER);
         assertNewcomerIsOutOfService();

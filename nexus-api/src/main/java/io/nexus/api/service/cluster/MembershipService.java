@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles membership requests: join tokens, joins, drains, leaves and removals. The meta group records each change, and
@@ -230,11 +231,10 @@ public final class MembershipService {
     public CompletableFuture<StateChange> leave(
             String node, boolean undo, Idempotency idempotency, long deadlineNanos) {
         NodeEntry entry = find(node);
-        NodeStanding current = cluster.changes().membershipState(entry.nodeId());
         CatalogueCalls.Call call = catalogue.call("leave", node, idempotency, deadlineNanos, entry.nodeId(), undo);
         return undo
                 ? changeState(call, entry, NodeStanding.LEAVING, NodeStanding.ACTIVE)
-                : changeState(call, entry, current, NodeStanding.LEAVING);
+                : changeState(call, entry, null, NodeStanding.LEAVING);
     }
 
     /** Removes a dead node. Fails while this node sees it as up. */
@@ -251,16 +251,16 @@ public final class MembershipService {
                             entry.name())
                     .exception();
         }
-        NodeStanding current = cluster.changes().membershipState(entry.nodeId());
         return changeState(
                 catalogue.call("remove", node, idempotency, deadlineNanos, entry.nodeId()),
                 entry,
-                current,
+                null,
                 NodeStanding.REMOVED);
     }
 
+    /** A null expected state means any. The rebalancer may just have changed the state that this node's replica shows. */
     private static CompletableFuture<StateChange> changeState(
-            CatalogueCalls.Call call, NodeEntry entry, NodeStanding expected, NodeStanding wanted) {
+            CatalogueCalls.Call call, NodeEntry entry, @Nullable NodeStanding expected, NodeStanding wanted) {
         return call.submit(new MarkNode(entry.nodeId(), expected, wanted))
                 .thenApply(Outcomes::accepted)
                 .thenApply(done -> new StateChange(entry, wanted));
