@@ -83,6 +83,7 @@ class DiskFaultIntegrationTest {
 
         assertThatThrownBy(follower::start).hasMessageContaining("truncate -s " + firstEnd + " " + file);
         follower.close();
+        assertThat(file.getParent().resolveSibling("torn-append")).exists();
         Files.write(file, Arrays.copyOf(log, firstEnd));
         follower.start();
         leader.decide(0, 6, 6);

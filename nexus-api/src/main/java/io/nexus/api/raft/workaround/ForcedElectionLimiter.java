@@ -98,7 +98,7 @@ public final class ForcedElectionLimiter implements InvocationHandler {
         }
     }
 
-    /** A pre-vote is sent despite an objection, because it exchanges the last entries. Its reply then does not count. */
+    /** A pre-vote is sent despite an objection, because it exchanges the last entries. A granted vote then does not count. */
     private RequestVoteReplyProto guardedVote(RequestVoteRequestProto request) throws Exception {
         if (guard.mustNotLead()) {
             throw new IOException("The disk is stalled");
@@ -109,7 +109,7 @@ public final class ForcedElectionLimiter implements InvocationHandler {
         }
         RequestVoteReplyProto reply = voteOrReconnect(request);
         guard.recordReply(request, reply);
-        if (objection != null) {
+        if (objection != null && reply.getServerReply().getSuccess()) {
             throw new IOException(objection);
         }
         return reply;

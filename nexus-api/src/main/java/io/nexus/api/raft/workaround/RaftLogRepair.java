@@ -50,11 +50,13 @@ public final class RaftLogRepair {
     private static final Pattern MARKER = Pattern.compile("\\d{1,18}_(\\d{1,18})");
     private static final String WAS_CLOSED = "the file was complete when Ratis closed it";
 
+    private final Path group;
     private final int segment;
     /** The store proves that the log was once on disk up to this index. */
     private final long syncedIndex;
 
-    private RaftLogRepair(int segment, long syncedIndex) {
+    private RaftLogRepair(Path group, int segment, long syncedIndex) {
+        this.group = group;
         this.segment = segment;
         this.syncedIndex = syncedIndex;
     }
@@ -74,10 +76,10 @@ public final class RaftLogRepair {
      * @throws IOException if an entry that this replica may have acknowledged is damaged; no entry is cut then
      */
     public static boolean repair(Path group, int segment, long appliedIndex) throws IOException {
-        return new RaftLogRepair(segment, StoreAheadFlag.isSet(group) ? -1 : appliedIndex).repair(group);
+        return new RaftLogRepair(group, segment, StoreAheadFlag.isSet(group) ? -1 : appliedIndex).repair();
     }
 
-    /** Returns the empty file that says that a torn append was cut and no leader has restored the log since. */
+    /** Returns the empty file that says that the log has lost its end, and that no leader has restored it since. */
     static Path tornAppendMarker(Path group) {
         return group.resolve("torn-append");
     }
@@ -91,7 +93,7 @@ public final class RaftLogRepair {
         }
     }
 
-    private boolean repair(Path group) throws IOException {
+    private boolean repair() throws IOException {
         List<LogFile> files = new ArrayList<>();
         for (Path path : children(group.resolve("current"))) {
             Matcher closed = CLOSED.matcher(path.getFileName().toString());
@@ -99,7 +101,7 @@ public final class RaftLogRepair {
             if (closed.matches()) {
                 files.add(checkClosed(path, Long.parseLong(closed.group(1)), Long.parseLong(closed.group(2))));
             } else if (open.matches() && Files.size(path) > 0) { // a full disk leaves an empty file; Ratis deletes it
-                files.add(repairOpen(group, path, Long.parseLong(open.group(1))));
+                files.add(repairOpen(path, Long.parseLong(open.group(1))));
             }
         }
         files.sort(Comparator.comparingLong(LogFile::start).reversed());
@@ -135,7 +137,7 @@ public final class RaftLogRepair {
         return file;
     }
 
-    private LogFile repairOpen(Path group, Path path, long start) throws IOException {
+    private LogFile repairOpen(Path path, long start) throws IOException {
         byte[] bytes = Files.readAllBytes(path);
         LogFileScan scan = LogFileScan.of(bytes, Long.MAX_VALUE);
         LogFile file = new LogFile(path, start, start + scan.entries() - 1, scan.length(), true, false);
@@ -162,7 +164,9 @@ public final class RaftLogRepair {
         return file;
     }
 
-    private IOException damaged(LogFile file, String why) {
+    /** Also sets the marker, because the operator may cut the log. */
+    private IOException damaged(LogFile file, String why) throws IOException {
+        DurableFile.replace(tornAppendMarker(group), new byte[0]);
         String cut = file.open
                 ? "run 'truncate -s " + file.length + " " + file.path + "'"
                 : "delete the files " + file.path.resolveSibling("log_*");

@@ -56,6 +56,10 @@ public final class TornAppendTracker {
         Path marker = RaftLogRepair.tornAppendMarker(directory);
         if (Files.exists(marker)) {
             cutLogs.put(id, new CutLog(marker));
+            LOG.atWarn()
+                    .addKeyValue("marker", marker)
+                    .log(
+                            "A replica whose log was cut does not vote until it has heard from a leader or all other voters");
         }
     }
 
@@ -94,8 +98,9 @@ public final class TornAppendTracker {
                     HostedGroup group = hosted.apply(cut.getKey());
                     if (group != null && group.leader() == null) {
                         problems.accept("the Raft log of segment " + group.segment()
-                                + " ended in a torn append, so this node does not vote until all other voters are back."
-                                + " If one of them is lost for good, delete " + cut.getValue().marker);
+                                + " ended in a torn append, so this node does not vote until it has heard from all other"
+                                + " voters. If one of them is lost for good, or this lasts although all are up, delete "
+                                + cut.getValue().marker);
                     }
                 })
                 .sorted()
@@ -107,7 +112,9 @@ public final class TornAppendTracker {
         if (Files.exists(log.marker) && (group == null || !isRestored(group, log))) {
             return false;
         }
-        cutLogs.remove(id);
+        if (cutLogs.remove(id) != null) {
+            LOG.atInfo().addKeyValue("marker", log.marker).log("A replica whose log was cut votes again");
+        }
         try {
             Files.deleteIfExists(log.marker);
         } catch (IOException e) {
