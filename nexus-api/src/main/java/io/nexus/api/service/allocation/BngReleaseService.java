@@ -12,6 +12,8 @@ import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.TargetPins;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.access.Scoped;
+import io.nexus.api.service.bng.BngStatus;
+import io.nexus.api.service.bng.BngSurvey;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.pool.PoolCommands;
@@ -21,6 +23,7 @@ import io.nexus.statemachine.command.Command.ReleaseGateway;
 import io.nexus.statemachine.command.Outcome.ReleasedPart;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.BngRow;
@@ -28,10 +31,12 @@ import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Releases the allocations that were made through one BNG. A full release is one command per pool, so it is atomic
@@ -117,7 +122,7 @@ public final class BngReleaseService implements Scoped<BngReleaseService> {
             String bngId, String poolId, String requestId, long retryAgeMillis, long deadlineNanos) {
         return guarded(() -> {
             requireBngId(bngId);
-            requireUnambiguousName(bngId);
+            requireUnambiguousName(bngId, poolId);
             Idempotency idempotency = Idempotency.of(requestId, retryAgeMillis);
             Call call = new Call(bngId, idempotency, 0, deadlineNanos);
             long pinId = ids.of("pools of gateway release in " + poolId, bngId, idempotency.requestId());
@@ -171,26 +176,41 @@ public final class BngReleaseService implements Scoped<BngReleaseService> {
      * Refuses a name that a silent BNG shares with one that reports, such as a factory default. The caller means the silent
      * one, and the release would also free the addresses that the other has in use.
      */
-    private void requireUnambiguousName(String name) {
-        long now = clock.millis();
-        Map<String, Boolean> isSilentByAddress = new TreeMap<>();
-        for (PoolEntry pool : directory.all()) {
-            for (BngRow row : directory.bngsIn(pool.instance())) {
-                Bng bng = row.bng();
-                if (bng.name().equals(name) && bng.hasAddress() && row.leases() > 0) {
-                    isSilentByAddress.merge(
-                            bng.ipv4().isEmpty() ? bng.ipv6() : bng.ipv4(), row.isSilent(now), Boolean::logicalAnd);
-                }
-            }
-        }
-        if (isSilentByAddress.containsValue(true) && isSilentByAddress.containsValue(false)) {
-            isSilentByAddress.values().removeIf(isSilent -> !isSilent);
-            throw Problem.field(
-                            "gateway_id",
-                            "is also the name of a BNG that is reporting. Release the silent one by its NAS address, such as %s.",
-                            isSilentByAddress.keySet().iterator().next())
+    private void requireUnambiguousName(String bngId, String poolId) {
+        GroupEntry group = poolId.isEmpty() ? null : poolResolver.localGroup(poolId);
+        List<String> poolIds = group == null ? List.of(poolId) : group.pools();
+        Map<Boolean, List<Bng>> bySilence =
+                BngSurvey.of(List.copyOf(directory.all()), directory, Map.of(), clock.millis()).stream()
+                        .filter(bng -> bng.pools().stream()
+                                .anyMatch(part -> part.leases() > 0
+                                        && (poolId.isEmpty()
+                                                || poolIds.contains(
+                                                        part.pool().spec().id()))))
+                        .collect(Collectors.partitioningBy(
+                                bng -> bng.state() == BngStatus.State.SILENT,
+                                Collectors.flatMapping(bng -> bng.identities().stream(), Collectors.toList())));
+        List<Bng> reporting = bySilence.getOrDefault(false, List.of());
+        Optional<Bng> silent = bySilence.getOrDefault(true, List.of()).stream()
+                .filter(bng -> bng.hasLabel(bngId))
+                .findFirst();
+        if (silent.isPresent() && reporting.stream().anyMatch(bng -> labelsItsLeases(bng, bngId))) {
+            String remedy = Stream.of(
+                            silent.get().ipv4(),
+                            silent.get().ipv6(),
+                            silent.get().source())
+                    .filter(address ->
+                            !address.isEmpty() && reporting.stream().noneMatch(bng -> labelsItsLeases(bng, address)))
+                    .findFirst()
+                    .map(address -> "Release the silent one by its address " + address + ".")
+                    .orElse("Release the silent one's subscribers one by one.");
+            throw Problem.field("gateway_id", "also names a BNG that is reporting. %s", remedy)
                     .exception();
         }
+    }
+
+    /** A lease records the name of its BNG, or the NAS address if there is no name. */
+    private static boolean labelsItsLeases(Bng bng, String bngId) {
+        return (bng.name().isEmpty() ? bng : Bng.named(bng.name())).hasLabel(bngId);
     }
 
     private static Released released(List<PoolRelease> all) {
@@ -238,7 +258,7 @@ public final class BngReleaseService implements Scoped<BngReleaseService> {
             long now = clock.millis();
             CompletableFuture<PoolRelease> total = CompletableFuture.completedFuture(released);
             for (BngRow row : directory.bngsIn(pool.instance())) {
-                if (row.bng().hasLabel(bngId) && row.isSilent(now)) {
+                if ((row.bng().hasLabel(bngId) || row.bng().source().equals(bngId)) && row.isSilent(now)) {
                     total = total.thenCompose(earlier -> releaseInParts(
                                     pool.spec().id(),
                                     0,

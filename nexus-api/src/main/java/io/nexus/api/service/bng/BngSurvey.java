@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * same identity, or if a chain of aliases connects their identities. A shared name or address is not enough, because
  * factory settings repeat both.
  */
-final class BngSurvey {
+public final class BngSurvey {
     private static final int INTERVALS_WITHOUT_INTERIM_UPDATE = 3;
 
     private final List<Row> rows = new ArrayList<>();
@@ -41,7 +41,7 @@ final class BngSurvey {
      * @param positions the local replicas by segment
      * @param nowMillis the lease clock
      */
-    static List<BngStatus> of(
+    public static List<BngStatus> of(
             List<PoolEntry> pools, PoolDirectory directory, Map<Integer, ReadPosition> positions, long nowMillis) {
         BngSurvey survey = new BngSurvey();
         for (PoolEntry pool : pools) {

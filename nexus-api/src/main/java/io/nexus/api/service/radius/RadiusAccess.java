@@ -124,7 +124,7 @@ public final class RadiusAccess implements Scoped<RadiusAccess> {
                 .thenCompose(login -> allocateAll(login, sources, policy.admitPartial(), deadlineNanos)
                         .thenCompose(leases -> login.commit(leases, deadlineNanos)
                                 .thenApply(classValue -> RadiusReply.attributes(
-                                        packet, leases, isp, options.sendsClass() ? classValue : ""))));
+                                        packet, sources, leases, isp, options.sendsClass() ? classValue : ""))));
     }
 
     /** The result of one source: exactly one of granted and problem is null. */

@@ -3,6 +3,7 @@ package io.nexus.api.service.radius;
 import io.nexus.api.service.radius.packet.ClassAttribute;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.session.GrantedLease;
+import io.nexus.api.service.radius.session.LeaseSource;
 import io.nexus.api.service.radius.session.RadiusLease;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.IspSpec;
@@ -26,13 +27,17 @@ final class RadiusReply {
     private RadiusReply() {}
 
     /**
-     * Values by attribute name. The ISP's own attributes override the DNS servers and the interval, but never a lease, and its
+     * Values by attribute name. The ISP's own attributes override the DNS servers and the interval, but no attribute that a pool supplies, and its
      * Class is sent beside ours. A user who has a DNS server of an address family gets no further one of that family.
      *
      * @param classValue empty for none
      */
     static Map<String, List<String>> attributes(
-            RadiusPacket packet, List<GrantedLease> leases, @Nullable IspSpec isp, String classValue) {
+            RadiusPacket packet,
+            List<LeaseSource> sources,
+            List<GrantedLease> leases,
+            @Nullable IspSpec isp,
+            String classValue) {
         Map<String, List<String>> reply = new TreeMap<>();
         List<Prefix> dnsServers = new ArrayList<>();
         long shortestLeaseSeconds = Long.MAX_VALUE;
@@ -63,8 +68,8 @@ final class RadiusReply {
         putDnsServers(reply, isp == null || isp.dns().isEmpty() ? dnsServers : isp.dns());
         if (isp != null) {
             isp.attributes().forEach((name, value) -> {
-                if (leases.stream()
-                        .noneMatch(lease -> lease.source().attribute().text().equalsIgnoreCase(name))) {
+                if (sources.stream()
+                        .noneMatch(source -> source.attribute().text().equalsIgnoreCase(name))) {
                     reply.put(name, List.of(value));
                 }
             });

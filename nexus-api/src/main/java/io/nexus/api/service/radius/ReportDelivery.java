@@ -187,26 +187,36 @@ final class ReportDelivery {
                         .anyMatch(session -> session.loginAtMillis() != 0 && session.login() == login);
     }
 
-    /**
-     * A session has one lease of a kind. If the report fits leases of one kind in several pools, it keeps them all, but
-     * claims none of their waiting logins, because its Stop would then free another session's address.
-     */
     private void sendToOtherLeases(Subscriber holder, List<LeaseMatch> anchors) {
-        Map<RadiusAttribute, Map<String, SessionReport>> reportsByKind = new LinkedHashMap<>();
+        Map<String, SessionReport> reportsByPool = new LinkedHashMap<>();
         for (StoredUnit unit : holder.leases()) {
             LeaseUsage.Binding binding =
                     Objects.requireNonNull(unit.lineLease()).usage().binding();
             SessionReport report = reportFor(binding == null ? AccessLine.UNKNOWN : binding.line(), anchors);
             if (report != null) {
-                reportsByKind
-                        .computeIfAbsent(RadiusAttribute.of(unit.pool().spec()), kind -> new LinkedHashMap<>())
-                        .putIfAbsent(unit.pool().spec().id(), report);
+                reportsByPool.putIfAbsent(unit.pool().spec().id(), report);
             }
         }
-        for (Map<String, SessionReport> byPool : reportsByKind.values()) {
-            boolean isAmbiguous = byPool.size() > 1 && packet.report.timing() != null;
-            byPool.forEach((poolId, report) -> send(poolId, isAmbiguous ? report.continued() : report));
-        }
+        sendAll(reportsByPool);
+    }
+
+    /**
+     * A session has one lease of a kind. If the report fits leases of one kind in several pools, it keeps them all, but
+     * claims none of their waiting logins, because its Stop would then free another session's address.
+     */
+    private void sendAll(Map<String, SessionReport> reportsByPool) {
+        reportsByPool.forEach((poolId, report) -> {
+            boolean isAmbiguous = report.timing() != null
+                    && reportsByPool.keySet().stream()
+                            .anyMatch(other -> !other.equals(poolId) && mayBeOfOneKind(poolId, other));
+            send(poolId, isAmbiguous ? report.continued() : report);
+        });
+    }
+
+    private boolean mayBeOfOneKind(String poolId, String otherId) {
+        PoolEntry pool = leases.directory().byId(poolId);
+        PoolEntry other = leases.directory().byId(otherId);
+        return pool == null || other == null || RadiusAttribute.of(pool.spec()) == RadiusAttribute.of(other.spec());
     }
 
     /** The report for a lease of this line; null if the lease is another line's. */
@@ -239,8 +249,12 @@ final class ReportDelivery {
         }
         SessionReport report = anchor == null ? packet.report : resolved(anchor);
         return lookups.bySubscriber(report.subscriber(), null, LINEARIZABLE, Futures.partialDeadline(deadlineNanos, 4))
-                .thenAccept(result -> result.allocations()
-                        .forEach(view -> send(view.allocation().poolId(), report)))
+                .thenAccept(result -> sendAll(result.allocations().stream()
+                        .collect(Collectors.toMap(
+                                view -> view.allocation().poolId(),
+                                view -> report,
+                                (first, next) -> first,
+                                LinkedHashMap::new))))
                 .exceptionally(thrown -> null);
     }
 

@@ -159,6 +159,23 @@ final class RadiusLoginHttpTest extends RadiusHttpTestBase {
     }
 
     @Test
+    void attributeOfAnIsp_doesNotStandInForAFullPool() {
+        http.pool("tiny", "10.3.0.0/30", "\"ttl\":3600");
+        http.send(
+                "PUT",
+                "/api/v1/isps/a",
+                "{\"realm\":\"a.example\",\"pools\":[\"tiny\",\"pd\"],\"radius_attributes\":{\"Framed-IP-Address\":\"10.3.0.2\"}}");
+
+        assertThat(line("jane@a.example", 1)
+                        .query("partial_login=admit")
+                        .login()
+                        .ip())
+                .isEqualTo("10.3.0.2");
+        assertThat(line("joe@a.example", 2).query("partial_login=admit").login().ip())
+                .isEmpty();
+    }
+
+    @Test
     void lease_outlastsThreeReportIntervals() {
         http.pool("short", "10.1.0.0/29", "\"ttl\":45");
         http.send(

@@ -13,6 +13,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that a RADIUS lease expires only on evidence. The pool's lease lasts 180 s, so a report is due every 60 s. */
 class RadiusSilenceHttpTest extends RadiusHttpTestBase {
@@ -284,21 +286,35 @@ class RadiusSilenceHttpTest extends RadiusHttpTestBase {
         assertThat(takenOver.report("Stop").leased()).containsExactly(false);
     }
 
-    @Test
-    void releaseOfANameThatASilentAndAReportingBngShare_isRefused() {
-        RadiusLine gone = user(1).up();
-        RadiusLine online = user(2).with("NAS-IP-Address", "192.0.2.2").up();
+    @ParameterizedTest
+    @CsvSource({
+        "bng-1, 192.0.2.2, bng-1, 192.0.2.1",
+        "bng-1, 192.0.2.1, bng-1, 192.0.2.1",
+        "bng-1, '', bng-1, 192.0.2.1",
+        "'', 192.0.2.1, 192.0.2.1, 203.0.113.1"
+    })
+    void releaseOfANameThatASilentAndAReportingBngShare_isRefused(
+            String name, String otherAddress, String shared, String remedy) {
+        RadiusLine gone = user(1).with("NAS-Identifier", name, "Packet-Src-IP-Address", "203.0.113.1")
+                .up();
+        RadiusLine online = user(2).with(
+                        "NAS-Identifier", name, "NAS-IP-Address", otherAddress, "Packet-Src-IP-Address", "203.0.113.2")
+                .up();
         pass(4, 60, online);
 
-        HttpFixture.Answer byName = http.post("/api/v1/gateways/bng-1/release", "{}");
+        HttpFixture.Answer byName = http.post("/api/v1/gateways/" + shared + "/release", "{}");
 
         assertThat(byName.text("reason")).isEqualTo("INVALID_FIELD");
-        assertThat(byName.body()).contains("such as 192.0.2.1");
-        assertThat(http.post("/api/v1/gateways/192.0.2.1/release", "{}").status())
+        assertThat(byName.body()).contains("by its address " + remedy);
+        assertThat(http.post("/api/v1/gateways/" + shared + "/release", "{\"pool_id\":\"pd\"}")
+                        .status())
+                .isEqualTo(200);
+        assertThat(http.post("/api/v1/gateways/" + remedy + "/release", "{}").status())
                 .isEqualTo(200);
         assertThat(gone.leased()).containsExactly(false);
         assertThat(online.leased()).containsExactly(true);
-        assertThat(http.post("/api/v1/gateways/bng-1/release", "{}").status()).isEqualTo(200);
+        assertThat(http.post("/api/v1/gateways/" + shared + "/release", "{}").status())
+                .isEqualTo(200);
         assertThat(online.leased()).containsExactly(false);
     }
 
