@@ -62,6 +62,7 @@
     <surefire.version>3.5.6</surefire.version>
     <spotless.version>3.11.0</spotless.version>
     <protobuf-plugin.version>3.10.3</protobuf-plugin.version>
+    <build-helper-plugin.version>3.6.1</build-helper-plugin.version>
     <resources-plugin.version>3.3.1</resources-plugin.version>
     <jar-plugin.version>3.4.2</jar-plugin.version>
     <install-plugin.version>3.1.4</install-plugin.version>
@@ -144,6 +145,7 @@
         <plugin><artifactId>maven-clean-plugin</artifactId><version>${clean-plugin.version}</version></plugin>
         <plugin><artifactId>maven-assembly-plugin</artifactId><version>${assembly-plugin.version}</version></plugin>
         <plugin><artifactId>maven-antrun-plugin</artifactId><version>${antrun-plugin.version}</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId><version>${build-helper-plugin.version}</version></plugin>
         <plugin><groupId>org.vafer</groupId><artifactId>jdeb</artifactId><version>${jdeb.version}</version></plugin>
         <plugin><groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>${protobuf-plugin.version}</version></plugin>
         <plugin>

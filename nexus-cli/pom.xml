@@ -53,9 +53,24 @@
     <resources>
       <resource><directory>src/main/resources</directory><excludes><exclude>nexus-version.properties</exclude></excludes></resource>
       <resource><directory>src/main/resources</directory><includes><include>nexus-version.properties</include></includes><filtering>true</filtering></resource>
+      <resource><directory>src/bench/resources</directory></resource>
     </resources>
     <plugins>
-      <!-- The rival benchmarks get a jar of their own, which a server never loads. BenchJarTest checks both lists. -->
+      <!-- The benchmarks and the man page writer are compiled and checked together with src/main. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals><goal>add-source</goal></goals>
+            <configuration>
+              <sources><source>src/bench/java</source><source>src/manual/java</source></sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- src/bench gets a jar of its own, which a server never loads. src/manual runs only in the build and is in no jar.
+           BenchJarTest checks both lists, and that src/main refers to neither. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
@@ -63,10 +78,9 @@
             <id>default-jar</id>
             <configuration>
               <excludes>
-                <exclude>io/nexus/cli/bench/baseline/**</exclude>
-                <exclude>io/nexus/cli/bench/provider/**</exclude>
-                <exclude>io/nexus/cli/bench/rivals/**</exclude>
-                <exclude>META-INF/services/io.nexus.cli.bench.RivalBenchmarks</exclude>
+                <exclude>io/nexus/cli/bench/**</exclude>
+                <exclude>META-INF/services/io.nexus.cli.command.bench.Benchmarks</exclude>
+                <exclude>io/nexus/cli/manual/**</exclude>
               </excludes>
             </configuration>
           </execution>
@@ -76,10 +90,8 @@
             <configuration>
               <classifier>bench</classifier>
               <includes>
-                <include>io/nexus/cli/bench/baseline/**</include>
-                <include>io/nexus/cli/bench/provider/**</include>
-                <include>io/nexus/cli/bench/rivals/**</include>
-                <include>META-INF/services/io.nexus.cli.bench.RivalBenchmarks</include>
+                <include>io/nexus/cli/bench/**</include>
+                <include>META-INF/services/io.nexus.cli.command.bench.Benchmarks</include>
               </includes>
             </configuration>
           </execution>

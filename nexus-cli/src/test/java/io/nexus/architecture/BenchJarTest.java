@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.nexus.cli.NexusCommand;
-import io.nexus.cli.bench.RivalBenchmarks;
+import io.nexus.cli.command.bench.Benchmarks;
 import io.nexus.cli.common.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -15,29 +15,27 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/** The rival benchmarks and their client libraries are in lib/bench, and everything else works without them. */
+/** The benchmarks and their client libraries are in lib/bench, and everything else works without them. */
 final class BenchJarTest {
-    private static final List<String> PACKAGES =
-            List.of("io.nexus.cli.bench.baseline", "io.nexus.cli.bench.provider", "io.nexus.cli.bench.rivals");
+    private static final String[] OUTSIDE_THE_MAIN_JAR = {"io.nexus.cli.bench..", "io.nexus.cli.manual.."};
 
     @Test
-    void theMainJarRefersToNothingInTheBenchDirectory() {
-        String[] packages = PACKAGES.stream().map(name -> name + "..").toArray(String[]::new);
+    void theMainJarRefersToNothingThatTheBuildLeavesOutOfIt() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages(packages)
+                .resideOutsideOfPackages(OUTSIDE_THE_MAIN_JAR)
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage(packages)
+                .resideInAnyPackage(OUTSIDE_THE_MAIN_JAR)
                 .orShould()
                 .dependOnClassesThat()
                 .resideInAnyPackage("org.postgresql..", "io.etcd..")
@@ -47,15 +45,22 @@ final class BenchJarTest {
     }
 
     @Test
-    void theBuildMovesThesePackagesFromTheMainJarToTheBenchJar() throws IOException {
-        List<String> entries = new ArrayList<>();
-        PACKAGES.forEach(name -> entries.add(name.replace('.', '/') + "/**"));
-        entries.add("META-INF/services/" + RivalBenchmarks.class.getName());
+    void eachSourceSetGoesToItsOwnJar() throws IOException {
+        String classes = "io/nexus/cli/bench/**";
+        String provider = "META-INF/services/" + Benchmarks.class.getName();
 
         String pom = Files.readString(Path.of("pom.xml"));
         String jars = pom.substring(pom.indexOf("maven-jar-plugin"), pom.indexOf("maven-assembly-plugin"));
-        assertThat(elements(jars, "exclude")).containsExactlyInAnyOrderElementsOf(entries);
-        assertThat(elements(jars, "include")).containsExactlyInAnyOrderElementsOf(entries);
+        assertThat(elements(jars, "exclude")).containsExactlyInAnyOrder(classes, provider, "io/nexus/cli/manual/**");
+        assertThat(elements(jars, "include")).containsExactlyInAnyOrder(classes, provider);
+        for (String sourceSet : List.of("bench", "manual")) {
+            Path root = Path.of("src", sourceSet, "java");
+            try (Stream<Path> files = Files.walk(root)) {
+                assertThat(files.filter(Files::isRegularFile))
+                        .allMatch(file -> file.startsWith(root.resolve("io/nexus/cli/" + sourceSet)));
+            }
+            assertThat(Path.of("src/main/java/io/nexus/cli", sourceSet)).doesNotExist();
+        }
     }
 
     @Test
@@ -80,11 +85,12 @@ final class BenchJarTest {
 
     @Test
     void theBenchmarksAreFoundOnAPlainClassPath() {
-        assertThat(RivalBenchmarks.load().getClass().getPackageName()).isIn(PACKAGES);
+        assertThat(Benchmarks.load().getClass().getPackageName()).startsWith("io.nexus.cli.bench.");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"bench peers", "bench check --baseline baseline.json", "bench echo --port 0"})
+    @ValueSource(
+            strings = {"bench allocate", "bench peers", "bench check --baseline baseline.json", "bench echo --port 0"})
     void withoutTheBenchJarACommandNamesIt(String arguments) {
         StringWriter err = new StringWriter();
         CommandLine nexus = NexusCommand.commandLine().setErr(new PrintWriter(err));

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.client.ClientSecurity;
 import io.nexus.api.client.NexusClient;
-import io.nexus.cli.bench.fleet.CallMode;
 import io.nexus.cli.bench.load.LoadModel;
 import io.nexus.cli.bench.load.LoadResult;
 import io.nexus.cli.bench.report.BenchReport;
 import io.nexus.cli.bench.workload.ProgressListener;
 import io.nexus.cli.bench.workload.WorkloadPlan;
-import io.nexus.cli.bench.workload.Workloads;
+import io.nexus.cli.command.bench.CallMode;
+import io.nexus.cli.command.bench.Workloads;
 import io.nexus.cli.local.EmbeddedNode;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,8 +2,9 @@ package io.nexus.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.cli.bench.workload.Workloads;
+import io.nexus.cli.bench.workload.WorkloadPlan;
 import io.nexus.cli.command.bench.BenchCommand;
+import io.nexus.cli.command.bench.Workloads;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -19,6 +20,6 @@ class BenchCommandTest {
     private static Duration duration(Workloads workload, String... options) {
         BenchCommand command = new BenchCommand();
         new CommandLine(command).parseArgs(options);
-        return command.plan(workload).duration();
+        return WorkloadPlan.of(workload, command).duration();
     }
 }

@@ -1,10 +1,7 @@
 package io.nexus.cli.command.bench;
 
-import io.nexus.cli.bench.ProgressLine;
-import io.nexus.cli.bench.RivalBenchmarks;
-import io.nexus.cli.bench.RivalBenchmarks.CheckOptions;
+import io.nexus.cli.command.bench.Benchmarks.CheckOptions;
 import io.nexus.cli.command.cluster.DemoCommand;
-import io.nexus.cli.output.Colors;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -63,10 +60,10 @@ public final class BenchCheckCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         CommandLine command = Objects.requireNonNull(spec).commandLine();
-        RivalBenchmarks benchmarks = RivalBenchmarks.load();
+        Benchmarks benchmarks = Benchmarks.load();
         CheckOptions options = new CheckOptions(file, write, note, quick, json, DemoCommand.launcher(), basePort);
-        ProgressLine progress =
-                new ProgressLine(command.getErr(), Colors.detect().on());
-        return benchmarks.checkBaseline(options, command.getOut(), progress).code();
+        return benchmarks
+                .checkBaseline(options, command.getOut(), command.getErr())
+                .code();
     }
 }

@@ -1,26 +1,9 @@
 package io.nexus.cli.command.bench;
 
-import io.nexus.cli.bench.BenchCluster;
-import io.nexus.cli.bench.BenchRun;
-import io.nexus.cli.bench.ProgressLine;
-import io.nexus.cli.bench.fleet.CallMode;
-import io.nexus.cli.bench.load.LoadModel;
-import io.nexus.cli.bench.report.BenchReport;
-import io.nexus.cli.bench.report.ReportHtml;
-import io.nexus.cli.bench.report.ReportJson;
-import io.nexus.cli.bench.report.ReportText;
-import io.nexus.cli.bench.workload.WorkloadPlan;
-import io.nexus.cli.bench.workload.Workloads;
-import io.nexus.cli.command.cluster.DemoCommand;
 import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
-import io.nexus.cli.common.Plurals;
-import io.nexus.cli.output.Colors;
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Implements {@code nexus bench}, which runs one workload against a cluster and prints the report. */
+/** Declares and validates the options of {@code nexus bench}, which runs one workload against a cluster. */
 @Command(
         name = "bench",
         description = {
@@ -47,11 +30,8 @@ import picocli.CommandLine.Parameters;
             "  nexus bench lookup --rate 5000 --duration 30 --html lookup.html"
         })
 public final class BenchCommand implements Callable<Integer> {
-    private static final long DEFAULT_COUNT = 1_000_000;
-    private static final long NEARLY_FULL_COUNT = 4_000;
-
     @Mixin
-    ServerOptions server = new ServerOptions();
+    public ServerOptions server = new ServerOptions();
 
     @Parameters(arity = "0..1", paramLabel = "WORKLOAD", description = "One of: ${COMPLETION-CANDIDATES}.")
     @Nullable
@@ -63,106 +43,106 @@ public final class BenchCommand implements Callable<Integer> {
             description = "Where to send calls: to all nodes round robin (any), to the segment leader (owner),"
                     + " through the Java client with its routing and retries (client), or to one node. Default:"
                     + " ${DEFAULT-VALUE}")
-    String target = "any";
+    public String target = "any";
 
     @Option(
             names = "--calls",
             paramLabel = "unary|streamed",
             description = "Send one gRPC call per request, or batch requests on streams. Default: ${DEFAULT-VALUE}")
-    CallMode callMode = CallMode.unary;
+    public CallMode callMode = CallMode.unary;
 
     @Option(
             names = "--in-flight",
             paramLabel = "N",
             description = "Number of concurrent calls. Default: ${DEFAULT-VALUE}")
-    int inFlight = 64;
+    public int inFlight = 64;
 
     @Option(
             names = "--rate",
             paramLabel = "PER_SECOND",
             description = "Start calls at this fixed rate and measure latency from each scheduled start. --in-flight"
                     + " then is a limit, of at least 1024. Default: start a call whenever one completes")
-    double rate;
+    public double rate;
 
     @Option(
             names = "--duration",
             paramLabel = DurationConverter.LABEL,
             converter = DurationConverter.FractionalSeconds.class,
             description = "Maximum length of each phase. Default: 10, or 900 for storm")
-    double durationSeconds;
+    public double durationSeconds;
 
     @Option(
             names = "--warmup",
             paramLabel = DurationConverter.LABEL,
             converter = DurationConverter.FractionalSeconds.class,
             description = "Warm-up time, which is not reported. Default: ${DEFAULT-VALUE}")
-    double warmupSeconds = 5;
+    public double warmupSeconds = 5;
 
     @Option(
             names = "--count",
             paramLabel = "N",
             description = "Maximum number of calls per phase. Default: 1000000, or 4000 for nearly-full")
-    long count;
+    public long count;
 
     @Option(
             names = "--pools",
             paramLabel = "N",
             description = "Number of pools, spread over the segments. Default: ${DEFAULT-VALUE}")
-    int pools = 1;
+    public int pools = 1;
 
     @Option(
             names = "--subscribers",
             paramLabel = "N",
             description =
                     "Number of subscribers per pool to prepare before measuring. Default: depends on the workload")
-    int subscribers;
+    public int subscribers;
 
     @Option(
             names = "--connections",
             paramLabel = "N",
             description = "Number of connections to each node. Default: ${DEFAULT-VALUE}")
-    int connections = 2;
+    public int connections = 2;
 
     @Option(
             names = "--node",
             paramLabel = "NAME",
             description = "Node that the catchup workload stops. Default: one that does not lead the pool's segment")
-    String node = "";
+    public String node = "";
 
     @Option(names = "--keep", description = "Keep the pools after the run or, with --cluster, the data directories.")
-    boolean keep;
+    public boolean keep;
 
     @Option(names = "--html", paramLabel = "FILE", description = "Also write an HTML report with charts to FILE.")
     @Nullable
-    Path html;
+    public Path html;
 
     @Option(
             names = "--cluster",
             paramLabel = "N",
             description = "Start a temporary cluster of N nodes on this machine.")
-    int cluster;
+    public int cluster;
 
     @Option(names = "--secure", description = "Start --cluster with TLS on all ports and an API key.")
-    boolean secure;
+    public boolean secure;
 
     @Option(
             names = "--segments",
             paramLabel = "N",
             description = "Number of segments for --cluster. Default: a node's default")
-    int segments;
+    public int segments;
 
     @Option(
             names = "--base-port",
             paramLabel = "PORT",
             description = "First port for --cluster. Default: ${DEFAULT-VALUE}")
-    int basePort = 9700;
+    public int basePort = 9700;
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
             description = "Data directory for --cluster. Default: a temporary directory")
     @Nullable
-    Path dir;
+    public Path dir;
 
     @Override
     public Integer call() throws InterruptedException {
@@ -170,19 +150,6 @@ public final class BenchCommand implements Callable<Integer> {
             throw new CommandException(
                     ExitCode.USAGE, "Name one of these workloads: " + List.of(Workloads.values()) + ".");
         }
-        WorkloadPlan plan = plan(workload);
-        ProgressLine progress =
-                new ProgressLine(server.rawErr(), Colors.detect().on());
-        BenchReport report = measure(workload, plan, progress);
-        progress.clear();
-        show(report);
-        boolean everyPhaseSucceeded =
-                report.phases().stream().allMatch(phase -> phase.result().succeeded() > 0);
-        boolean verified = report.verification().violations() == 0;
-        return (everyPhaseSucceeded && verified ? ExitCode.OK : ExitCode.FAILED).code();
-    }
-
-    public WorkloadPlan plan(Workloads chosen) {
         require(durationSeconds >= 0 && durationSeconds <= 86_400, "--duration must be between 0 and 86400 seconds.");
         require(warmupSeconds >= 0 && warmupSeconds <= 3_600, "--warmup must be between 0 and 3600 seconds.");
         require(count >= 0 && count <= 10_000_000, "--count must be between 0 and 10000000.");
@@ -195,56 +162,7 @@ public final class BenchCommand implements Callable<Integer> {
         require(segments >= 0 && segments <= 64, "--segments must be between 1 and 64.");
         require(segments == 0 || cluster > 0, "--segments requires --cluster.");
         require(!secure || cluster > 0, "--secure requires --cluster. For a running cluster, use --profile.");
-        LoadModel loadModel =
-                rate > 0 ? new LoadModel.Open(rate, Math.max(1_024, inFlight)) : new LoadModel.Closed(inFlight);
-        long calls = count > 0 ? count : chosen == Workloads.NEARLY_FULL ? NEARLY_FULL_COUNT : DEFAULT_COUNT;
-        return new WorkloadPlan(
-                target,
-                callMode,
-                loadModel,
-                durationSeconds > 0 ? millis(durationSeconds) : chosen.duration(),
-                millis(warmupSeconds),
-                calls,
-                pools,
-                subscribers > 0 ? subscribers : chosen.subscribers(),
-                millis(server.timeoutSeconds),
-                node);
-    }
-
-    private BenchReport measure(Workloads chosen, WorkloadPlan plan, ProgressLine progress)
-            throws InterruptedException {
-        if (cluster == 0) {
-            return new BenchRun(chosen, plan, server.servers(), server.security(), connections, keep, true)
-                    .run(progress, null);
-        }
-        progress.step("start " + Plurals.count(cluster, "node"));
-        try (BenchCluster started = BenchCluster.start(
-                cluster,
-                dir,
-                basePort,
-                DemoCommand.launcher(),
-                keep,
-                BenchCluster.segmentsEnvironment(segments),
-                secure)) {
-            return new BenchRun(chosen, plan, started.servers(), started.security(), connections, keep, false)
-                    .run(progress, started);
-        }
-    }
-
-    private void show(BenchReport report) {
-        if (html != null) {
-            try {
-                Files.writeString(html, ReportHtml.write(report));
-            } catch (IOException e) {
-                throw new CommandException(ExitCode.FAILED, "Cannot write " + html + ": " + e);
-            }
-        }
-        if (server.json()) {
-            server.print(ReportJson.write(report));
-        } else {
-            PrintWriter out = server.out();
-            ReportText.print(report, out, Colors.detect());
-        }
+        return Benchmarks.load().runWorkload(workload, this).code();
     }
 
     static void require(boolean condition, String message) {
@@ -253,7 +171,8 @@ public final class BenchCommand implements Callable<Integer> {
         }
     }
 
-    static Duration millis(double seconds) {
+    /** Converts the value of a duration option, dropping fractions of a millisecond. */
+    public static Duration millis(double seconds) {
         return Duration.ofMillis((long) (seconds * 1_000));
     }
 }

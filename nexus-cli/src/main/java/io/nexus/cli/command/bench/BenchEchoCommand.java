@@ -1,6 +1,5 @@
 package io.nexus.cli.command.bench;
 
-import io.nexus.cli.bench.RivalBenchmarks;
 import io.nexus.cli.common.ExitCode;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -22,7 +21,7 @@ public final class BenchEchoCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        RivalBenchmarks.load().serveEcho(port);
+        Benchmarks.load().serveEcho(port);
         return ExitCode.OK.code();
     }
 }

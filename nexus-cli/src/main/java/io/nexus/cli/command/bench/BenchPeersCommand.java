@@ -3,14 +3,11 @@ package io.nexus.cli.command.bench;
 import static io.nexus.cli.command.bench.BenchCommand.millis;
 import static io.nexus.cli.command.bench.BenchCommand.require;
 
-import io.nexus.cli.bench.ProgressLine;
-import io.nexus.cli.bench.RivalBenchmarks;
-import io.nexus.cli.bench.RivalBenchmarks.ComparedSystem;
-import io.nexus.cli.bench.RivalBenchmarks.PeersOptions;
+import io.nexus.cli.command.bench.Benchmarks.ComparedSystem;
+import io.nexus.cli.command.bench.Benchmarks.PeersOptions;
 import io.nexus.cli.command.cluster.DemoCommand;
 import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.common.ExitCode;
-import io.nexus.cli.output.Colors;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -104,7 +101,7 @@ public final class BenchPeersCommand implements Callable<Integer> {
         require(pools >= 1 && pools <= 256, "--pools must be between 1 and 256.");
         require(segments >= 0 && segments <= 64, "--segments must be between 1 and 64.");
         CommandLine command = Objects.requireNonNull(spec).commandLine();
-        RivalBenchmarks benchmarks = RivalBenchmarks.load();
+        Benchmarks benchmarks = Benchmarks.load();
         PeersOptions options = new PeersOptions(
                 systems,
                 inFlight,
@@ -117,10 +114,7 @@ public final class BenchPeersCommand implements Callable<Integer> {
                 DemoCommand.launcher(),
                 basePort,
                 json);
-        benchmarks.comparePeers(
-                options,
-                command.getOut(),
-                new ProgressLine(command.getErr(), Colors.detect().on()));
+        benchmarks.comparePeers(options, command.getOut(), command.getErr());
         return ExitCode.OK.code();
     }
 }

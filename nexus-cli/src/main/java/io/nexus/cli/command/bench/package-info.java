@@ -1,4 +1,4 @@
-/** The options of {@code nexus bench} and its subcommands. {@code io.nexus.cli.bench} implements them. */
+/** The options of {@code nexus bench} and its subcommands. The code in {@code src/bench} runs the benchmarks. */
 @NullMarked
 package io.nexus.cli.command.bench;
 

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.nexus.cli.bench.RivalBenchmarks.PeersOptions;
 import io.nexus.cli.bench.load.LoadModel;
 import io.nexus.cli.bench.load.LoadResult;
+import io.nexus.cli.command.bench.Benchmarks.PeersOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
