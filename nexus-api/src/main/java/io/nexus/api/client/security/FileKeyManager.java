@@ -1,9 +1,13 @@
 package io.nexus.api.client.security;
 
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.Principal;
 import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -30,15 +34,39 @@ public final class FileKeyManager extends X509ExtendedKeyManager {
     public FileKeyManager(Path certificate, Path key) {
         AtomicLong versions = new AtomicLong();
         this.files = new ReloadingFiles<>(List.of(certificate, key), pem -> {
-            X509Certificate[] chain = PemDecoder.certificates(certificate, pem.get(0));
-            return new Version(
-                    "client" + versions.incrementAndGet(),
-                    List.of(chain),
-                    PemDecoder.privateKey(key, pem.get(1), chain[0]));
+            List<X509Certificate> chain =
+                    PemDecoder.lenient(certificate, pem.get(0)).certificates();
+            PublicKey publicKey = chain.get(0).getPublicKey();
+            PrivateKey privateKey = PemDecoder.lenient(key, pem.get(1)).privateKey(publicKey);
+            if (!isPair(privateKey, publicKey)) {
+                throw new IllegalArgumentException(key + " does not contain the private key of the certificate "
+                        + chain.get(0).getSubjectX500Principal() + ".");
+            }
+            return new Version("client" + versions.incrementAndGet(), chain, privateKey);
         });
         Version first = files.get();
         this.current = first;
         this.previous = first;
+    }
+
+    private static boolean isPair(PrivateKey key, PublicKey publicKey) {
+        try {
+            Signature signature = Signature.getInstance(
+                    switch (key.getAlgorithm()) {
+                        case "RSA" -> "SHA256withRSA";
+                        case "EC" -> "SHA256withECDSA";
+                        default -> key.getAlgorithm();
+                    });
+            byte[] message = "nexus".getBytes(StandardCharsets.US_ASCII);
+            signature.initSign(key);
+            signature.update(message);
+            byte[] signed = signature.sign();
+            signature.initVerify(publicKey);
+            signature.update(message);
+            return signature.verify(signed);
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
     }
 
     /** Ignores the issuers that the server lists, so that it rejects a foreign certificate instead of seeing none. */

@@ -25,15 +25,17 @@ public final class FileTrustManager extends X509ExtendedTrustManager {
      * @throws IllegalArgumentException if the file is unreadable or has no certificate
      */
     public FileTrustManager(Path file) {
-        this.delegate = new ReloadingFiles<>(List.of(file), pem -> trusting(PemDecoder.certificates(file, pem.get(0))));
+        this.delegate = new ReloadingFiles<>(
+                List.of(file),
+                pem -> trusting(PemDecoder.lenient(file, pem.get(0)).certificates()));
     }
 
-    private static X509ExtendedTrustManager trusting(X509Certificate[] authorities) {
+    private static X509ExtendedTrustManager trusting(List<X509Certificate> authorities) {
         try {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
-            for (int i = 0; i < authorities.length; i++) {
-                store.setCertificateEntry("ca" + i, authorities[i]);
+            for (int i = 0; i < authorities.size(); i++) {
+                store.setCertificateEntry("ca" + i, authorities.get(i));
             }
             TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
             factory.init(store);

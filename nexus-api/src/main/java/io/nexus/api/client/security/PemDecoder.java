@@ -1,129 +1,203 @@
 package io.nexus.api.client.security;
 
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.PublicKey;
-import java.security.Signature;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** Decodes certificates and private keys from PEM text (RFC 7468) with the JDK alone. */
-final class PemDecoder {
-    private static final Pattern CERTIFICATE = Pattern.compile("-----BEGIN CERTIFICATE-----([^-]*)-----END");
-    private static final Pattern KEY = Pattern.compile("-----BEGIN (RSA |EC |)PRIVATE KEY-----([^-]*)-----END");
+/**
+ * Decodes certificates, private keys and CRLs from the text of a PEM file (RFC 7468). It needs only the JDK, so the
+ * client and the server share it. It ignores text between the blocks and blocks of other types, so one file may hold
+ * both a key and its certificates. No message quotes key material.
+ *
+ * <p>The server's decoder is strict: it refuses a truncated block, a stray character in a block and a second key. The
+ * client's decoder is lenient and skips these.
+ */
+public final class PemDecoder {
+    private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----");
+    private static final Pattern WHITESPACE = Pattern.compile("\\s+");
+    private static final List<String> KEY_LABELS = List.of("PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY");
 
-    private static final int DER_SEQUENCE = 0x30;
-    private static final int DER_OCTET_STRING = 0x04;
-    private static final int DER_LONG_LENGTH = 0x80;
+    private record Block(String label, String body) {
+        boolean isEncrypted() {
+            return label.startsWith("ENCRYPTED") || body.contains("Proc-Type:");
+        }
 
-    private PemDecoder() {}
+        boolean isUsableKey() {
+            return KEY_LABELS.contains(label) && !isEncrypted();
+        }
+
+        @Override
+        public String toString() {
+            return label;
+        }
+    }
+
+    private interface X509Parser<T> {
+        T parse(CertificateFactory factory, InputStream der) throws GeneralSecurityException;
+    }
+
+    private final Path file;
+    private final String text;
+    private final boolean strict;
+    private final BiFunction<Path, String, RuntimeException> refusal;
+
+    private PemDecoder(Path file, String text, boolean strict, BiFunction<Path, String, RuntimeException> refusal) {
+        this.file = file;
+        this.text = text;
+        this.strict = strict;
+        this.refusal = refusal;
+    }
 
     /**
-     * Returns the certificates of a file in order.
+     * Returns the server's decoder.
      *
-     * @throws IllegalArgumentException if there is none, or one is malformed
+     * @param text the file's content as ISO 8859-1
+     * @param refusal creates the exception for the file and a problem, such as "is empty."
      */
-    static X509Certificate[] certificates(Path file, String pem) {
-        List<X509Certificate> certificates = new ArrayList<>();
-        try {
-            CertificateFactory factory = CertificateFactory.getInstance("X.509");
-            for (Matcher block = CERTIFICATE.matcher(pem); block.find(); ) {
-                byte[] der = Base64.getMimeDecoder().decode(block.group(1));
-                certificates.add((X509Certificate) factory.generateCertificate(new ByteArrayInputStream(der)));
-            }
-        } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new IllegalArgumentException(file + " contains a malformed certificate.", e);
-        }
-        if (certificates.isEmpty()) {
-            throw new IllegalArgumentException(
-                    file + " contains no certificate. Expected a PEM block that starts with BEGIN CERTIFICATE.");
-        }
-        return certificates.toArray(X509Certificate[]::new);
+    public static PemDecoder strict(Path file, String text, BiFunction<Path, String, RuntimeException> refusal) {
+        return new PemDecoder(file, text, true, refusal);
+    }
+
+    /** Returns the client's decoder, which throws {@link IllegalArgumentException}. */
+    static PemDecoder lenient(Path file, String text) {
+        return new PemDecoder(file, text, false, (path, problem) -> new IllegalArgumentException(path + " " + problem));
+    }
+
+    /** Returns the certificates in file order. There is at least one. */
+    public List<X509Certificate> certificates() {
+        return x509("CERTIFICATE", "certificate", "x509", (factory, der) ->
+                (X509Certificate) factory.generateCertificate(der));
+    }
+
+    /** Returns the certificate revocation lists in file order. There is at least one. */
+    public List<X509CRL> crls() {
+        return x509("X509 CRL", "CRL", "crl", (factory, der) -> (X509CRL) factory.generateCRL(der));
     }
 
     /**
-     * Returns the private key of a certificate, from a PKCS#8, PKCS#1 or SEC1 block.
+     * Returns an unencrypted key in PKCS#8, PKCS#1 or SEC1 format. The caller checks that it fits the certificate.
      *
-     * @throws IllegalArgumentException if the key is missing, encrypted or malformed, or belongs to another certificate
+     * @param publicKey the certificate's key, which supplies the algorithm and the curve, or null for any RSA or EC key
      */
-    static PrivateKey privateKey(Path file, String pem, X509Certificate certificate) {
-        Matcher block = KEY.matcher(pem);
-        if (!block.find()) {
-            throw new IllegalArgumentException(
-                    pem.contains("ENCRYPTED")
-                            ? file + " is encrypted. Decrypt it with `openssl pkey -in " + file + " -out NEW_FILE`."
-                            : file + " contains no private key in PEM format (PKCS#8, PKCS#1 or SEC1).");
+    public PrivateKey privateKey(@Nullable PublicKey publicKey) {
+        List<Block> keys = blocks("PRIVATE KEY", "private key", "pkey");
+        if (strict && keys.size() > 1) {
+            throw refuse("contains " + keys.size() + " private keys. Keep only one.");
         }
-        PublicKey publicKey = certificate.getPublicKey();
-        String mismatch = file + " does not contain the private key of the certificate "
-                + certificate.getSubjectX500Principal() + ".";
-        try {
-            byte[] der = Base64.getMimeDecoder().decode(block.group(2));
-            PrivateKey key = KeyFactory.getInstance(publicKey.getAlgorithm())
-                    .generatePrivate(new PKCS8EncodedKeySpec(block.group(1).isEmpty() ? der : toPkcs8(der, publicKey)));
-            if (isPair(key, publicKey)) {
-                return key;
+        Block key = keys.stream().filter(Block::isUsableKey).findFirst().orElse(keys.get(0));
+        if (key.isEncrypted()) {
+            throw refuse("contains an encrypted private key. Decrypt it: openssl pkey -in " + file + " -out NEW.key");
+        }
+        if (!key.isUsableKey()) {
+            throw refuse("contains a key of the unsupported type " + key.label() + ". Use an RSA or EC key.");
+        }
+        for (String algorithm : publicKey == null ? List.of("EC", "RSA") : List.of(publicKey.getAlgorithm())) {
+            try {
+                byte[] pkcs8 = switch (key.label()) {
+                    case "RSA PRIVATE KEY" -> Pkcs8Converter.fromPkcs1(der(key));
+                    case "EC PRIVATE KEY" -> Pkcs8Converter.fromSec1(der(key), publicKey);
+                    default -> der(key);
+                };
+                return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
+            } catch (GeneralSecurityException | IllegalArgumentException e) {
+                // The key may be of the next algorithm.
             }
-        } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new IllegalArgumentException(mismatch, e);
         }
-        throw new IllegalArgumentException(mismatch);
+        throw refuse(
+                publicKey == null
+                        ? "contains a damaged private key, or one of an unsupported type. Use an RSA key, or an EC key on P-256 or P-384."
+                        : "does not contain the private key of the certificate, which has a key of type "
+                                + publicKey.getAlgorithm() + ".");
     }
 
-    private static boolean isPair(PrivateKey key, PublicKey publicKey) throws GeneralSecurityException {
-        Signature signature = Signature.getInstance(
-                switch (key.getAlgorithm()) {
-                    case "RSA" -> "SHA256withRSA";
-                    case "EC" -> "SHA256withECDSA";
-                    default -> key.getAlgorithm();
-                });
-        byte[] message = "nexus".getBytes(StandardCharsets.US_ASCII);
-        signature.initSign(key);
-        signature.update(message);
-        byte[] signed = signature.sign();
-        signature.initVerify(publicKey);
-        signature.update(message);
-        return signature.verify(signed);
+    private <T> List<T> x509(String type, String noun, String opensslCommand, X509Parser<T> parser) {
+        List<T> objects = new ArrayList<>();
+        for (Block block : blocks(type, noun, opensslCommand)) {
+            try {
+                objects.add(
+                        parser.parse(CertificateFactory.getInstance("X.509"), new ByteArrayInputStream(der(block))));
+            } catch (GeneralSecurityException | IllegalArgumentException e) {
+                throw refuse("contains a damaged " + noun + ". Copy the file again.");
+            }
+        }
+        return List.copyOf(objects);
+    }
+
+    private byte[] der(Block block) {
+        return (strict ? Base64.getDecoder() : Base64.getMimeDecoder())
+                .decode(WHITESPACE.matcher(block.body()).replaceAll(""));
     }
 
     /**
-     * Wraps a PKCS#1 or SEC1 key in a PrivateKeyInfo (RFC 5208). Its AlgorithmIdentifier is the same as the first element
-     * of the public key's SubjectPublicKeyInfo (RFC 5280).
+     * Returns the blocks whose label ends with {@code type}. There is at least one.
+     *
+     * @param opensslCommand the command that converts this type from DER
      */
-    private static byte[] toPkcs8(byte[] key, PublicKey publicKey) {
-        byte[] info = publicKey.getEncoded();
-        int start = 2 + ((info[1] & DER_LONG_LENGTH) == 0 ? 0 : info[1] & 0x7f);
-        int end = start + 2 + (info[start + 1] & 0x7f); // The identifier of RSA or a named curve has a short length.
-        ByteArrayOutputStream content = new ByteArrayOutputStream();
-        content.writeBytes(new byte[] {0x02, 0x01, 0x00}); // Version 0.
-        content.writeBytes(Arrays.copyOfRange(info, start, end));
-        content.writeBytes(element(DER_OCTET_STRING, key));
-        return element(DER_SEQUENCE, content.toByteArray());
+    private List<Block> blocks(String type, String noun, String opensslCommand) {
+        if (text.isBlank()) {
+            throw refuse("is empty. It must contain a PEM block of type " + type + ".");
+        }
+        List<Block> all = parse();
+        List<Block> matching =
+                all.stream().filter(block -> block.label().endsWith(type)).toList();
+        if (!matching.isEmpty()) {
+            return matching;
+        }
+        if (all.isEmpty() && isDer()) {
+            throw refuse(
+                    "is binary (DER or PKCS#12), not PEM. Convert it: openssl " + opensslCommand + " -inform der -in "
+                            + file + " -out NEW.pem, or openssl pkcs12 -nodes -in " + file + " -out NEW.pem");
+        }
+        String found = all.stream().map(Block::label).distinct().limit(5).collect(Collectors.joining(", "));
+        throw refuse("contains no " + noun + ": it has no PEM block of type " + type
+                + (all.isEmpty() ? "" : ", only " + found) + ". Check the path.");
     }
 
-    private static byte[] element(int tag, byte[] content) {
-        ByteArrayOutputStream der = new ByteArrayOutputStream();
-        der.write(tag);
-        if (content.length > 0xff) {
-            der.write(DER_LONG_LENGTH | 2);
-            der.write(content.length >> 8);
-        } else if (content.length >= DER_LONG_LENGTH) {
-            der.write(DER_LONG_LENGTH | 1);
+    private List<Block> parse() {
+        List<Block> blocks = new ArrayList<>();
+        Matcher begin = BEGIN.matcher(text);
+        int position = 0;
+        while (begin.find(position)) {
+            String label = begin.group(1);
+            position = begin.end();
+            int end = text.indexOf("-----", position);
+            if (!text.startsWith(strict ? "-----END " + label + "-----" : "-----END", end)) {
+                if (strict) {
+                    throw refuse("is truncated: a " + label + " block has no END line. Copy it again.");
+                }
+            } else if (strict || !label.endsWith(" CERTIFICATE")) {
+                // The client skips a TRUSTED CERTIFICATE, because its OpenSSL attributes may say "distrusted".
+                blocks.add(new Block(label, text.substring(position, end)));
+            }
         }
-        der.write(content.length);
-        der.writeBytes(content);
-        return der.toByteArray();
+        if (strict && text.indexOf("-----BEGIN", position) >= 0) {
+            throw refuse("is truncated in a BEGIN line. Copy it again.");
+        }
+        return blocks;
+    }
+
+    /** Returns whether the content starts like an ASN.1 SEQUENCE that is not text. */
+    private boolean isDer() {
+        return text.length() > 2 && text.charAt(0) == 0x30 && (text.charAt(1) >= 0x80 || text.charAt(2) == 0x02);
+    }
+
+    private RuntimeException refuse(String problem) {
+        return refusal.apply(file, problem);
     }
 }
