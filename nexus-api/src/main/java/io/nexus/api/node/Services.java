@@ -11,7 +11,7 @@ import io.nexus.api.common.concurrent.ShutdownSequence;
 import io.nexus.api.peer.PeerDialer;
 import io.nexus.api.peer.tls.Members;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.service.CatalogueCalls;
+import io.nexus.api.service.access.CatalogueCalls;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Readiness;
 import io.nexus.api.service.access.CredentialService;

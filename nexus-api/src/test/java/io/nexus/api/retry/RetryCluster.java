@@ -15,7 +15,7 @@ import io.nexus.api.admin.backup.RestoreEndpoint;
 import io.nexus.api.client.call.Failure;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.local.LocalCluster;
-import io.nexus.api.service.CatalogueCalls;
+import io.nexus.api.service.access.CatalogueCalls;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.access.CredentialDirectory;
 import io.nexus.api.service.access.CredentialService;

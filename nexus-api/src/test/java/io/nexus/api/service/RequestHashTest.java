@@ -1,5 +1,6 @@
 package io.nexus.api.service;
 
+import io.nexus.api.service.access.CatalogueCalls;
 import static io.nexus.api.local.LocalCluster.deadline;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -4,7 +4,7 @@ import io.nexus.api.admin.backup.PoolRestorer.Conflict;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.StatusTable;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.service.CatalogueCalls;
+import io.nexus.api.service.access.CatalogueCalls;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Outcomes;

@@ -4,7 +4,6 @@ import static io.nexus.api.common.concurrent.Futures.guarded;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.error.Problem;
-import io.nexus.api.service.CatalogueCalls;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.Requests;

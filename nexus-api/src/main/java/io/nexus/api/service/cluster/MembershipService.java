@@ -7,7 +7,7 @@ import io.nexus.api.cluster.ClusterView.State;
 import io.nexus.api.cluster.identity.ImmutableSettings;
 import io.nexus.api.error.Problem;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.service.CatalogueCalls;
+import io.nexus.api.service.access.CatalogueCalls;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Outcomes;

@@ -8,7 +8,7 @@ import io.nexus.api.error.Problems;
 import io.nexus.api.metrics.Timeline;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.service.CatalogueCalls;
+import io.nexus.api.service.access.CatalogueCalls;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Outcomes;

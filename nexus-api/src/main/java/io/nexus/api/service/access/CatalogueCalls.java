@@ -1,5 +1,8 @@
-package io.nexus.api.service;
+package io.nexus.api.service.access;
 
+import io.nexus.api.service.Outcomes;
+import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.CommandIds;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.raft.CommandResult;
