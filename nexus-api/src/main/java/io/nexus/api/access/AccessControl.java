@@ -4,6 +4,8 @@ import io.nexus.api.config.SecurityConfig;
 import io.nexus.api.error.Problem;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.access.CallContextFactory;
 import io.nexus.api.service.access.CredentialSource;
 import io.nexus.api.service.access.Scope;
 import io.nexus.statemachine.model.Credential;
@@ -53,6 +55,7 @@ public final class AccessControl {
     public record Dependencies(
             CredentialSource credentials,
             Function<Credential.Limits, Scope> scopes,
+            CallContextFactory contexts,
             Predicate<X509Certificate[]> isTrusted,
             InstantSource clock,
             AuditLog auditLog,
@@ -199,6 +202,11 @@ public final class AccessControl {
             return credential == null
                     ? Scope.ALL
                     : dependencies.scopes().apply(credential.limits()).among(dependencies.credentials());
+        }
+
+        /** Returns the context in which the services run the request. Throws the refusal if there is one. */
+        public CallContext context(long deadlineNanos) {
+            return dependencies.contexts().create(scope(), deadlineNanos);
         }
 
         /** Returns the sender's credential, or null if it is anonymous. */

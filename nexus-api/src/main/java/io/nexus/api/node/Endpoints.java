@@ -91,7 +91,8 @@ final class Endpoints implements AutoCloseable {
                 new WatchEndpoint(base.watches()),
                 base.recovery(),
                 backups,
-                new RestoreEndpoint(services.poolRestorer, services.catalogueRestorer, services.recordRestorer),
+                new RestoreEndpoint(
+                        services.poolRestorer, services.catalogueRestorer, services.recordRestorer, base.contexts()),
                 base.audits());
     }
 

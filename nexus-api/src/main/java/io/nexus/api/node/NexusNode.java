@@ -38,9 +38,12 @@ import io.nexus.api.replication.FeedMetrics;
 import io.nexus.api.replication.records.RecordMetrics;
 import io.nexus.api.replication.records.RecordScrubber;
 import io.nexus.api.replication.records.Records;
+import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.access.CallContextFactory;
 import io.nexus.api.service.access.CredentialDirectory;
 import io.nexus.api.service.access.NewReplicaCredentials;
 import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.api.service.read.UnusedSegmentView;
 import io.nexus.api.tls.NodeTls;
@@ -185,11 +188,16 @@ public final class NexusNode implements AutoCloseable {
                 setup.maxWatchers(),
                 meters));
         AuditEndpoint audits = components.register(new AuditEndpoint());
+        CommandIds ids = new CommandIds();
+        PoolResolver resolver =
+                new PoolResolver(pools, pools.catalogueDirectory(), gate.router(), ids, System::nanoTime);
         NodeBase base = new NodeBase(
                 setup,
                 identity,
                 store,
                 pools,
+                ids,
+                new CallContextFactory(pools, resolver, ids),
                 new CredentialDirectory(store),
                 records,
                 changes,
@@ -208,6 +216,7 @@ public final class NexusNode implements AutoCloseable {
                         new NewReplicaCredentials(
                                 base.credentials(), () -> gate.cluster().stalenessMillis(META_SEGMENT) >= 0),
                         limits -> Scope.of(limits, pools, pools.catalogueDirectory()),
+                        base.contexts(),
                         chain -> base.tls() != null && base.tls().isStillTrusted(chain, false),
                         gate.clockWithFallback(InstantSource.system()),
                         auditLog,

@@ -8,6 +8,8 @@ import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.peer.tls.PeerTls;
 import io.nexus.api.replication.records.Records;
+import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.access.CallContextFactory;
 import io.nexus.api.service.access.CredentialDirectory;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.api.tls.NodeTls;
@@ -30,6 +32,8 @@ record NodeBase(
         NodeIdentity identity,
         NodeStore store,
         StorePoolDirectory pools,
+        CommandIds ids,
+        CallContextFactory contexts,
         CredentialDirectory credentials,
         Records records,
         WatchHub changes,

@@ -11,9 +11,8 @@ import io.nexus.api.common.concurrent.ShutdownSequence;
 import io.nexus.api.peer.PeerDialer;
 import io.nexus.api.peer.tls.Members;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.service.access.CatalogueCalls;
-import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Readiness;
+import io.nexus.api.service.access.CatalogueCalls;
 import io.nexus.api.service.access.CredentialService;
 import io.nexus.api.service.access.ReplicationConfirmation;
 import io.nexus.api.service.allocation.AllocationService;
@@ -27,7 +26,6 @@ import io.nexus.api.service.cluster.ClusterService;
 import io.nexus.api.service.cluster.MembershipService;
 import io.nexus.api.service.cluster.UpgradeService;
 import io.nexus.api.service.directory.CatalogueDirectory;
-import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.CatalogueServices;
@@ -68,12 +66,10 @@ final class Services implements AutoCloseable {
     /** Key space reads can take much longer than lookups, so they have their own threads. */
     private final LookupThreads keyspaceThreads = new LookupThreads(THREADS_PER_POOL);
 
-    private final CommandIds ids = new CommandIds();
     private final NodeBase base;
     private final StartupGate gate;
     private final String self;
     private final CatalogueDirectory catalogueDirectory;
-    private final PoolResolver poolResolver;
     private final PoolGroupReader groupReader;
     private final ReplicaFreshness freshness;
     private final SingleReplicaPools singleReplicaPools;
@@ -110,54 +106,54 @@ final class Services implements AutoCloseable {
         int replication = base.setup().config().hashring().replication();
 
         catalogueDirectory = base.pools().catalogueDirectory();
-        poolResolver = new PoolResolver(base.pools(), catalogueDirectory, router, ids, System::nanoTime);
-        groupReader = new PoolGroupReader(base.store(), base.pools(), groupThreads);
+        groupReader = new PoolGroupReader(base.store(), groupThreads);
         readView = new UnusedSegmentView(gate.cluster(), base.pools());
         freshness = new ReplicaFreshness(base.store(), readView, gate.groups(), gate.lookups());
         singleReplicaPools = new SingleReplicaPools(gate.cluster(), replication);
 
-        lookups = new LookupService(gate.lookups(), poolResolver, base.pools(), self, base.meters());
-        bngs = new BngQueryService(freshness, base.pools(), router::featureLevel, clock, keyspaceThreads);
-        bngMonitor = new BngMonitor(bngs, base.meters(), gate::isOpen);
-        allocations = new AllocationService(new AllocationService.Dependencies(
-                poolResolver, groupReader, router, ids, gate.lookups(), base.meters(), bngMonitor::silentLeases));
-        bindingSweeper = new BindingSweeper(base.store(), base.pools(), gate.groups(), router, ids, self);
-        queries = new AllocationQueryService(freshness, base.pools(), catalogueDirectory, clock, keyspaceThreads);
-        bngReleases = new BngReleaseService(base.pools(), poolResolver, router, ids, clock);
+        lookups = new LookupService(gate.lookups(), self, base.meters());
+        bngs = new BngQueryService(freshness, router::featureLevel, clock, keyspaceThreads);
+        bngMonitor = new BngMonitor(bngs, base.pools(), base.meters(), gate::isOpen);
+        allocations =
+                new AllocationService(groupReader, router, gate.lookups(), base.meters(), bngMonitor::silentLeases);
+        bindingSweeper = new BindingSweeper(base.store(), base.pools(), gate.groups(), router, base.ids(), self);
+        queries = new AllocationQueryService(freshness, catalogueDirectory, clock, keyspaceThreads);
+        bngReleases = new BngReleaseService(router, clock);
         records = new RecordService(base.records(), recordThreads, gate::isOpen);
 
-        pools = new PoolService(base.pools(), poolResolver, router, ids, freshness, singleReplicaPools, gate.lookups());
+        pools = new PoolService(router, freshness, singleReplicaPools, gate.lookups());
         shrinkMonitor = newShrinkMonitor();
         catalogue = new CatalogueServices(
-                new PoolGroupService(catalogueDirectory, base.pools(), freshness, poolResolver, router, ids),
-                new IspService(catalogueDirectory, freshness, router, ids),
+                new PoolGroupService(catalogueDirectory, freshness, router),
+                new IspService(catalogueDirectory, freshness, router),
                 freshness);
         credentials = newCredentialService();
 
         cluster = newClusterService(readiness, version);
         members = new MembershipService(
-                gate.cluster(), router, ids, replication, clock, base.setup().self(self));
-        upgrades = new UpgradeService(
-                gate.cluster(), new FeatureLevelProbe(base.identity(), gate::peers)::probe, router, ids);
+                gate.cluster(), router, replication, clock, base.setup().self(self));
+        upgrades =
+                new UpgradeService(gate.cluster(), new FeatureLevelProbe(base.identity(), gate::peers)::probe, router);
         diagnostics = newDiagnostics();
         keyspace = new Keyspace(subtrees(), freshness, keyspaceThreads);
 
-        poolRestorer = new PoolRestorer(poolResolver, router, ids, singleReplicaPools);
-        catalogueRestorer = new CatalogueRestorer(poolResolver, router, ids, groupReader);
-        recordRestorer = new RecordRestorer(base.records(), router, ids, recordThreads);
+        poolRestorer = new PoolRestorer(router, singleReplicaPools);
+        catalogueRestorer = new CatalogueRestorer(router, groupReader);
+        recordRestorer = new RecordRestorer(base.records(), router, base.ids(), recordThreads);
         registerMetrics();
     }
 
     private ShrinkMonitor newShrinkMonitor() {
-        PoolShrinking shrinking = new PoolShrinking(poolResolver, gate.router(), ids);
-        return new ShrinkMonitor(base.store(), base.pools(), gate.groups(), shrinking, pools.shrinkLeases(), self);
+        PoolShrinking shrinking = new PoolShrinking(gate.router());
+        return new ShrinkMonitor(
+                base.store(), base.pools(), gate.groups(), shrinking, base.contexts(), pools.shrinkLeases(), self);
     }
 
     private CredentialService newCredentialService() {
         return new CredentialService(
                 base.credentials(),
                 base.setup().config().security().adminKeyHashes(),
-                new CatalogueCalls(gate.router(), ids),
+                new CatalogueCalls(gate.router()),
                 freshness,
                 new ReplicationConfirmation(gate.cluster(), base.store(), gate::peerReport));
     }

@@ -14,7 +14,7 @@ import io.nexus.api.replication.FollowState;
 import io.nexus.api.replication.ReplicaStates;
 import io.nexus.api.service.HistoryQuery;
 import io.nexus.api.service.ReadConsistency;
-import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.history.HistoryResult;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.lookup.Lookups;
@@ -211,49 +211,39 @@ final class StartupGate {
     }
 
     Lookups lookups() {
-        return new GatedLookups(Scope.ALL);
+        return new GatedLookups();
     }
 
     private final class GatedLookups implements Lookups {
-        private final Scope scope;
-
-        GatedLookups(Scope scope) {
-            this.scope = scope;
-        }
-
-        @Override
-        public Lookups within(Scope callerScope) {
-            return new GatedLookups(callerScope);
-        }
 
         @Override
         public CompletableFuture<LookupResult> bySubscriber(
-                String subscriber, @Nullable String poolId, ReadConsistency consistency, long deadline) {
-            return whenOpen(lookups -> lookups.bySubscriber(subscriber, poolId, consistency, deadline));
+                String subscriber, @Nullable String poolId, ReadConsistency consistency, CallContext context) {
+            return whenOpen(lookups -> lookups.bySubscriber(subscriber, poolId, consistency, context));
         }
 
         @Override
-        public Optional<LookupResult> bySubscriberCached(String subscriber, List<String> poolIds) {
+        public Optional<LookupResult> bySubscriberCached(String subscriber, List<String> poolIds, CallContext context) {
             Components running = components;
             return running == null
                     ? Optional.empty()
-                    : running.lookups.within(scope).bySubscriberCached(subscriber, poolIds);
+                    : running.lookups.bySubscriberCached(subscriber, poolIds, context);
         }
 
         @Override
         public CompletableFuture<LookupResult> byAddress(
-                String space, Prefix address, ReadConsistency consistency, long deadline) {
-            return whenOpen(lookups -> lookups.byAddress(space, address, consistency, deadline));
+                String space, Prefix address, ReadConsistency consistency, CallContext context) {
+            return whenOpen(lookups -> lookups.byAddress(space, address, consistency, context));
         }
 
         @Override
-        public CompletableFuture<LookupResult> bySubscriberLocal(String subscriber) {
-            return whenOpen(lookups -> lookups.bySubscriberLocal(subscriber));
+        public CompletableFuture<LookupResult> bySubscriberLocal(String subscriber, CallContext context) {
+            return whenOpen(lookups -> lookups.bySubscriberLocal(subscriber, context));
         }
 
         @Override
-        public CompletableFuture<String> spellingInUse(String subscriber, List<String> poolIds) {
-            return whenOpen(lookups -> lookups.spellingInUse(subscriber, poolIds));
+        public CompletableFuture<String> spellingInUse(String subscriber, List<String> poolIds, CallContext context) {
+            return whenOpen(lookups -> lookups.spellingInUse(subscriber, poolIds, context));
         }
 
         @Override
@@ -264,8 +254,8 @@ final class StartupGate {
 
         @Override
         public CompletableFuture<HistoryResult> history(
-                HistoryQuery query, ReadConsistency consistency, long deadlineNanos) {
-            return whenOpen(lookups -> lookups.history(query, consistency, deadlineNanos));
+                HistoryQuery query, ReadConsistency consistency, CallContext context) {
+            return whenOpen(lookups -> lookups.history(query, consistency, context));
         }
 
         @Override
@@ -275,18 +265,18 @@ final class StartupGate {
         }
 
         @Override
-        public CompletableFuture<Explanation> explain(String space, Prefix address, long deadlineNanos) {
-            return whenOpen(lookups -> lookups.explain(space, address, deadlineNanos));
+        public CompletableFuture<Explanation> explain(String space, Prefix address, CallContext context) {
+            return whenOpen(lookups -> lookups.explain(space, address, context));
         }
 
         @Override
-        public CompletableFuture<Explanation> explain(String subscriber, long deadlineNanos) {
-            return whenOpen(lookups -> lookups.explain(subscriber, deadlineNanos));
+        public CompletableFuture<Explanation> explain(String subscriber, CallContext context) {
+            return whenOpen(lookups -> lookups.explain(subscriber, context));
         }
 
         @Override
-        public CompletableFuture<List<UnitReader.Reservation>> reservations(PoolEntry pool) {
-            return whenOpen(lookups -> lookups.reservations(pool));
+        public CompletableFuture<List<UnitReader.Reservation>> reservations(PoolEntry pool, CallContext context) {
+            return whenOpen(lookups -> lookups.reservations(pool, context));
         }
 
         @Override
@@ -301,9 +291,7 @@ final class StartupGate {
 
         private <T> CompletableFuture<T> whenOpen(Function<Lookups, CompletableFuture<T>> query) {
             Components running = components;
-            return running == null
-                    ? CompletableFuture.failedFuture(starting())
-                    : query.apply(running.lookups.within(scope));
+            return running == null ? CompletableFuture.failedFuture(starting()) : query.apply(running.lookups);
         }
     }
 

@@ -50,6 +50,7 @@ class AccessControlTest {
                 new AccessControl.Dependencies(
                         stored,
                         limits -> Scope.ALL,
+                        TestAccess.withoutPools(),
                         chain -> certificatesTrusted,
                         () -> now,
                         AuditLog.open(null, "n1", () -> now, meters),

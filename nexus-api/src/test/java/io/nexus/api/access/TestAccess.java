@@ -3,11 +3,17 @@ package io.nexus.api.access;
 import io.nexus.api.common.ApiKeys;
 import io.nexus.api.config.SecurityConfig;
 import io.nexus.api.metrics.Meters;
+import io.nexus.api.raft.CommandRouter;
+import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.access.CallContextFactory;
 import io.nexus.api.service.access.CredentialSource;
 import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Role;
+import io.nexus.statemachine.rows.NexusIndexRule;
+import io.nexus.statemachine.storage.InMemoryNodeStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.InstantSource;
@@ -24,13 +30,14 @@ public final class TestAccess implements CredentialSource {
     private final AtomicReference<Runnable> changeAfterUse = new AtomicReference<>();
     volatile boolean loaded = true;
 
-    public AccessControl control(StorePoolDirectory pools, Meters meters) {
+    public AccessControl control(StorePoolDirectory pools, CallContextFactory contexts, Meters meters) {
         try {
             return new AccessControl(
                     new SecurityConfig(null, SecurityConfig.Authentication.OPTIONAL, List.of(), List.of(), 0, null),
                     new AccessControl.Dependencies(
                             this,
                             limits -> Scope.of(limits, pools, pools.catalogueDirectory()),
+                            contexts,
                             chain -> true,
                             InstantSource.system(),
                             AuditLog.open(null, "test", InstantSource.system(), meters),
@@ -38,6 +45,17 @@ public final class TestAccess implements CredentialSource {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Returns a factory of contexts in which no pool exists. */
+    public static CallContextFactory withoutPools() {
+        StorePoolDirectory pools = new StorePoolDirectory(new InMemoryNodeStore(new NexusIndexRule()), 1);
+        CommandIds ids = new CommandIds();
+        CommandRouter router = (segment, id, command, deadline) -> {
+            throw new AssertionError("Unexpected command " + command);
+        };
+        return new CallContextFactory(
+                pools, new PoolResolver(pools, pools.catalogueDirectory(), router, ids, System::nanoTime), ids);
     }
 
     /** Stores a new API key and returns it. */

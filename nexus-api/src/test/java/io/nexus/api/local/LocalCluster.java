@@ -21,6 +21,9 @@ import io.nexus.api.replication.records.Records;
 import io.nexus.api.replication.source.FeedHub;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Readiness;
+import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.access.CallContextFactory;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.bng.BngMonitor;
@@ -83,6 +86,9 @@ public final class LocalCluster implements AutoCloseable {
     public static final int WATCHERS_MAX = 20;
     private static final long START_MILLIS = 1_790_000_000_000L;
 
+    /** The contexts of the cluster that was created last. The tests of one JVM run one at a time. */
+    private static volatile CallContextFactory latestContexts = TestAccess.withoutPools();
+
     public final AtomicLong clockMillis = new AtomicLong(START_MILLIS);
     public final AtomicLong nanoClock = new AtomicLong();
     /** Since this node heard of the owners; -1: it never did. */
@@ -103,6 +109,7 @@ public final class LocalCluster implements AutoCloseable {
     public final CatalogueServices catalogue;
     public final AllocationService allocations;
     public final PoolService pools;
+    public final CallContextFactory contexts;
     public final PoolShrinking shrinking;
     public final LookupService lookupService;
     public final ClusterService cluster;
@@ -142,33 +149,20 @@ public final class LocalCluster implements AutoCloseable {
         router.steps(catalogueDirectory::onStep);
         PoolResolver poolResolver =
                 new PoolResolver(directory, catalogueDirectory.catalogueDirectory(), router, ids, nanoClock::get);
+        contexts = new CallContextFactory(directory, poolResolver, ids);
+        latestContexts = contexts;
         ReplicaFreshness ages =
                 new ReplicaFreshness(store, new SteadyCluster(NODE, plan(), ageMillis::get), new Groups(), lookups);
-        bngs = new BngQueryService(
-                ages, directory, router::featureLevel, () -> Instant.ofEpochMilli(clockMillis.get()), threads);
-        bngMonitor = new BngMonitor(bngs, meters, () -> true);
-        allocations = new AllocationService(new AllocationService.Dependencies(
-                poolResolver,
-                new PoolGroupReader(store, directory, threads),
-                router,
-                ids,
-                lookups,
-                meters,
-                bngMonitor::silentLeases));
-        pools = new PoolService(
-                directory,
-                poolResolver,
-                router,
-                ids,
-                ages,
-                new SingleReplicaPools(new SteadyCluster(NODE, plan()), 3),
-                lookups);
-        shrinking = new PoolShrinking(poolResolver, router, ids);
-        lookupService = new LookupService(lookups, poolResolver, directory, NODE, meters);
+        bngs = new BngQueryService(ages, router::featureLevel, () -> Instant.ofEpochMilli(clockMillis.get()), threads);
+        bngMonitor = new BngMonitor(bngs, directory, meters, () -> true);
+        allocations = new AllocationService(
+                new PoolGroupReader(store, threads), router, lookups, meters, bngMonitor::silentLeases);
+        pools = new PoolService(router, ages, new SingleReplicaPools(new SteadyCluster(NODE, plan()), 3), lookups);
+        shrinking = new PoolShrinking(router);
+        lookupService = new LookupService(lookups, NODE, meters);
         catalogue = new CatalogueServices(
-                new PoolGroupService(
-                        catalogueDirectory.catalogueDirectory(), directory, ages, poolResolver, router, ids),
-                new IspService(catalogueDirectory.catalogueDirectory(), ages, router, ids),
+                new PoolGroupService(catalogueDirectory.catalogueDirectory(), ages, router),
+                new IspService(catalogueDirectory.catalogueDirectory(), ages, router),
                 ages);
         cluster = new ClusterService(
                 new ClusterService.Sources(
@@ -184,7 +178,6 @@ public final class LocalCluster implements AutoCloseable {
         membership = new MembershipService(
                 new SteadyCluster(NODE, plan()),
                 router,
-                ids,
                 3,
                 () -> Instant.ofEpochMilli(clockMillis.get()),
                 plan().nodes().get(0));
@@ -211,8 +204,7 @@ public final class LocalCluster implements AutoCloseable {
         watches = new Watches(
                 new Watches.Sources(changes, new SteadyCluster(NODE, plan()), recordSubtrees), WATCHERS_MAX, meters);
         JsonValues values = new JsonValues();
-        gateways = new BngReleaseService(
-                directory, poolResolver, router, ids, () -> Instant.ofEpochMilli(clockMillis.get()));
+        gateways = new BngReleaseService(router, () -> Instant.ofEpochMilli(clockMillis.get()));
         List<Subtree> subtrees = new ArrayList<>(List.of(
                 new PoolsSubtree(store, directory, values),
                 new AllocationsSubtree(store, directory, values, SEGMENTS),
@@ -222,18 +214,14 @@ public final class LocalCluster implements AutoCloseable {
         subtrees.addAll(recordSubtrees);
         keyspace = new Keyspace(subtrees, ages, threads);
         queries = new AllocationQueryService(
-                ages,
-                directory,
-                catalogueDirectory.catalogueDirectory(),
-                () -> Instant.ofEpochMilli(clockMillis.get()),
-                threads);
+                ages, catalogueDirectory.catalogueDirectory(), () -> Instant.ofEpochMilli(clockMillis.get()), threads);
         audits.open(audit());
         verifications = new Verifications(audits);
         for (int segment = 1; segment <= SEGMENTS; segment++) {
             store.segment(segment).commit(Position.start(segment, 1, 1).atLog(1, 0, 0), List.of());
         }
         watches.start(segment -> true);
-        router.submit(0, 1, new Command.FoundCluster(plan()), deadline()).join();
+        router.submit(0, 1, new Command.FoundCluster(plan()), deadlineNanos()).join();
         router.drainSubmitted();
     }
 
@@ -250,7 +238,12 @@ public final class LocalCluster implements AutoCloseable {
                 new ClusterAudit.Dependencies(auditor, store, hub, new SteadyCluster(NODE, plan()), new NoPeers()));
     }
 
-    public static long deadline() {
+    /** Returns the context of an unlimited call to the cluster that was created last. */
+    public static CallContext deadline() {
+        return latestContexts.create(Scope.ALL, deadlineNanos());
+    }
+
+    public static long deadlineNanos() {
         return System.nanoTime() + 10_000_000_000L;
     }
 
@@ -273,7 +266,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     public AccessControl accessControl() {
-        return access.control(catalogueDirectory, meters);
+        return access.control(catalogueDirectory, contexts, meters);
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.nexus.api.local;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.HistoryQuery;
 import io.nexus.api.service.ReadConsistency;
-import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.history.HistoryReader;
 import io.nexus.api.service.history.HistoryResult;
@@ -57,11 +57,6 @@ public final class ScanningLookups implements Lookups {
         this.segments = segments;
     }
 
-    @Override
-    public Lookups within(Scope scope) {
-        return scope.isUnlimited() ? this : new ScanningLookups(store, scope.restrict(directory), router, segments);
-    }
-
     public void staleness(long millis) {
         stalenessMillis = millis;
     }
@@ -78,39 +73,44 @@ public final class ScanningLookups implements Lookups {
 
     @Override
     public CompletableFuture<LookupResult> bySubscriber(
-            String subscriber, String poolId, ReadConsistency demand, long deadline) {
-        PoolEntry pool = poolId == null ? null : directory.byId(poolId);
+            String subscriber, String poolId, ReadConsistency demand, CallContext context) {
+        PoolEntry pool = poolId == null ? null : directory(context).byId(poolId);
         return answer(
                 demand,
                 pool == null ? everySegment() : IntStream.of(pool.segment()),
                 Ids.spellings(subscriber).stream()
-                        .flatMap(this::of)
+                        .flatMap(spelling -> of(spelling, context))
                         .filter(allocation ->
                                 poolId == null || allocation.poolId().equals(poolId))
                         .toList());
     }
 
     @Override
-    public Optional<LookupResult> bySubscriberCached(String subscriber, List<String> poolIds) {
+    public Optional<LookupResult> bySubscriberCached(String subscriber, List<String> poolIds, CallContext context) {
         return Optional.empty();
     }
 
     @Override
-    public CompletableFuture<LookupResult> bySubscriberLocal(String subscriber) {
+    public CompletableFuture<LookupResult> bySubscriberLocal(String subscriber, CallContext context) {
         return answer(
                 ReadConsistency.LOCAL,
                 IntStream.empty(),
-                behind ? List.of() : of(subscriber).toList());
+                behind ? List.of() : of(subscriber, context).toList());
     }
 
     @Override
-    public CompletableFuture<String> spellingInUse(String subscriber, List<String> poolIds) {
-        return CompletableFuture.completedFuture(new UnitReader(store, directory).spellingInUse(subscriber, poolIds));
+    public CompletableFuture<String> spellingInUse(String subscriber, List<String> poolIds, CallContext context) {
+        return CompletableFuture.completedFuture(
+                new UnitReader(store, directory(context)).spellingInUse(subscriber, poolIds));
     }
 
-    private Stream<Allocation> of(String subscriber) {
-        return all().stream()
+    private Stream<Allocation> of(String subscriber, CallContext context) {
+        return all(context).stream()
                 .filter(allocation -> allocation.owner().subscriber().equals(subscriber));
+    }
+
+    private PoolDirectory directory(CallContext context) {
+        return context.scope().restrict(directory);
     }
 
     private IntStream everySegment() {
@@ -119,11 +119,11 @@ public final class ScanningLookups implements Lookups {
 
     @Override
     public CompletableFuture<LookupResult> byAddress(
-            String space, Prefix address, ReadConsistency demand, long deadline) {
+            String space, Prefix address, ReadConsistency demand, CallContext context) {
         return answer(
                 demand,
                 everySegment(),
-                all().stream()
+                all(context).stream()
                         .filter(allocation -> allocation.space().equals(space))
                         .filter(allocation -> allocation.prefix().contains(address))
                         .toList());
@@ -137,11 +137,12 @@ public final class ScanningLookups implements Lookups {
     }
 
     @Override
-    public CompletableFuture<HistoryResult> history(HistoryQuery question, ReadConsistency demand, long deadlineNanos) {
+    public CompletableFuture<HistoryResult> history(
+            HistoryQuery question, ReadConsistency demand, CallContext context) {
         lastDemand = demand;
         HistoryReader.StoredHistory past = new HistoryReader(store)
                 .read(
-                        directory.everOverlapping(question.space(), question.address()),
+                        directory(context).everOverlapping(question.space(), question.address()),
                         question.address(),
                         question.fromMillis(),
                         question.toMillis());
@@ -150,20 +151,20 @@ public final class ScanningLookups implements Lookups {
     }
 
     @Override
-    public CompletableFuture<Explanation> explain(String space, Prefix address, long deadlineNanos) {
+    public CompletableFuture<Explanation> explain(String space, Prefix address, CallContext context) {
         return CompletableFuture.completedFuture(
-                new Explanation(new UnitReader(store, directory).byAddress(space, address), List.of()));
+                new Explanation(new UnitReader(store, directory(context)).byAddress(space, address), List.of()));
     }
 
     @Override
-    public CompletableFuture<Explanation> explain(String subscriber, long deadlineNanos) {
+    public CompletableFuture<Explanation> explain(String subscriber, CallContext context) {
         return CompletableFuture.completedFuture(
-                new Explanation(new UnitReader(store, directory).bySubscriber(subscriber), List.of()));
+                new Explanation(new UnitReader(store, directory(context)).bySubscriber(subscriber), List.of()));
     }
 
     @Override
-    public CompletableFuture<List<UnitReader.Reservation>> reservations(PoolEntry pool) {
-        return CompletableFuture.completedFuture(new UnitReader(store, directory).reservations(pool));
+    public CompletableFuture<List<UnitReader.Reservation>> reservations(PoolEntry pool, CallContext context) {
+        return CompletableFuture.completedFuture(new UnitReader(store, directory(context)).reservations(pool));
     }
 
     /** @param concerned whose owners could say that there is none */
@@ -188,11 +189,11 @@ public final class ScanningLookups implements Lookups {
                 new LookupResult(found.stream().sorted(ORDER).toList(), asOf));
     }
 
-    private List<Allocation> all() {
+    private List<Allocation> all(CallContext context) {
         List<Allocation> all = new ArrayList<>();
         for (int segment = 1; segment <= segments; segment++) {
             store.segment(segment).scan(RowKeys.allOf(RowKeys.ALLOCATION), (key, value) -> {
-                PoolEntry pool = directory.byInstance(RowKeys.instance(key));
+                PoolEntry pool = directory(context).byInstance(RowKeys.instance(key));
                 if (pool != null && UnitRow.isAllocation(value)) {
                     all.add(AllocationRow.decode(value).toAllocation(pool, RowKeys.unit(key)));
                 }

@@ -192,7 +192,8 @@ final class RandomCalls {
     /** A record write has no request id. It is safe to retry if it names the version that it replaces. */
     private String ifMatch(RecordKind kind) {
         RecordService records = nexus.cluster.records;
-        RecordService.View view = records.read(kind, "x").join().view();
+        RecordService.View view =
+                records.read(kind, "x", LocalCluster.deadline()).join().view();
         if (view == null) {
             view = records.put(kind, "x", Map.of(), "", LocalCluster.deadline())
                     .join()

@@ -15,13 +15,12 @@ import io.nexus.api.admin.backup.RestoreEndpoint;
 import io.nexus.api.client.call.Failure;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.local.LocalCluster;
-import io.nexus.api.service.access.CatalogueCalls;
 import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.access.CatalogueCalls;
 import io.nexus.api.service.access.CredentialDirectory;
 import io.nexus.api.service.access.CredentialService;
 import io.nexus.api.service.access.ReplicationConfirmation;
 import io.nexus.api.service.cluster.MembershipService;
-import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.SingleReplicaPools;
 import io.nexus.api.service.record.RecordKind;
@@ -72,13 +71,7 @@ final class RetryCluster implements AutoCloseable {
     RetryCluster() {
         CommandIds ids = new CommandIds();
         ClusterView roster = new Roster(List.of(LocalCluster.plan().nodes().get(0), admit("n1"), admit("n2")));
-        PoolResolver pools = new PoolResolver(
-                cluster.directory,
-                cluster.catalogueDirectory.catalogueDirectory(),
-                cluster.router,
-                ids,
-                cluster.nanoClock::get);
-        PoolGroupReader reader = new PoolGroupReader(cluster.store, cluster.directory, Runnable::run);
+        PoolGroupReader reader = new PoolGroupReader(cluster.store, Runnable::run);
         BindableService[] services = {
             new AllocationEndpoint(cluster.allocations, cluster.lookupService),
             new GatewayEndpoint(cluster.gateways),
@@ -90,7 +83,7 @@ final class RetryCluster implements AutoCloseable {
                     new CredentialService(
                             new CredentialDirectory(cluster.store),
                             List.of(),
-                            new CatalogueCalls(cluster.router, ids),
+                            new CatalogueCalls(cluster.router),
                             cluster.catalogue.replicaFreshness(),
                             new ReplicationConfirmation(
                                     new Roster(LocalCluster.plan().nodes()), cluster.store, node -> null)),
@@ -100,14 +93,14 @@ final class RetryCluster implements AutoCloseable {
                     new MembershipService(
                             roster,
                             cluster.router,
-                            ids,
                             3,
                             () -> Instant.ofEpochMilli(cluster.clockMillis.get()),
                             roster.plan().nodes().get(0))),
             new RestoreEndpoint(
-                    new PoolRestorer(pools, cluster.router, ids, new SingleReplicaPools(roster, 3)),
-                    new CatalogueRestorer(pools, cluster.router, ids, reader),
-                    null)
+                    new PoolRestorer(cluster.router, new SingleReplicaPools(roster, 3)),
+                    new CatalogueRestorer(cluster.router, reader),
+                    null,
+                    cluster.contexts)
         };
         for (BindableService service : services) {
             service.bindService()
@@ -132,7 +125,7 @@ final class RetryCluster implements AutoCloseable {
                 new Command.IssueToken(name, cluster.clockMillis.get() + 1_000),
                 new Command.AdmitNode(node, name),
                 new Command.MarkNode(name, null, NodeStanding.ACTIVE))) {
-            cluster.router.submit(0, 0, command, LocalCluster.deadline()).join();
+            cluster.router.submit(0, 0, command, LocalCluster.deadlineNanos()).join();
         }
         return node;
     }
@@ -202,7 +195,7 @@ final class RetryCluster implements AutoCloseable {
                 }));
         for (RecordKind kind : RecordKind.values()) {
             cluster.records
-                    .list(kind, "", "", 0)
+                    .list(kind, "", "", 0, LocalCluster.deadline())
                     .join()
                     .views()
                     .forEach(view ->

@@ -187,7 +187,7 @@ final class RetrySimulation implements AutoCloseable {
         Map<String, String> before = nexus.state();
         trace.add("router retries " + retry);
         cluster.router
-                .submit(entry.segment(), entry.envelope().commandId(), retry, LocalCluster.deadline())
+                .submit(entry.segment(), entry.envelope().commandId(), retry, LocalCluster.deadlineNanos())
                 .join();
         Map<String, String> after = nexus.state();
         hasLateClaim |= command instanceof SeatCommand.ClaimSeat && !before.equals(after);

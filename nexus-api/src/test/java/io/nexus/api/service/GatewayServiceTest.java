@@ -60,7 +60,7 @@ final class GatewayServiceTest {
             Command session =
                     new Command.Allocate(pool.instance(), Identity.of("sub-" + i), new byte[0], null, null, 900, there);
             cluster.router
-                    .submit(pool.segment(), i, session, LocalCluster.deadline())
+                    .submit(pool.segment(), i, session, LocalCluster.deadlineNanos())
                     .join();
         }
         cluster.passSeconds(60);
@@ -91,7 +91,7 @@ final class GatewayServiceTest {
             Attachment first = new Attachment("bng-1", "");
             Command session = new Command.Allocate(pool.instance(), owner, new byte[0], null, null, 900, first);
             cluster.router
-                    .submit(pool.segment(), iaid, session, LocalCluster.deadline())
+                    .submit(pool.segment(), iaid, session, LocalCluster.deadlineNanos())
                     .join();
         }
         for (int iaid = 1; iaid <= 2; iaid++) {

@@ -4,6 +4,9 @@ import io.nexus.api.local.LocalRouter;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.raft.CommandRouter;
+import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.access.CallContextFactory;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.directory.StorePoolDirectory;
@@ -51,6 +54,7 @@ public final class GroupFixture {
     public final LocalRouter log = new LocalRouter(store, SEGMENTS, clockMillis::get, Runnable::run);
     public final StorePoolDirectory directory = new StorePoolDirectory(store, SEGMENTS);
     public final AllocationService allocations;
+    private final CallContextFactory contexts;
     private final Deque<Step> unheard = new ArrayDeque<>();
     private final Set<String> confirmed = new HashSet<>();
     private final List<String> wrong = new ArrayList<>();
@@ -83,13 +87,18 @@ public final class GroupFixture {
         CommandIds ids = new CommandIds();
         PoolResolver poolResolver =
                 new PoolResolver(directory, directory.catalogueDirectory(), router, ids, System::nanoTime);
-        allocations = new AllocationService(new AllocationService.Dependencies(
-                poolResolver,
-                new PoolGroupReader(store, directory, Runnable::run),
+        contexts = new CallContextFactory(directory, poolResolver, ids);
+        allocations = new AllocationService(
+                new PoolGroupReader(store, Runnable::run),
                 router,
-                ids,
                 new NoLookups(),
-                new Meters(MetricNames.base())));
+                new Meters(MetricNames.base()),
+                poolId -> 0);
+    }
+
+    /** Returns the context of an unlimited call. */
+    public CallContext context() {
+        return contexts.create(Scope.ALL, 0);
     }
 
     /** Notes what is confirmed now. */

@@ -107,17 +107,18 @@ final class GroupWalkProperties {
         switch (random.nextInt(8)) {
             case 0 ->
                 calls.add(nexus.allocations.release(
-                        GroupFixture.release(subscriber, "g", random.nextBoolean() ? "" : "r" + random.nextInt(3)), 0));
-            case 1 -> calls.add(nexus.allocations.offer(GroupFixture.ask(subscriber, "g"), 0));
+                        GroupFixture.release(subscriber, "g", random.nextBoolean() ? "" : "r" + random.nextInt(3)),
+                        nexus.context()));
+            case 1 -> calls.add(nexus.allocations.offer(GroupFixture.ask(subscriber, "g"), nexus.context()));
             case 2 ->
                 calls.add(nexus.allocations.renew(
                         AllocationRequests.renew(subscriber, "g")
                                 .setTtlSeconds(60)
                                 .build(),
-                        0));
+                        nexus.context()));
             default ->
                 calls.add(nexus.allocations
-                        .allocate(ask(subscriber, random), 0)
+                        .allocate(ask(subscriber, random), nexus.context())
                         .thenAccept(granted -> nexus.told(granted.view().allocation())));
         }
     }
@@ -151,7 +152,8 @@ final class GroupWalkProperties {
                 .forEach(allocation -> before.put(allocation.owner().subscriber(), allocation));
         for (int i = 0; i < SUBSCRIBERS; i++) {
             String subscriber = "s" + i;
-            Granted granted = quietly(router, () -> nexus.allocations.allocate(GroupFixture.ask(subscriber, "g"), 0));
+            Granted granted = quietly(
+                    router, () -> nexus.allocations.allocate(GroupFixture.ask(subscriber, "g"), nexus.context()));
             Allocation had = before.get(subscriber);
             if (had != null) {
                 assertThat(granted.view().allocation().prefix()).isEqualTo(had.prefix());

@@ -58,18 +58,19 @@ final class LifeBackup {
     }
 
     /** Each pool, then its rows in their order; pools beside each other. */
-    List<CompletableFuture<?>> restore(PoolRestorer into) {
+    List<CompletableFuture<?>> restore(LifeNode into) {
         List<CompletableFuture<?>> calls = new ArrayList<>();
         for (PoolEntry pool : pools.values()) {
             CountersRow counted = counters.getOrDefault(pool.instance(), new CountersRow(0, 0, 0, 0, 0));
             PoolRestorer.BackupPool backed = new PoolRestorer.BackupPool(ORIGIN, NUMBER, pool, counted, 0, false);
-            calls.add(into.restorePool(backed, PoolRestorer.Precondition.NONE, Long.MAX_VALUE)
+            calls.add(into.restoring
+                    .restorePool(backed, PoolRestorer.Precondition.NONE, into.context())
                     .thenCompose(placed -> rows(into, new PoolRestorer.PoolMapping(NUMBER, pool, placed.entry()))));
         }
         return calls;
     }
 
-    private CompletableFuture<?> rows(PoolRestorer into, PoolRestorer.PoolMapping share) {
+    private CompletableFuture<?> rows(LifeNode into, PoolRestorer.PoolMapping share) {
         CompletableFuture<?> call = CompletableFuture.completedFuture(null);
         long entered = 0;
         for (Part part : parts) {
@@ -77,10 +78,11 @@ final class LifeBackup {
                 long first = entered;
                 entered += part.rows.size();
                 call = call.thenCompose(
-                        done -> into.restoreRows(share, first, part.rows, Stage.FILLING, Long.MAX_VALUE));
+                        done -> into.restoring.restoreRows(share, first, part.rows, Stage.FILLING, into.context()));
             }
         }
         long all = entered;
-        return call.thenCompose(done -> into.restoreRows(share, all, List.of(), Stage.COMPLETE, Long.MAX_VALUE));
+        return call.thenCompose(
+                done -> into.restoring.restoreRows(share, all, List.of(), Stage.COMPLETE, into.context()));
     }
 }

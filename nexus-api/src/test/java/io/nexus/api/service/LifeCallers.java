@@ -46,7 +46,7 @@ final class LifeCallers {
         Pool pool = pools.computeIfAbsent(request.id(), id -> new Pool());
         int before = pool.ends;
         boolean wasEnding = pool.ending > 0;
-        return note("create", node.pools.create(request, Long.MAX_VALUE)).thenAccept(created -> {
+        return note("create", node.pools.create(request, node.context())).thenAccept(created -> {
             if (pool.ends == before && !wasEnding) {
                 pool.isThere = true;
             }
@@ -58,7 +58,7 @@ final class LifeCallers {
         pool.isThere = false;
         pool.ends++;
         pool.ending++;
-        return note("delete", node.pools.delete(id, Long.MAX_VALUE)).whenComplete((done, failure) -> pool.ending--);
+        return note("delete", node.pools.delete(id, node.context())).whenComplete((done, failure) -> pool.ending--);
     }
 
     <T> CompletableFuture<T> note(String what, CompletableFuture<T> call) {
@@ -80,7 +80,7 @@ final class LifeCallers {
         int poolBefore = pool.ends;
         AllocateRequest request =
                 AllocationRequests.allocate(subscriber, poolId).build();
-        return note("allocate", node.allocations.allocate(request, Long.MAX_VALUE))
+        return note("allocate", node.allocations.allocate(request, node.context()))
                 .whenComplete((granted, failure) -> {
                     if (granted != null && line.ends == before && !wasEnding) {
                         told(line, Has.of(granted.view().allocation()));
@@ -107,7 +107,7 @@ final class LifeCallers {
         line.ends++;
         line.ending++;
         ReleaseRequest request = AllocationRequests.release(subscriber, poolId).build();
-        return note("release", node.allocations.release(request, Long.MAX_VALUE))
+        return note("release", node.allocations.release(request, node.context()))
                 .whenComplete((done, failure) -> {
                     // Who is told to come again still wants it: the command may be decided again, and be right then.
                     boolean isPostponed =

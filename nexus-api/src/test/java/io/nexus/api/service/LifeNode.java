@@ -9,6 +9,9 @@ import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.service.LifeTruth.Has;
+import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.access.CallContextFactory;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolResolver;
@@ -46,6 +49,7 @@ import java.util.stream.IntStream;
 /** A node with copies of all segments, each as far behind as it likes, and the services over them. */
 final class LifeNode {
     final AllocationService allocations;
+    private final CallContextFactory contexts;
     final PoolService pools;
     final PoolShrinking shrinking;
     final PoolRestorer restoring;
@@ -72,19 +76,24 @@ final class LifeNode {
         reader = new StoreReader(store, seen);
         CommandIds ids = new CommandIds();
         PoolResolver poolResolver = new PoolResolver(seen, directory.catalogueDirectory(), router, ids, nanoClock);
-        allocations = new AllocationService(new AllocationService.Dependencies(
-                poolResolver,
-                new PoolGroupReader(store, seen, Runnable::run),
+        contexts = new CallContextFactory(seen, poolResolver, ids);
+        allocations = new AllocationService(
+                new PoolGroupReader(store, Runnable::run),
                 router,
-                ids,
                 new NoLookups(),
-                new Meters(MetricNames.base())));
+                new Meters(MetricNames.base()),
+                poolId -> 0);
         SteadyCluster cluster = new SteadyCluster("n", plan);
         SingleReplicaPools lone = new SingleReplicaPools(cluster, 3);
         ReplicaFreshness ages = new ReplicaFreshness(store, cluster, new NobodyKnown(), lookups);
-        pools = new PoolService(seen, poolResolver, router, ids, ages, lone, lookups);
-        shrinking = new PoolShrinking(poolResolver, router, ids);
-        restoring = new PoolRestorer(poolResolver, router, ids, lone);
+        pools = new PoolService(router, ages, lone, lookups);
+        shrinking = new PoolShrinking(router);
+        restoring = new PoolRestorer(router, lone);
+    }
+
+    /** Returns the context of an unlimited call. */
+    CallContext context() {
+        return contexts.create(Scope.ALL, Long.MAX_VALUE);
     }
 
     private static final class NobodyKnown implements RaftGroupView {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.local.LocalRouter;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.LifeTruth.Has;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.read.LookupResult;
 import io.nexus.api.service.read.StoreReader;
@@ -113,7 +114,7 @@ final class LifeWorld {
     }
 
     private CompletableFuture<?> ask(LifeNode node) {
-        List<String> there = node.pools.list("").stream()
+        List<String> there = node.pools.list("", node.context()).stream()
                 .map(view -> view.entry().spec().id())
                 .toList();
         String pool = pick(there.isEmpty() || random.nextInt(4) == 0 ? POOLS : there);
@@ -126,11 +127,11 @@ final class LifeWorld {
             return callers.delete(node, pool);
         } else if (kind < 16) {
             Requests.PoolChange wider = new Requests.PoolChange(pool(pool, "10.0.0.0/28"), Set.of("cidr"));
-            return callers.note("grow", node.pools.update(wider, Long.MAX_VALUE));
+            return callers.note("grow", node.pools.update(wider, node.context()));
         } else if (kind < 18) {
             String part = "10.0.0." + 4 * random.nextInt(4) + "/30";
             Requests.PoolChange narrower = new Requests.PoolChange(pool(pool, part), Set.of("cidr"));
-            return callers.note("shrink", node.pools.update(narrower, Long.MAX_VALUE));
+            return callers.note("shrink", node.pools.update(narrower, node.context()));
         } else if (kind < 31) {
             return callers.allocate(node, subscriber, pool);
         } else if (kind < 38) {
@@ -139,18 +140,18 @@ final class LifeWorld {
             backup = backup(node);
             return CompletableFuture.completedFuture(null);
         }
-        List<CompletableFuture<?>> pools = backup.restore(node.restoring);
+        List<CompletableFuture<?>> pools = backup.restore(node);
         pools.forEach(restored -> callers.note("restore", restored));
         return CompletableFuture.allOf(pools.toArray(CompletableFuture[]::new));
     }
 
     /** As a node's watch would, whatever that node knows. */
     private void endShrinking(LifeNode node) {
-        for (PoolService.PoolView pool : node.pools.list("")) {
+        for (PoolService.PoolView pool : node.pools.list("", node.context())) {
             if (pool.entry().spec().extent().shrinksTo() != null) {
                 callers.note(
                         "give up",
-                        node.shrinking.tryComplete(pool.entry(), Long.MAX_VALUE).thenAccept(done -> {
+                        node.shrinking.tryComplete(pool.entry(), node.context()).thenAccept(done -> {
                             if (done) {
                                 callers.seen.merge("gave up", 1, Integer::sum);
                             }
@@ -186,7 +187,7 @@ final class LifeWorld {
     private final class OwnersWord extends NoLookups {
         @Override
         public CompletableFuture<LookupResult> byAddress(
-                String space, Prefix address, ReadConsistency demand, long deadlineNanos) {
+                String space, Prefix address, ReadConsistency demand, CallContext context) {
             List<Allocation> found = new ArrayList<>();
             for (int segment = 1; segment <= SEGMENTS; segment++) {
                 owner(segment)
@@ -257,7 +258,7 @@ final class LifeWorld {
     void restore(LifeBackup from) {
         List<Throwable> problems = new ArrayList<>();
         for (int tries = 0; tries < RESTORES_MAX; tries++) {
-            List<CompletableFuture<?>> calls = from.restore(pick(nodes).restoring);
+            List<CompletableFuture<?>> calls = from.restore(pick(nodes));
             decideAll();
             problems.clear();
             calls.forEach(call -> call.exceptionally(problem -> {

@@ -1,6 +1,6 @@
 package io.nexus.api.service;
 
-import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.history.HistoryResult;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.lookup.Lookups;
@@ -16,10 +16,6 @@ import java.util.function.Supplier;
 
 /** For services of which only writes are asked that need no lookup. */
 class NoLookups implements Lookups {
-    @Override
-    public Lookups within(Scope scope) {
-        return this;
-    }
 
     @Override
     public void runBatch(Runnable lookups) {
@@ -32,33 +28,34 @@ class NoLookups implements Lookups {
 
     @Override
     public CompletableFuture<LookupResult> bySubscriber(
-            String subscriber, String poolId, ReadConsistency demand, long deadlineNanos) {
+            String subscriber, String poolId, ReadConsistency demand, CallContext context) {
         return never();
     }
 
     @Override
-    public Optional<LookupResult> bySubscriberCached(String subscriber, List<String> poolIds) {
+    public Optional<LookupResult> bySubscriberCached(String subscriber, List<String> poolIds, CallContext context) {
         throw new AssertionError("not asked for");
     }
 
     @Override
     public CompletableFuture<LookupResult> byAddress(
-            String space, Prefix address, ReadConsistency demand, long deadlineNanos) {
+            String space, Prefix address, ReadConsistency demand, CallContext context) {
         return never();
     }
 
     @Override
-    public CompletableFuture<LookupResult> bySubscriberLocal(String subscriber) {
+    public CompletableFuture<LookupResult> bySubscriberLocal(String subscriber, CallContext context) {
         return never();
     }
 
     @Override
-    public CompletableFuture<String> spellingInUse(String subscriber, List<String> poolIds) {
+    public CompletableFuture<String> spellingInUse(String subscriber, List<String> poolIds, CallContext context) {
         return never();
     }
 
     @Override
-    public CompletableFuture<HistoryResult> history(HistoryQuery question, ReadConsistency demand, long deadlineNanos) {
+    public CompletableFuture<HistoryResult> history(
+            HistoryQuery question, ReadConsistency demand, CallContext context) {
         return never();
     }
 
@@ -69,17 +66,17 @@ class NoLookups implements Lookups {
     }
 
     @Override
-    public CompletableFuture<Explanation> explain(String space, Prefix address, long deadlineNanos) {
+    public CompletableFuture<Explanation> explain(String space, Prefix address, CallContext context) {
         return never();
     }
 
     @Override
-    public CompletableFuture<Explanation> explain(String subscriber, long deadlineNanos) {
+    public CompletableFuture<Explanation> explain(String subscriber, CallContext context) {
         return never();
     }
 
     @Override
-    public CompletableFuture<List<UnitReader.Reservation>> reservations(PoolEntry pool) {
+    public CompletableFuture<List<UnitReader.Reservation>> reservations(PoolEntry pool, CallContext context) {
         return never();
     }
 }

@@ -1,6 +1,5 @@
 package io.nexus.api.service;
 
-import io.nexus.api.service.access.CatalogueCalls;
 import static io.nexus.api.local.LocalCluster.deadline;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,12 +7,13 @@ import io.nexus.api.admin.backup.CatalogueRestorer;
 import io.nexus.api.admin.backup.PoolRestorer;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.local.LocalCluster;
+import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.access.CatalogueCalls;
 import io.nexus.api.service.access.CredentialDirectory;
 import io.nexus.api.service.access.CredentialService;
 import io.nexus.api.service.access.ReplicationConfirmation;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.cluster.MembershipService;
-import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.IspService;
 import io.nexus.api.service.pool.PoolGroupService;
@@ -54,7 +54,6 @@ class RequestHashTest {
     private static final Idempotency ID = Idempotency.of(REQUEST_ID, 0);
 
     private final LocalCluster cluster = new LocalCluster();
-    private final CommandIds ids = new CommandIds();
     private final List<String> proposed = new CopyOnWriteArrayList<>();
 
     RequestHashTest() {
@@ -151,10 +150,9 @@ class RequestHashTest {
         createPool("p", "10.0.0.0/24");
         Credential.Limits limits = new Credential.Limits(List.of("q", "p"), List.of("vrf"), List.of("i"));
         Scope scope = Scope.of(limits, cluster.directory, cluster.catalogueDirectory.catalogueDirectory());
-        check(cluster.pools.within(scope).unreserve("p", "10.0.0.9", ID, deadline()), "60a81f08ad55f7f8 1e7daaae");
-        check(
-                cluster.allocations.within(scope).lineLeases().remember(1, 2, 3, deadline()),
-                "2c4532758dbbd39c 00000000");
+        CallContext limited = cluster.contexts.create(scope, LocalCluster.deadlineNanos());
+        check(cluster.pools.unreserve("p", "10.0.0.9", ID, limited), "60a81f08ad55f7f8 1e7daaae");
+        check(cluster.allocations.lineLeases().remember(1, 2, 3, limited), "2c4532758dbbd39c 00000000");
     }
 
     @Test
@@ -180,7 +178,7 @@ class RequestHashTest {
     void membership() {
         NodeEntry node = LocalCluster.plan().nodes().get(0);
         MembershipService membership =
-                new MembershipService(new DeadCluster(), cluster.router, ids, 3, InstantSource.system(), node);
+                new MembershipService(new DeadCluster(), cluster.router, 3, InstantSource.system(), node);
         check(cluster.membership.createToken(60, ID, deadline()), "930ab8aace2e0102");
         check(membership.drain(node.name(), false, ID, deadline()), "5003ee4e4d21beef 120e659b");
         check(membership.leave(node.name(), true, ID, deadline()), "f767080b78ec55f4 0c79c206");
@@ -192,7 +190,7 @@ class RequestHashTest {
         CredentialService credentials = new CredentialService(
                 new CredentialDirectory(cluster.store),
                 List.of(),
-                new CatalogueCalls(cluster.router, ids),
+                new CatalogueCalls(cluster.router),
                 cluster.catalogue.replicaFreshness(),
                 new ReplicationConfirmation(new DeadCluster(), cluster.store, node -> null));
         check(credentials.create(key(), Expiry.after(1_000), ID, deadline()), "d288da1d7785343c 126a60f2");
@@ -203,15 +201,12 @@ class RequestHashTest {
     @Test
     void restore() {
         PoolEntry pool = createPool("p", "10.0.0.0/24");
-        PoolResolver resolver = new PoolResolver(
-                cluster.directory, cluster.catalogueDirectory.catalogueDirectory(), cluster.router, ids, () -> 0);
-        PoolRestorer pools =
-                new PoolRestorer(resolver, cluster.router, ids, new SingleReplicaPools(new DeadCluster(), 3));
+        PoolRestorer pools = new PoolRestorer(cluster.router, new SingleReplicaPools(new DeadCluster(), 3));
         PoolRestorer.BackupPool backup =
                 new PoolRestorer.BackupPool(5, 6, pool, new CountersRow(0, 0, 0, 253, 0, 0, 0), 0, false);
         check(pools.restorePool(backup, PoolRestorer.Precondition.NONE, ID, deadline()), "5f3526fb4a3ea7fd 00000036");
-        CatalogueRestorer catalogue = new CatalogueRestorer(
-                resolver, cluster.router, ids, new PoolGroupReader(cluster.store, cluster.directory, Runnable::run));
+        CatalogueRestorer catalogue =
+                new CatalogueRestorer(cluster.router, new PoolGroupReader(cluster.store, Runnable::run));
         GroupEntry group = new GroupEntry("g", "default", Family.IPV4, List.of("p"), 1, 1, 0);
         IspEntry isp = new IspEntry(new IspSpec("i", "", "", List.of(), List.of(), Map.of()), 1);
         check(

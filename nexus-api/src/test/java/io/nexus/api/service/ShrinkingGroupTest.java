@@ -20,14 +20,16 @@ final class ShrinkingGroupTest {
 
     private Allocation allocate(String subscriber) {
         return nexus.allocations
-                .allocate(GroupFixture.ask(subscriber, "g"), 0)
+                .allocate(GroupFixture.ask(subscriber, "g"), nexus.context())
                 .join()
                 .view()
                 .allocation();
     }
 
     private void release(String subscriber) {
-        nexus.allocations.release(GroupFixture.release(subscriber, "g", ""), 0).join();
+        nexus.allocations
+                .release(GroupFixture.release(subscriber, "g", ""), nexus.context())
+                .join();
     }
 
     private void shrink(PoolEntry pool, String part) {

@@ -4,13 +4,12 @@ import io.nexus.api.admin.backup.PoolRestorer.Conflict;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.StatusTable;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.service.access.CatalogueCalls;
-import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Outcomes;
+import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.access.CatalogueCalls;
 import io.nexus.api.service.allocation.PoolGroupAccess;
 import io.nexus.api.service.allocation.PoolGroupAccess.ResolvedGroup;
-import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.statemachine.command.Command;
@@ -44,43 +43,42 @@ public final class CatalogueRestorer {
     /**
      * @param reader required by {@link PoolGroupAccess}; a restore does not use it to read bindings
      */
-    public CatalogueRestorer(PoolResolver poolResolver, CommandRouter router, CommandIds ids, PoolGroupReader reader) {
-        this.catalogue = new CatalogueCalls(router, ids);
-        this.groups =
-                new PoolGroupAccess(poolResolver, new PoolCommands(poolResolver, router, ids), router, ids, reader);
+    public CatalogueRestorer(CommandRouter router, PoolGroupReader reader) {
+        this.catalogue = new CatalogueCalls(router);
+        this.groups = new PoolGroupAccess(new PoolCommands(router), router, reader);
     }
 
     /** Restores the pool groups, then the ISPs, and returns those that were skipped. */
     public CompletableFuture<List<Conflict>> restoreGroupsAndIsps(
-            List<GroupEntry> backupGroups, List<IspEntry> backupIsps, long deadlineNanos) {
-        return restoreGroupsAndIsps(backupGroups, backupIsps, Idempotency.NONE, deadlineNanos);
+            List<GroupEntry> backupGroups, List<IspEntry> backupIsps, CallContext context) {
+        return restoreGroupsAndIsps(backupGroups, backupIsps, Idempotency.NONE, context);
     }
 
     public CompletableFuture<List<Conflict>> restoreGroupsAndIsps(
-            List<GroupEntry> backupGroups, List<IspEntry> backupIsps, Idempotency idempotency, long deadlineNanos) {
+            List<GroupEntry> backupGroups, List<IspEntry> backupIsps, Idempotency idempotency, CallContext context) {
         List<Conflict> conflicts = new ArrayList<>();
         CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
         for (GroupEntry group : backupGroups) {
-            all = all.thenCompose(before -> restoreEntry(
-                    "group " + group.id(), new RestoreGroup(group), idempotency, conflicts, deadlineNanos));
+            all = all.thenCompose(before ->
+                    restoreEntry("group " + group.id(), new RestoreGroup(group), idempotency, conflicts, context));
         }
         for (IspEntry isp : backupIsps) {
             all = all.thenCompose(before ->
-                    restoreEntry("isp " + isp.spec().id(), new RestoreIsp(isp), idempotency, conflicts, deadlineNanos));
+                    restoreEntry("isp " + isp.spec().id(), new RestoreIsp(isp), idempotency, conflicts, context));
         }
         return all.thenApply(done -> conflicts);
     }
 
     /** Restores credentials in order, and returns those that were skipped. */
     public CompletableFuture<List<Conflict>> restoreCredentials(
-            List<Credential> credentials, Idempotency idempotency, long deadlineNanos) {
+            List<Credential> credentials, Idempotency idempotency, CallContext context) {
         List<Conflict> conflicts = new ArrayList<>();
         CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
         for (int i = 0; i < credentials.size(); i++) {
             Credential credential = credentials.get(i);
             // Revoked credentials can share a name, so the command id comes from the position.
-            CatalogueCalls.Call call = catalogue.call(
-                    "restore credential", Integer.toString(i), idempotency, deadlineNanos, credential.name());
+            CatalogueCalls.Call call =
+                    catalogue.call("restore credential", Integer.toString(i), idempotency, context, credential.name());
             all = all.thenCompose(before -> restoreEntry(
                     "credential " + credential.name(), call, new RestoreCredential(credential), conflicts));
         }
@@ -88,9 +86,8 @@ public final class CatalogueRestorer {
     }
 
     private CompletableFuture<Void> restoreEntry(
-            String subject, Command command, Idempotency idempotency, List<Conflict> conflicts, long deadlineNanos) {
-        return restoreEntry(
-                subject, catalogue.call("restore", subject, idempotency, deadlineNanos), command, conflicts);
+            String subject, Command command, Idempotency idempotency, List<Conflict> conflicts, CallContext context) {
+        return restoreEntry(subject, catalogue.call("restore", subject, idempotency, context), command, conflicts);
     }
 
     private static CompletableFuture<Void> restoreEntry(
@@ -112,23 +109,23 @@ public final class CatalogueRestorer {
      * @param bindings the bound allocations, as the home segment stored them
      */
     public CompletableFuture<List<Conflict>> restoreBindings(
-            String groupId, List<Allocation> bindings, long deadlineNanos) {
-        return groups.poolResolver()
-                .fetchGroup(groupId, deadlineNanos)
+            String groupId, List<Allocation> bindings, CallContext context) {
+        return context.resolver()
+                .fetchGroup(groupId, context.deadlineNanos())
                 .thenCompose(group -> groups.resolve(
                         group.orElseThrow(() -> Problem.field("claims_of", "Pool group %s does not exist.", groupId)
                                 .exception()),
-                        deadlineNanos))
-                .thenCompose(found -> bindAll(found, bindings, deadlineNanos));
+                        context))
+                .thenCompose(found -> bindAll(found, bindings, context));
     }
 
     private CompletableFuture<List<Conflict>> bindAll(
-            ResolvedGroup group, List<Allocation> bindings, long deadlineNanos) {
+            ResolvedGroup group, List<Allocation> bindings, CallContext context) {
         List<CompletableFuture<Void>> all = new ArrayList<>();
         for (Allocation bound : bindings) {
             Allocation translated = translate(group, bound);
             if (translated != null) {
-                all.add(groups.claim(group, translated.holder(), null, translated, deadlineNanos)
+                all.add(groups.claim(group, translated.holder(), null, translated, context)
                         .thenAccept(ignored -> {}));
             }
         }

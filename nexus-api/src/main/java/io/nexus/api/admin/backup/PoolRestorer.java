@@ -4,11 +4,10 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.service.access.CatalogueCalls;
-import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Outcomes;
-import io.nexus.api.service.directory.PoolResolver;
+import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.access.CatalogueCalls;
 import io.nexus.api.service.pool.SingleReplicaPools;
 import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.command.Command;
@@ -39,16 +38,11 @@ import java.util.concurrent.CompletableFuture;
  * repeated from the start. Thread-safe and non-blocking.
  */
 public final class PoolRestorer {
-    private final PoolResolver poolResolver;
     private final CommandRouter router;
-    private final CommandIds ids;
     private final SingleReplicaPools singleReplicaPools;
 
-    public PoolRestorer(
-            PoolResolver poolResolver, CommandRouter router, CommandIds ids, SingleReplicaPools singleReplicaPools) {
-        this.poolResolver = poolResolver;
+    public PoolRestorer(CommandRouter router, SingleReplicaPools singleReplicaPools) {
         this.router = router;
-        this.ids = ids;
         this.singleReplicaPools = singleReplicaPools;
     }
 
@@ -112,8 +106,8 @@ public final class PoolRestorer {
      * @param precondition the call fails with {@code POOL_EXISTS} if this is not met
      */
     public CompletableFuture<TargetPool> restorePool(
-            BackupPool backupPool, Precondition precondition, long deadlineNanos) {
-        return restorePool(backupPool, precondition, Idempotency.NONE, deadlineNanos);
+            BackupPool backupPool, Precondition precondition, CallContext context) {
+        return restorePool(backupPool, precondition, Idempotency.NONE, context);
     }
 
     /**
@@ -121,23 +115,23 @@ public final class PoolRestorer {
      * was deleted since.
      */
     public CompletableFuture<TargetPool> restorePool(
-            BackupPool backupPool, Precondition precondition, Idempotency idempotency, long deadlineNanos) {
-        CatalogueCalls.Call call = new CatalogueCalls(router, ids)
+            BackupPool backupPool, Precondition precondition, Idempotency idempotency, CallContext context) {
+        CatalogueCalls.Call call = new CatalogueCalls(router)
                 .call(
                         "restore pool",
                         backupPool.origin() + "/" + backupPool.entry().instance(),
                         idempotency,
-                        deadlineNanos,
+                        context,
                         backupPool.backup());
         CompletableFuture<Void> checked = precondition != Precondition.NONE && !backupPool.deleted()
-                ? requireAbsent(backupPool.entry().spec().id(), precondition, deadlineNanos)
+                ? requireAbsent(backupPool.entry().spec().id(), precondition, context)
                 : CompletableFuture.completedFuture(null);
         return checked.thenCompose(none -> call.submit(place(backupPool))).thenCompose(placed -> {
             PoolEntry target = Objects.requireNonNull(((Outcome.Accepted) Outcomes.accepted(placed)).pool());
             if (!backupPool.deleted() && !Outcomes.isReplay(placed)) {
-                poolResolver.cachePool(target.spec().id(), target);
+                context.resolver().cachePool(target.spec().id(), target);
             }
-            return begin(backupPool, target, deadlineNanos);
+            return begin(backupPool, target, context);
         });
     }
 
@@ -147,8 +141,8 @@ public final class PoolRestorer {
         return new PlacePool(backupPool.origin(), backupPool.entry(), backupPool.deleted(), nodes);
     }
 
-    private CompletableFuture<Void> requireAbsent(String id, Precondition precondition, long deadlineNanos) {
-        return router.submit(META_SEGMENT, ids.next(), new Command.FindPool(id), deadlineNanos)
+    private CompletableFuture<Void> requireAbsent(String id, Precondition precondition, CallContext context) {
+        return router.submit(META_SEGMENT, context.ids().next(), new Command.FindPool(id), context.deadlineNanos())
                 .thenAccept(result -> {
                     PoolEntry existing = result.outcome() instanceof Outcome.Accepted accepted ? accepted.pool() : null;
                     boolean mayBeOurs =
@@ -163,7 +157,7 @@ public final class PoolRestorer {
                 });
     }
 
-    private CompletableFuture<TargetPool> begin(BackupPool backupPool, PoolEntry target, long deadlineNanos) {
+    private CompletableFuture<TargetPool> begin(BackupPool backupPool, PoolEntry target, CallContext context) {
         CountersRow counters = backupPool.counters();
         BeginRestore begin = new BeginRestore(
                 target,
@@ -173,20 +167,21 @@ public final class PoolRestorer {
                 counters.cursor(),
                 counters.crossed(),
                 backupPool.historyFromMillis());
-        return submit(target.segment(), begin, deadlineNanos).thenApply(begun -> {
+        return submit(target.segment(), begin, context).thenApply(begun -> {
             boolean differs =
                     !target.spec().asAsked().equals(backupPool.entry().spec().asAsked());
             return new TargetPool(target, differs, ((Outcome.Restored) begun).restoration());
         });
     }
 
-    private CompletableFuture<Outcome> submit(int segment, Command command, long deadlineNanos) {
-        return router.submit(segment, ids.next(), command, deadlineNanos).thenApply(result -> {
-            if (result.outcome() instanceof Outcome.Rejected rejected) {
-                throw Outcomes.problem(rejected);
-            }
-            return result.outcome();
-        });
+    private CompletableFuture<Outcome> submit(int segment, Command command, CallContext context) {
+        return router.submit(segment, context.ids().next(), command, context.deadlineNanos())
+                .thenApply(result -> {
+                    if (result.outcome() instanceof Outcome.Rejected rejected) {
+                        throw Outcomes.problem(rejected);
+                    }
+                    return result.outcome();
+                });
     }
 
     /**
@@ -196,14 +191,14 @@ public final class PoolRestorer {
      * @param rows ALLOCATION, RESERVATION, HISTORY and PAST_RESERVATION rows
      */
     public CompletableFuture<RowsResult> restoreRows(
-            PoolMapping mapping, long first, List<RowChange> rows, Restoration.Stage nextStage, long deadlineNanos) {
+            PoolMapping mapping, long first, List<RowChange> rows, Restoration.Stage nextStage, CallContext context) {
         PoolEntry target = mapping.target();
         RowTranslator translator = new RowTranslator(mapping.source(), target);
         rows.forEach(translator::add);
         long next = first + rows.size();
         RestoreRows command =
                 new RestoreRows(target.instance(), mapping.backup(), first, next, translator.translated, nextStage);
-        return submit(target.segment(), command, deadlineNanos).thenApply(outcome -> {
+        return submit(target.segment(), command, context).thenApply(outcome -> {
             Outcome.Restored restored = (Outcome.Restored) outcome;
             restored.leftOut().forEach(translator::addSkipped);
             return new RowsResult(restored.restoration().entered(), translator.conflicts);

@@ -6,6 +6,9 @@ import io.nexus.api.error.GrpcErrors;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.access.CallContextFactory;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.api.v1.RestoreCatalogueRequest;
 import io.nexus.api.v1.RestoreCatalogueResponse;
@@ -49,11 +52,14 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
     private final PoolRestorer pools;
     private final CatalogueRestorer catalogue;
     private final RecordRestorer records;
+    private final CallContextFactory contexts;
 
-    public RestoreEndpoint(PoolRestorer pools, CatalogueRestorer catalogue, RecordRestorer records) {
+    public RestoreEndpoint(
+            PoolRestorer pools, CatalogueRestorer catalogue, RecordRestorer records, CallContextFactory contexts) {
         this.pools = pools;
         this.catalogue = catalogue;
         this.records = records;
+        this.contexts = contexts;
     }
 
     @Override
@@ -76,7 +82,7 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
                                         : PoolRestorer.Precondition.NEW
                                 : PoolRestorer.Precondition.NONE,
                         Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                        deadline()),
+                        context()),
                 RestoreEndpoint::response);
     }
 
@@ -115,7 +121,7 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
                             request.getFirst(),
                             rows,
                             stage(request.getThen()),
-                            deadline());
+                            context());
                 },
                 result -> RestoreRowsResponse.newBuilder()
                         .setEntered(result.processedRows())
@@ -146,14 +152,14 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
                                     decodeAll("groups", request.getGroupsList(), GroupEntryCodec::decode),
                                     decodeAll("isps", request.getIspsList(), IspEntryCodec::decode),
                                     Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                                    deadline())
+                                    context())
                             : catalogue.restoreBindings(
                                     request.getClaimsOf(),
                                     request.getClaimsList().stream()
                                             .map(claim -> decodeField("claims", claim, SeatRow::decode)
                                                     .claimed())
                                             .toList(),
-                                    deadline());
+                                    context());
                 },
                 conflicts -> RestoreCatalogueResponse.newBuilder()
                         .addAllConflicts(conflicts(conflicts))
@@ -173,7 +179,7 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
                     return catalogue.restoreCredentials(
                             decodeAll("credentials", request.getCredentialsList(), CredentialCodec::decode),
                             Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                            deadline());
+                            context());
                 },
                 conflicts -> RestoreCatalogueResponse.newBuilder()
                         .addAllConflicts(conflicts(conflicts))
@@ -194,7 +200,7 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
                                     .toList(),
                             request.getComplete(),
                             request.getAgain(),
-                            deadline());
+                            context().deadlineNanos());
                 },
                 restored -> RestoreRecordsResponse.newBuilder()
                         .setKnown(restored.alreadyRestored())
@@ -245,8 +251,9 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
                 .toList();
     }
 
-    private static long deadline() {
-        return System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
+    /** A restore runs as an internal task, because the access rules admit only unlimited callers to it. */
+    private CallContext context() {
+        return contexts.create(Scope.ALL, System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS));
     }
 
     private static <T, R> void respond(

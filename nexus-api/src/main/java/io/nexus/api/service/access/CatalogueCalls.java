@@ -1,12 +1,11 @@
 package io.nexus.api.service.access;
 
-import io.nexus.api.service.Outcomes;
-import io.nexus.api.service.Idempotency;
-import io.nexus.api.service.CommandIds;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.CommandRouter;
+import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.Outcomes;
 import io.nexus.statemachine.command.Command;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Submits the meta group's part of a mutating call, so that a retry gets the outcome of the first attempt. Thread-safe;
  * never blocks.
  */
-public record CatalogueCalls(CommandRouter router, CommandIds ids) {
+public record CatalogueCalls(CommandRouter router) {
     /**
      * Prepares one call.
      *
@@ -24,10 +23,10 @@ public record CatalogueCalls(CommandRouter router, CommandIds ids) {
      * @param request see {@link Idempotency#once}
      */
     public Call call(
-            String kind, String subject, Idempotency idempotency, long deadlineNanos, @Nullable Object... request) {
-        long commandId = ids.of(kind, subject, idempotency.requestId());
-        return command ->
-                router.submit(META_SEGMENT, commandId, idempotency.once(router, command, request), deadlineNanos);
+            String kind, String subject, Idempotency idempotency, CallContext context, @Nullable Object... request) {
+        long commandId = context.ids().of(kind, subject, idempotency.requestId());
+        return command -> router.submit(
+                META_SEGMENT, commandId, idempotency.once(router, command, request), context.deadlineNanos());
     }
 
     /**

@@ -66,7 +66,7 @@ public final class CredentialService {
 
     /** Creates a credential. The meta group sets its times. */
     public CompletableFuture<Change> create(
-            Credential credential, Expiry expiry, Idempotency idempotency, long deadlineNanos) {
+            Credential credential, Expiry expiry, Idempotency idempotency, CallContext context) {
         return guarded(() -> {
             requireValid(CredentialRules.problem(credential));
             if (credential.isKey()
@@ -80,18 +80,18 @@ public final class CredentialService {
                             "create credential",
                             credential.name(),
                             idempotency,
-                            deadlineNanos,
+                            context,
                             settings,
                             expiry.millis(),
                             expiry.isRelative()),
                     new CreateCredential(credential, expiry),
-                    deadlineNanos);
+                    context);
         });
     }
 
     /** Sets the expiry. Without {@code force}, another admin must be usable when an admin credential expires. */
     public CompletableFuture<Change> expire(
-            String name, Expiry expiry, boolean force, Idempotency idempotency, long deadlineNanos) {
+            String name, Expiry expiry, boolean force, Idempotency idempotency, CallContext context) {
         return guarded(() -> {
             requireValid(CredentialRules.nameProblem(name));
             return submit(
@@ -99,40 +99,42 @@ public final class CredentialService {
                             "expire credential",
                             name,
                             idempotency,
-                            deadlineNanos,
+                            context,
                             expiry.millis(),
                             expiry.isRelative(),
                             force),
                     new ExpireCredential(name, expiry, new AdminGuard(force, configuredHashes)),
-                    deadlineNanos);
+                    context);
         });
     }
 
     /** Revokes a credential. Without {@code force}, the last usable admin credential is refused. */
-    public CompletableFuture<Change> revoke(String name, boolean force, Idempotency idempotency, long deadlineNanos) {
+    public CompletableFuture<Change> revoke(String name, boolean force, Idempotency idempotency, CallContext context) {
         return guarded(() -> {
             requireValid(CredentialRules.nameProblem(name));
             return submit(
-                    catalogue.call("revoke credential", name, idempotency, deadlineNanos, force),
+                    catalogue.call("revoke credential", name, idempotency, context, force),
                     new RevokeCredential(name, new AdminGuard(force, configuredHashes)),
-                    deadlineNanos);
+                    context);
         });
     }
 
-    public CompletableFuture<Listed> list(Requests.Freshness freshness, long deadlineNanos) {
-        return replicaFreshness.awaitCatalogue(freshness, deadlineNanos).thenApply(replicas -> {
-            ReadPosition asOf = replicas.position(META_SEGMENT);
-            List<Credential> all = new ArrayList<>(source.credentials());
-            Set<String> onlyConfigured = new LinkedHashSet<>(configuredHashes);
-            all.stream()
-                    .filter(Credential::isKey)
-                    .forEach(key -> key.verifiers().forEach(onlyConfigured::remove));
-            onlyConfigured.forEach(hash -> all.add(Credential.configuredAdmin(hash)));
-            return new Listed(all, asOf, replicas.selfId());
-        });
+    public CompletableFuture<Listed> list(Requests.Freshness freshness, CallContext context) {
+        return replicaFreshness
+                .awaitCatalogue(freshness, context.deadlineNanos())
+                .thenApply(replicas -> {
+                    ReadPosition asOf = replicas.position(META_SEGMENT);
+                    List<Credential> all = new ArrayList<>(source.credentials());
+                    Set<String> onlyConfigured = new LinkedHashSet<>(configuredHashes);
+                    all.stream()
+                            .filter(Credential::isKey)
+                            .forEach(key -> key.verifiers().forEach(onlyConfigured::remove));
+                    onlyConfigured.forEach(hash -> all.add(Credential.configuredAdmin(hash)));
+                    return new Listed(all, asOf, replicas.selfId());
+                });
     }
 
-    private CompletableFuture<Change> submit(CatalogueCalls.Call call, CredentialCommand command, long deadlineNanos) {
+    private CompletableFuture<Change> submit(CatalogueCalls.Call call, CredentialCommand command, CallContext context) {
         int level = catalogue.router().featureLevel();
         // A node that has not joined reports level 0, but its router fails with NODE_STARTING, which clients retry.
         boolean hasJoined = !replicaFreshness.cluster().plan().clusterId().isEmpty();
@@ -143,7 +145,7 @@ public final class CredentialService {
         return call.submit(command).thenCompose(result -> {
             Outcome.CredentialAccepted accepted = (Outcome.CredentialAccepted) Outcomes.accepted(result);
             return confirmation
-                    .unconfirmedNodes(result.token(), deadlineNanos)
+                    .unconfirmedNodes(result.token(), context.deadlineNanos())
                     .thenApply(nodes -> new Change(accepted.credential(), accepted.changed(), nodes, result.token()));
         });
     }

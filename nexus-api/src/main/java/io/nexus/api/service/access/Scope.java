@@ -177,12 +177,12 @@ public final class Scope {
     }
 
     /** Returns a resolver for one request that refuses the ids outside the scope. */
-    public PoolResolver restrict(PoolResolver resolver) {
+    PoolResolver restrict(PoolResolver resolver) {
         return limited == null ? resolver : new ScopedPoolResolver(resolver, this);
     }
 
     /** Returns command ids that only callers with the same limits share, so that one tenant's request ids cannot affect another's. */
-    public CommandIds restrict(CommandIds ids) {
+    CommandIds restrict(CommandIds ids) {
         return limited == null ? ids : ids.inNamespace(limited.namespace());
     }
 

@@ -11,15 +11,12 @@ import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.AllocationView;
-import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.MultiSegmentChange;
 import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.TargetPins;
-import io.nexus.api.service.access.Scope;
-import io.nexus.api.service.access.Scoped;
-import io.nexus.api.service.directory.PoolResolver;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.lookup.Lookups;
 import io.nexus.api.service.lookup.PoolGroupLookups;
 import io.nexus.api.service.lookup.PoolGroupReader;
@@ -55,9 +52,9 @@ import org.jspecify.annotations.Nullable;
  * id, because a retry may resolve to another stored spelling.
  *
  * <p>Thread-safe; never blocks. Futures fail with {@link ProblemException}, and complete on a router thread or an event
- * loop. Deadlines are {@link System#nanoTime} values.
+ * loop.
  */
-public final class AllocationService implements Scoped<AllocationService> {
+public final class AllocationService {
     /** The metric label for every unknown pool id, so that callers cannot create unlimited label values. */
     private static final String UNKNOWN_POOL = "_unknown";
 
@@ -72,9 +69,7 @@ public final class AllocationService implements Scoped<AllocationService> {
 
     private final CommandRouter router;
     private final TargetPins pins;
-    private final PoolResolver poolResolver;
     private final PoolCommands commands;
-    private final CommandIds ids;
     private final PoolGroupLookups lookups;
     private final SubscriberResolver subscriberResolver;
     private final PoolGroupAccess groupAccess;
@@ -84,45 +79,30 @@ public final class AllocationService implements Scoped<AllocationService> {
     private final SilentLeases silentLeases;
     private final Meters meters;
     private final LatencyHistogram duration;
-    private final Dependencies dependencies;
 
-    public AllocationService(Dependencies dependencies) {
-        this(dependencies, Scope.ALL);
-    }
-
-    private AllocationService(Dependencies dependencies, Scope scope) {
-        this.dependencies = dependencies;
-        this.router = dependencies.router;
+    /**
+     * Creates the service.
+     *
+     * @param silentLeasesByPool counts the leases that silent BNGs hold, by pool id; must not block
+     */
+    public AllocationService(
+            PoolGroupReader groupReader,
+            CommandRouter router,
+            Lookups lookups,
+            Meters meters,
+            ToLongFunction<String> silentLeasesByPool) {
+        this.router = router;
         this.pins = new TargetPins(router);
-        this.poolResolver = dependencies.poolResolver;
-        this.ids = dependencies.ids;
-        this.commands = new PoolCommands(poolResolver, dependencies.router, ids);
-        this.lookups = new PoolGroupLookups(dependencies.lookups, poolResolver);
-        this.subscriberResolver = new SubscriberResolver(dependencies.lookups, poolResolver);
-        this.groupAccess =
-                new PoolGroupAccess(poolResolver, commands, dependencies.router, ids, dependencies.groupReader);
+        this.commands = new PoolCommands(router);
+        this.lookups = new PoolGroupLookups(lookups);
+        this.subscriberResolver = new SubscriberResolver(lookups);
+        this.groupAccess = new PoolGroupAccess(commands, router, groupReader);
         this.groupCalls = new PoolGroupCalls(groupAccess);
-        this.dryRuns = new DryRunService(groupAccess, subscriberResolver, callerScope -> within(callerScope).dryRuns);
-        this.meters = dependencies.meters;
+        this.dryRuns = new DryRunService(groupAccess, subscriberResolver);
+        this.meters = meters;
         this.duration = meters.histogram(MetricNames.ALLOCATION_DURATION);
-        this.silentLeases = new SilentLeases(poolResolver, dependencies.silentLeases);
-        this.lineLeases = new LineLeaseService(groupAccess, silentLeases, meters, this::recordMetrics, scope);
-    }
-
-    @Override
-    public AllocationService within(Scope scope) {
-        return scope.isUnlimited()
-                ? this
-                : new AllocationService(
-                        new Dependencies(
-                                scope.restrict(poolResolver),
-                                dependencies.groupReader.within(scope),
-                                router,
-                                scope.restrict(ids),
-                                dependencies.lookups.within(scope),
-                                meters,
-                                dependencies.silentLeases),
-                        scope);
+        this.silentLeases = new SilentLeases(silentLeasesByPool);
+        this.lineLeases = new LineLeaseService(groupAccess, silentLeases, meters, this::recordMetrics);
     }
 
     /** Returns the service for the leases of RADIUS logins. */
@@ -133,32 +113,6 @@ public final class AllocationService implements Scoped<AllocationService> {
     /** Returns the service that predicts the result of an allocate. */
     public DryRunService dryRuns() {
         return dryRuns;
-    }
-
-    /**
-     * The components that the service uses.
-     *
-     * @param silentLeases counts the leases that silent BNGs hold, by pool id; must not block
-     */
-    public record Dependencies(
-            PoolResolver poolResolver,
-
-            PoolGroupReader groupReader,
-            CommandRouter router,
-            CommandIds ids,
-            Lookups lookups,
-            Meters meters,
-            ToLongFunction<String> silentLeases) {
-        /** Creates the components of a service that knows of no silent BNG. */
-        public Dependencies(
-                PoolResolver poolResolver,
-                PoolGroupReader groupReader,
-                CommandRouter router,
-                CommandIds ids,
-                Lookups lookups,
-                Meters meters) {
-            this(poolResolver, groupReader, router, ids, lookups, meters, poolId -> 0);
-        }
     }
 
     /**
@@ -196,104 +150,95 @@ public final class AllocationService implements Scoped<AllocationService> {
         }
     }
 
-    public CompletableFuture<Granted> allocate(AllocateRequest request, long deadlineNanos) {
-        return allocate(request, false, deadlineNanos);
+    public CompletableFuture<Granted> allocate(AllocateRequest request, CallContext context) {
+        return allocate(request, false, context);
     }
 
     /** Allocates an address that expires unless it is confirmed. The request's TTL is the lifetime of the offer. */
-    public CompletableFuture<Granted> offer(AllocateRequest request, long deadlineNanos) {
-        return allocate(request, true, deadlineNanos);
+    public CompletableFuture<Granted> offer(AllocateRequest request, CallContext context) {
+        return allocate(request, true, context);
     }
 
-    private CompletableFuture<Granted> allocate(AllocateRequest request, boolean isOffer, long deadlineNanos) {
+    private CompletableFuture<Granted> allocate(AllocateRequest request, boolean isOffer, CallContext context) {
         long startNanos = System.nanoTime();
         return silentLeases
                 .explain(
                         request.getPoolId(),
-                        guarded(() ->
-                                allocate(AllocationSpec.of(request, isOffer, router.featureLevel()), deadlineNanos)))
+                        guarded(() -> allocate(AllocationSpec.of(request, isOffer, router.featureLevel()), context)),
+                        context)
                 .thenApply(granted -> granted.requestedAs(request.getSubscriberId()))
-                .whenComplete((granted, thrown) -> recordMetrics(request.getPoolId(), startNanos, granted, thrown));
+                .whenComplete(
+                        (granted, thrown) -> recordMetrics(request.getPoolId(), startNanos, granted, thrown, context));
     }
 
-    private CompletableFuture<Granted> allocate(AllocationSpec spec, long deadlineNanos) {
+    private CompletableFuture<Granted> allocate(AllocationSpec spec, CallContext context) {
         return subscriberResolver
-                .forAllocation(spec.holder(), spec.poolId(), spec.ip(), deadlineNanos)
-                .thenCompose(holder -> poolResolver
-                        .resolveGroup(spec.poolId(), deadlineNanos)
-                        .thenCompose(group -> {
-                            long commandId = commandId(spec, group.isPresent());
-                            AllocationSpec resolved = spec.withHolder(holder);
-                            return group.isPresent()
-                                    ? PoolGroupAllocator.allocate(
-                                            groupAccess, group.get(), resolved, commandId, deadlineNanos)
-                                    : commands.submit(
-                                                    spec.poolId(),
-                                                    commandId,
-                                                    spec.idempotency(),
-                                                    resolved::command,
-                                                    deadlineNanos)
-                                            .thenApply(Granted::of);
-                        }));
+                .forAllocation(spec.holder(), spec.poolId(), spec.ip(), context)
+                .thenCompose(holder -> context.resolveGroup(spec.poolId()).thenCompose(group -> {
+                    long commandId = commandId(spec, group.isPresent(), context);
+                    AllocationSpec resolved = spec.withHolder(holder);
+                    return group.isPresent()
+                            ? PoolGroupAllocator.allocate(groupAccess, group.get(), resolved, commandId, context)
+                            : commands.submit(spec.poolId(), commandId, spec.idempotency(), resolved::command, context)
+                                    .thenApply(Granted::of);
+                }));
     }
 
     /** A home segment keeps one set of receipts for all its pool groups, so their ids cover the group and identity. */
-    private long commandId(AllocationSpec spec, boolean isPoolGroup) {
+    private long commandId(AllocationSpec spec, boolean isPoolGroup, CallContext context) {
         String requestId = spec.idempotency().requestId();
         return isPoolGroup && spec.idempotency().hasReceipts(router)
-                ? ids.ofAllocation(spec.kind(), spec.poolId(), spec.holder(), requestId)
-                : ids.of(spec.kind(), spec.holder().subscriber(), requestId);
+                ? context.ids().ofAllocation(spec.kind(), spec.poolId(), spec.holder(), requestId)
+                : context.ids().of(spec.kind(), spec.holder().subscriber(), requestId);
     }
 
-    public CompletableFuture<Renewed> confirm(ConfirmRequest request, long deadlineNanos) {
-        return guarded(() -> renew(RenewalSpec.of(request, router.featureLevel()), deadlineNanos));
+    public CompletableFuture<Renewed> confirm(ConfirmRequest request, CallContext context) {
+        return guarded(() -> renew(RenewalSpec.of(request, router.featureLevel()), context));
     }
 
-    public CompletableFuture<Renewed> renew(RenewRequest request, long deadlineNanos) {
-        return guarded(() -> renew(RenewalSpec.of(request, router.featureLevel()), deadlineNanos));
+    public CompletableFuture<Renewed> renew(RenewRequest request, CallContext context) {
+        return guarded(() -> renew(RenewalSpec.of(request, router.featureLevel()), context));
     }
 
-    private CompletableFuture<Renewed> renew(RenewalSpec spec, long deadlineNanos) {
+    private CompletableFuture<Renewed> renew(RenewalSpec spec, CallContext context) {
         String poolId = spec.poolId();
         Idempotency idempotency = spec.idempotency();
-        long commandId = ids.ofAllocation(spec.kind(), poolId, spec.identity(), idempotency.requestId());
+        long commandId = context.ids().ofAllocation(spec.kind(), poolId, spec.identity(), idempotency.requestId());
         return subscriberResolver
-                .forUpdate(spec.identity(), poolId, deadlineNanos)
-                .thenCompose(holder -> poolResolver
-                        .resolveGroup(poolId, deadlineNanos)
+                .forUpdate(spec.identity(), poolId, context)
+                .thenCompose(holder -> context.resolveGroup(poolId)
                         .thenCompose(group -> group.isPresent()
-                                ? groupCalls.renew(group.get(), holder, spec, commandId, deadlineNanos)
+                                ? groupCalls.renew(group.get(), holder, spec, commandId, context)
                                 : commands.submitOnce(
                                         poolId,
                                         commandId,
                                         idempotency,
                                         pool -> spec.command(pool, holder, 0),
-                                        deadlineNanos)))
+                                        context)))
                 .thenApply(result -> new Renewed(firstView(result), result.token())
                         .requestedAs(spec.identity().subscriber()));
     }
 
-    public CompletableFuture<Released> release(ReleaseRequest request, long deadlineNanos) {
-        return guarded(() -> release(ReleaseSpec.of(request, false, router.featureLevel()), deadlineNanos));
+    public CompletableFuture<Released> release(ReleaseRequest request, CallContext context) {
+        return guarded(() -> release(ReleaseSpec.of(request, false, router.featureLevel()), context));
     }
 
-    public CompletableFuture<Released> decline(ReleaseRequest request, long deadlineNanos) {
-        return guarded(() -> release(ReleaseSpec.of(request, true, router.featureLevel()), deadlineNanos));
+    public CompletableFuture<Released> decline(ReleaseRequest request, CallContext context) {
+        return guarded(() -> release(ReleaseSpec.of(request, true, router.featureLevel()), context));
     }
 
-    private CompletableFuture<Released> release(ReleaseSpec spec, long deadlineNanos) {
+    private CompletableFuture<Released> release(ReleaseSpec spec, CallContext context) {
         String poolId = spec.poolId();
         String subscriber = spec.identity().subscriber();
         Idempotency idempotency = spec.idempotency();
-        long commandId = ids.of(spec.kind(), subscriber, idempotency.requestId());
-        Function<Identity, CompletableFuture<PoolCommands.Result>> release = holder -> poolResolver
-                .resolveGroup(poolId, deadlineNanos)
+        long commandId = context.ids().of(spec.kind(), subscriber, idempotency.requestId());
+        Function<Identity, CompletableFuture<PoolCommands.Result>> release = holder -> context.resolveGroup(poolId)
                 .thenCompose(group -> group.isPresent()
-                        ? groupCalls.release(group.get(), holder, spec, commandId, deadlineNanos)
+                        ? groupCalls.release(group.get(), holder, spec, commandId, context)
                         : commands.submit(
-                                poolId, commandId, idempotency, pool -> spec.command(pool, holder, 0), deadlineNanos));
+                                poolId, commandId, idempotency, pool -> spec.command(pool, holder, 0), context));
         return subscriberResolver
-                .release(spec.identity(), poolId, release, deadlineNanos)
+                .release(spec.identity(), poolId, release, context)
                 .thenApply(result -> new Released(allViews(result), result.token()).requestedAs(subscriber));
     }
 
@@ -305,28 +250,29 @@ public final class AllocationService implements Scoped<AllocationService> {
      * @return the renewed allocations, IPv4 before IPv6 and newest first
      */
     public CompletableFuture<List<Renewed>> renewAll(
-            String subscriber, @Nullable String poolId, long ttlSeconds, Idempotency idempotency, long deadlineNanos) {
+            String subscriber, @Nullable String poolId, long ttlSeconds, Idempotency idempotency, CallContext context) {
         return guarded(() -> {
             long ttl = RequestValidator.ttl(ttlSeconds, null);
             return findTargets(
                             "renew all",
                             subscriber,
                             poolId,
-                            all -> withoutGroupOffers(all, poolId),
+                            all -> withoutGroupOffers(all, poolId, context),
                             idempotency,
-                            deadlineNanos)
+                            context)
                     .thenCompose(allocations -> submitForEach(
                             allocations,
                             allocation -> commands.submitOnce(
                                     allocation.poolId(),
-                                    ids.ofAllocation(
-                                            "renew all",
-                                            allocation.poolId(),
-                                            allocation.holder(),
-                                            idempotency.requestId()),
+                                    context.ids()
+                                            .ofAllocation(
+                                                    "renew all",
+                                                    allocation.poolId(),
+                                                    allocation.holder(),
+                                                    idempotency.requestId()),
                                     idempotency,
                                     pool -> new Command.Renew(allocation.instance(), allocation.holder(), ttl),
-                                    deadlineNanos)))
+                                    context)))
                     .thenApply(all -> all.stream()
                             .map(result -> new Renewed(firstView(result), result.token()).requestedAs(subscriber))
                             .toList());
@@ -340,19 +286,20 @@ public final class AllocationService implements Scoped<AllocationService> {
      * @param poolId limits the call to one pool or pool group; null for all pools
      */
     public CompletableFuture<Released> releaseAll(
-            String subscriber, @Nullable String poolId, Idempotency idempotency, long deadlineNanos) {
-        return guarded(() -> findTargets("release all", subscriber, poolId, all -> all, idempotency, deadlineNanos)
+            String subscriber, @Nullable String poolId, Idempotency idempotency, CallContext context) {
+        return guarded(() -> findTargets("release all", subscriber, poolId, all -> all, idempotency, context)
                 .thenCompose(allocations -> MultiSegmentChange.all(allocations.stream()
                         .map(allocation -> emptyIfGone(commands.submit(
                                 allocation.poolId(),
-                                ids.ofAllocation(
-                                        "release all",
-                                        allocation.poolId(),
-                                        allocation.holder(),
-                                        idempotency.requestId()),
+                                context.ids()
+                                        .ofAllocation(
+                                                "release all",
+                                                allocation.poolId(),
+                                                allocation.holder(),
+                                                idempotency.requestId()),
                                 idempotency,
                                 pool -> release(allocation),
-                                deadlineNanos)))
+                                context)))
                         .toList()))
                 .thenApply(all -> new Released(
                                 all.stream()
@@ -373,11 +320,13 @@ public final class AllocationService implements Scoped<AllocationService> {
      *
      * @param poolId the id in the request; null for all pools
      */
-    private List<Allocation> withoutGroupOffers(List<Allocation> allocations, @Nullable String poolId) {
-        boolean isOnePool = poolId != null && poolResolver.localGroup(poolId) == null;
+    private List<Allocation> withoutGroupOffers(
+            List<Allocation> allocations, @Nullable String poolId, CallContext context) {
+        boolean isOnePool = poolId != null && context.resolver().localGroup(poolId) == null;
         return allocations.stream()
-                .filter(allocation ->
-                        isOnePool || !allocation.stage().isOffer() || !poolResolver.isInAnyGroup(allocation.poolId()))
+                .filter(allocation -> isOnePool
+                        || !allocation.stage().isOffer()
+                        || !context.resolver().isInAnyGroup(allocation.poolId()))
                 .toList();
     }
 
@@ -388,13 +337,13 @@ public final class AllocationService implements Scoped<AllocationService> {
             @Nullable String poolId,
             UnaryOperator<List<Allocation>> select,
             Idempotency idempotency,
-            long deadlineNanos) {
+            CallContext context) {
         String id = RequestValidator.subscriber(subscriber);
         String pool = poolId == null ? null : RequestValidator.pool("pool_id", poolId);
-        long pinId = ids.of(kind + " in " + (pool == null ? "" : pool), id, idempotency.requestId());
-        return lookups.bySubscriber(id, pool, LINEARIZABLE, deadlineNanos).thenCompose(answer -> {
+        long pinId = context.ids().of(kind + " in " + (pool == null ? "" : pool), id, idempotency.requestId());
+        return lookups.bySubscriber(id, pool, LINEARIZABLE, context).thenCompose(answer -> {
             List<Allocation> selected = select.apply(answer.allocations());
-            return pins.retain(META_SEGMENT, pinId, idempotency, selected, TargetPins::key, deadlineNanos)
+            return pins.retain(META_SEGMENT, pinId, idempotency, selected, TargetPins::key, context.deadlineNanos())
                     .thenApply(pinned -> {
                         if (answer.allocations().isEmpty() || (pinned.isEmpty() && !selected.isEmpty())) {
                             throw Problem.of(
@@ -433,14 +382,21 @@ public final class AllocationService implements Scoped<AllocationService> {
         });
     }
 
-    private void recordMetrics(String poolId, long startNanos, @Nullable Granted granted, @Nullable Throwable thrown) {
+    private void recordMetrics(
+            String poolId,
+            long startNanos,
+            @Nullable Granted granted,
+            @Nullable Throwable thrown,
+            CallContext context) {
         String result;
         String pool = poolId;
         if (granted != null) {
             result = granted.created() ? "created" : "existing";
         } else {
             result = Problems.of(Objects.requireNonNull(thrown)).reason().name();
-            pool = poolResolver.isKnownPool(poolId) || poolResolver.localGroup(poolId) != null ? poolId : UNKNOWN_POOL;
+            pool = context.resolver().isKnownPool(poolId) || context.resolver().localGroup(poolId) != null
+                    ? poolId
+                    : UNKNOWN_POOL;
         }
         meters.counter(MetricNames.ALLOCATIONS, "pool", pool, "result", result).inc();
         long nanos = System.nanoTime() - startNanos;

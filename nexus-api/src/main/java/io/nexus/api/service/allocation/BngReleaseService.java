@@ -6,16 +6,13 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.TargetPins;
-import io.nexus.api.service.access.Scope;
-import io.nexus.api.service.access.Scoped;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.bng.BngStatus;
 import io.nexus.api.service.bng.BngSurvey;
 import io.nexus.api.service.directory.PoolDirectory;
-import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
@@ -42,50 +39,21 @@ import java.util.stream.Stream;
  * Releases the allocations that were made through one BNG. A full release is one command per pool, so it is atomic
  * within a pool but not across pools. Thread-safe; never blocks. Futures fail with a {@code ProblemException}.
  */
-public final class BngReleaseService implements Scoped<BngReleaseService> {
+public final class BngReleaseService {
     /** The number of pools that one call releases concurrently in a segment, or in a pool group. */
     private static final int IN_FLIGHT_MAX = 16;
 
     private final TargetPins pins;
-    private final PoolDirectory directory;
-    private final PoolResolver poolResolver;
     private final PoolCommands commands;
-    private final CommandIds ids;
     private final CommandRouter router;
     private final InstantSource clock;
 
-    public BngReleaseService(PoolDirectory directory, PoolResolver poolResolver, CommandRouter router, CommandIds ids) {
-        this(directory, poolResolver, router, ids, InstantSource.system());
-    }
-
     /** @param clock the lease clock */
-    public BngReleaseService(
-            PoolDirectory directory,
-            PoolResolver poolResolver,
-            CommandRouter router,
-            CommandIds ids,
-            InstantSource clock) {
+    public BngReleaseService(CommandRouter router, InstantSource clock) {
         this.clock = clock;
         this.pins = new TargetPins(router);
-        this.directory = directory;
-        this.poolResolver = poolResolver;
-        this.commands = new PoolCommands(poolResolver, router, ids);
-        this.ids = ids;
+        this.commands = new PoolCommands(router);
         this.router = router;
-    }
-
-    private BngReleaseService(BngReleaseService base, Scope scope) {
-        this(
-                scope.restrict(base.directory),
-                scope.restrict(base.poolResolver),
-                base.router,
-                scope.restrict(base.ids),
-                base.clock);
-    }
-
-    @Override
-    public BngReleaseService within(Scope scope) {
-        return scope.isUnlimited() ? this : new BngReleaseService(this, scope);
     }
 
     /** The number of allocations released in one pool. */
@@ -113,39 +81,38 @@ public final class BngReleaseService implements Scoped<BngReleaseService> {
      * @param poolId the id of a pool or a pool group; empty for all pools
      * @param requestId empty for none
      */
-    public CompletableFuture<Released> release(String bngId, String poolId, String requestId, long deadlineNanos) {
-        return release(bngId, poolId, requestId, 0, deadlineNanos);
+    public CompletableFuture<Released> release(String bngId, String poolId, String requestId, CallContext context) {
+        return release(bngId, poolId, requestId, 0, context);
     }
 
     /** A retry leaves out pools that were created, or added to the group, after its first attempt. */
     public CompletableFuture<Released> release(
-            String bngId, String poolId, String requestId, long retryAgeMillis, long deadlineNanos) {
+            String bngId, String poolId, String requestId, long retryAgeMillis, CallContext context) {
         return guarded(() -> {
             requireBngId(bngId);
-            requireUnambiguousName(bngId, poolId);
+            requireUnambiguousName(bngId, poolId, context);
             Idempotency idempotency = Idempotency.of(requestId, retryAgeMillis);
-            Call call = new Call(bngId, idempotency, 0, deadlineNanos);
-            long pinId = ids.of("pools of gateway release in " + poolId, bngId, idempotency.requestId());
+            Call call = new Call(bngId, idempotency, 0, context);
+            long pinId = context.ids().of("pools of gateway release in " + poolId, bngId, idempotency.requestId());
             if (poolId.isEmpty()) {
                 // Instance numbers only grow, so the highest one stands for all pools that exist.
-                long newest = directory.all().stream()
+                long newest = context.directory().all().stream()
                         .mapToLong(PoolEntry::instance)
                         .max()
                         .orElse(0);
-                return pins.pin(META_SEGMENT, pinId, idempotency, List.of(newest), deadlineNanos)
+                return pins.pin(META_SEGMENT, pinId, idempotency, List.of(newest), context.deadlineNanos())
                         .thenCompose(first -> call.releaseInAllPools(first.get(0)));
             }
             String id = RequestValidator.pool("pool_id", poolId);
-            return poolResolver
-                    .resolveGroup(id, deadlineNanos)
+            return context.resolveGroup(id)
                     .thenCompose(group -> group.isPresent()
                             ? pins.retain(
                                             META_SEGMENT,
                                             pinId,
                                             idempotency,
                                             group.get().pools(),
-                                            pool -> ids.of("pool", pool, ""),
-                                            deadlineNanos)
+                                            pool -> context.ids().of("pool", pool, ""),
+                                            context.deadlineNanos())
                                     .thenCompose(call::releaseInPools)
                             : call.releaseInPool(id).thenApply(List::of))
                     .thenApply(BngReleaseService::released);
@@ -158,10 +125,10 @@ public final class BngReleaseService implements Scoped<BngReleaseService> {
      *
      * @param restartedMillis the time of the restart by the cluster's clock; must be positive
      */
-    public CompletableFuture<Released> releaseIdle(String bngId, long restartedMillis, long deadlineNanos) {
+    public CompletableFuture<Released> releaseIdle(String bngId, long restartedMillis, CallContext context) {
         return guarded(() -> {
             requireBngId(bngId);
-            return new Call(bngId, Idempotency.NONE, restartedMillis, deadlineNanos).releaseInAllPools(Long.MAX_VALUE);
+            return new Call(bngId, Idempotency.NONE, restartedMillis, context).releaseInAllPools(Long.MAX_VALUE);
         });
     }
 
@@ -176,8 +143,9 @@ public final class BngReleaseService implements Scoped<BngReleaseService> {
      * Refuses a name that a silent BNG shares with one that reports, such as a factory default. The caller means the silent
      * one, and the release would also free the addresses that the other has in use.
      */
-    private void requireUnambiguousName(String bngId, String poolId) {
-        GroupEntry group = poolId.isEmpty() ? null : poolResolver.localGroup(poolId);
+    private void requireUnambiguousName(String bngId, String poolId, CallContext context) {
+        PoolDirectory directory = context.directory();
+        GroupEntry group = poolId.isEmpty() ? null : context.resolver().localGroup(poolId);
         List<String> poolIds = group == null ? List.of(poolId) : group.pools();
         Map<Boolean, List<Bng>> bySilence =
                 BngSurvey.of(List.copyOf(directory.all()), directory, Map.of(), clock.millis()).stream()
@@ -224,13 +192,13 @@ public final class BngReleaseService implements Scoped<BngReleaseService> {
         private final String bngId;
         private final Idempotency idempotency;
         private final long idleSinceMillis; // 0 releases all allocations
-        private final long deadlineNanos;
+        private final CallContext context;
 
-        Call(String bngId, Idempotency idempotency, long idleSinceMillis, long deadlineNanos) {
+        Call(String bngId, Idempotency idempotency, long idleSinceMillis, CallContext context) {
             this.bngId = bngId;
             this.idempotency = idempotency;
             this.idleSinceMillis = idleSinceMillis;
-            this.deadlineNanos = deadlineNanos;
+            this.context = context;
         }
 
         CompletableFuture<PoolRelease> releaseInPool(String poolId) {
@@ -238,13 +206,9 @@ public final class BngReleaseService implements Scoped<BngReleaseService> {
                 return releaseInParts(
                         poolId, 0, (pool, from) -> new ReleaseGateway(pool.instance(), bngId, idleSinceMillis, from));
             }
-            long commandId = ids.of("release gateway in " + poolId, bngId, idempotency.requestId());
+            long commandId = context.ids().of("release gateway in " + poolId, bngId, idempotency.requestId());
             return commands.submit(
-                            poolId,
-                            commandId,
-                            idempotency,
-                            pool -> new ReleaseGateway(pool.instance(), bngId),
-                            deadlineNanos)
+                            poolId, commandId, idempotency, pool -> new ReleaseGateway(pool.instance(), bngId), context)
                     .thenCompose(result -> endSilentSessions(
                             result.pool(),
                             new PoolRelease(poolId, result.accepted().count(), result.token())));
@@ -257,7 +221,7 @@ public final class BngReleaseService implements Scoped<BngReleaseService> {
         private CompletableFuture<PoolRelease> endSilentSessions(PoolEntry pool, PoolRelease released) {
             long now = clock.millis();
             CompletableFuture<PoolRelease> total = CompletableFuture.completedFuture(released);
-            for (BngRow row : directory.bngsIn(pool.instance())) {
+            for (BngRow row : context.directory().bngsIn(pool.instance())) {
                 if ((row.bng().hasLabel(bngId) || row.bng().source().equals(bngId)) && row.isSilent(now)) {
                     total = total.thenCompose(earlier -> releaseInParts(
                                     pool.spec().id(),
@@ -273,7 +237,7 @@ public final class BngReleaseService implements Scoped<BngReleaseService> {
         /** Releases leases in chunks, one command each, so that other requests are not delayed for long. */
         private CompletableFuture<PoolRelease> releaseInParts(
                 String poolId, long fromUnit, BiFunction<PoolEntry, Long, Command> part) {
-            return commands.submit(poolId, ids.next(), pool -> part.apply(pool, fromUnit), deadlineNanos)
+            return commands.submit(poolId, context.ids().next(), pool -> part.apply(pool, fromUnit), context)
                     .thenCompose(result -> {
                         ReleasedPart released = (ReleasedPart) result.rawOutcome();
                         PoolRelease chunk = new PoolRelease(poolId, released.count(), result.token());
@@ -286,7 +250,7 @@ public final class BngReleaseService implements Scoped<BngReleaseService> {
 
         /** Processes the segments independently, so that a segment without a leader delays no other. */
         CompletableFuture<Released> releaseInAllPools(long instanceMax) {
-            Map<Integer, List<String>> bySegment = directory.all().stream()
+            Map<Integer, List<String>> bySegment = context.directory().all().stream()
                     .filter(pool -> pool.instance() <= instanceMax)
                     .collect(Collectors.groupingBy(
                             PoolEntry::segment,

@@ -4,8 +4,7 @@ import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.DryRunResult;
 import io.nexus.api.service.RequestValidator;
-import io.nexus.api.service.access.Scope;
-import io.nexus.api.service.access.Scoped;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.lookup.SubscriberResolver;
 import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.api.v1.ExplainRequest;
@@ -24,28 +23,21 @@ import java.util.concurrent.CompletableFuture;
  * Predicts the result of an allocate without allocating. The leader of each pool evaluates the request with the
  * allocator's own rules. Thread-safe; never blocks. Futures fail with a {@code ProblemException}.
  */
-public final class DryRunService implements Scoped<DryRunService> {
+public final class DryRunService {
     /** These errors fail the dry run itself. Any other error is reported as the predicted result. */
     private static final Set<Reason> REQUEST_ERRORS =
             EnumSet.of(Reason.INVALID_FIELD, Reason.NO_SUCH_POOL, Reason.PERMISSION_DENIED);
 
     private final PoolGroupAccess access;
-    private final Scoped<DryRunService> views;
     private final SubscriberResolver subscriberResolver;
 
-    DryRunService(PoolGroupAccess access, SubscriberResolver subscriberResolver, Scoped<DryRunService> views) {
-        this.views = views;
+    DryRunService(PoolGroupAccess access, SubscriberResolver subscriberResolver) {
         this.subscriberResolver = subscriberResolver;
         this.access = access;
     }
 
-    @Override
-    public DryRunService within(Scope scope) {
-        return views.within(scope);
-    }
-
     /** Returns one result for a pool, or one for each pool of a pool group in the order that an allocate tries them. */
-    public CompletableFuture<List<DryRunResult>> predict(ExplainRequest request, long deadlineNanos) {
+    public CompletableFuture<List<DryRunResult>> predict(ExplainRequest request, CallContext context) {
         return Futures.guarded(() -> {
             Identity identity = RequestValidator.identity(
                     request.getSubscriberId(),
@@ -55,42 +47,38 @@ public final class DryRunService implements Scoped<DryRunService> {
             String poolId = RequestValidator.pool("pool_id", request.getPoolId());
             byte[] mac = RequestValidator.mac(request.getMac());
             int length = RequestValidator.prefixLength(request.getPrefixLength());
-            return access.poolResolver()
-                    .resolveGroup(poolId, deadlineNanos)
+            return context.resolveGroup(poolId)
                     .thenCompose(group -> group.isEmpty()
-                            ? access.poolResolver()
-                                    .resolvePool("pool_id", poolId, deadlineNanos)
-                                    .thenApply(List::of)
-                            : access.resolve(group.get(), deadlineNanos)
+                            ? context.resolvePool("pool_id", poolId).thenApply(List::of)
+                            : access.resolve(group.get(), context)
                                     .thenApply(found -> found.candidates(request.getIp(), length)))
                     .thenCompose(pools -> subscriberResolver
-                            .forAllocation(identity, poolId, request.getIp(), deadlineNanos)
-                            .thenCompose(holder -> predictAll(pools, holder, mac, request.getIp(), deadlineNanos)));
+                            .forAllocation(identity, poolId, request.getIp(), context)
+                            .thenCompose(holder -> predictAll(pools, holder, mac, request.getIp(), context)));
         });
     }
 
     private CompletableFuture<List<DryRunResult>> predictAll(
-            List<PoolEntry> pools, Identity holder, byte[] mac, String ip, long deadlineNanos) {
+            List<PoolEntry> pools, Identity holder, byte[] mac, String ip, CallContext context) {
         CompletableFuture<List<DryRunResult>> all = CompletableFuture.completedFuture(new ArrayList<>());
         for (PoolEntry pool : pools) {
-            all = all.thenCombine(
-                    predictInPool(pool.spec().id(), holder, mac, ip, deadlineNanos), (list, prediction) -> {
-                        list.add(prediction);
-                        return list;
-                    });
+            all = all.thenCombine(predictInPool(pool.spec().id(), holder, mac, ip, context), (list, prediction) -> {
+                list.add(prediction);
+                return list;
+            });
         }
         return all;
     }
 
     private CompletableFuture<DryRunResult> predictInPool(
-            String poolId, Identity holder, byte[] mac, String ip, long deadlineNanos) {
+            String poolId, Identity holder, byte[] mac, String ip, CallContext context) {
         CompletableFuture<PoolCommands.Result> submitted = access.commands()
                 .submit(
                         poolId,
-                        access.ids().next(),
+                        context.ids().next(),
                         pool -> new Command.Foresee(new Command.Allocate(
                                 pool.instance(), holder, mac, RequestValidator.requested(ip, pool.spec()), null, 0)),
-                        deadlineNanos);
+                        context);
         return Futures.either(
                 submitted,
                 result -> CompletableFuture.completedFuture(

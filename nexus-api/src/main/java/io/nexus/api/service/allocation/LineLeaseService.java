@@ -8,9 +8,8 @@ import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.RequestValidator;
-import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.AllocationService.Granted;
-import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.read.StoredUnits;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
@@ -52,20 +51,19 @@ public final class LineLeaseService {
     private final SilentLeases silentLeases;
     private final Meters meters;
     private final AllocationMeter allocationMeter;
-    private final Scope scope;
 
     /** Counts and times one allocation. */
     interface AllocationMeter {
-        void measure(String poolId, long startNanos, @Nullable Granted granted, @Nullable Throwable thrown);
+        void measure(
+                String poolId,
+                long startNanos,
+                @Nullable Granted granted,
+                @Nullable Throwable thrown,
+                CallContext context);
     }
 
     LineLeaseService(
-            PoolGroupAccess access,
-            SilentLeases silentLeases,
-            Meters meters,
-            AllocationMeter allocationMeter,
-            Scope scope) {
-        this.scope = scope;
+            PoolGroupAccess access, SilentLeases silentLeases, Meters meters, AllocationMeter allocationMeter) {
         this.access = access;
         this.silentLeases = silentLeases;
         this.meters = meters;
@@ -90,13 +88,9 @@ public final class LineLeaseService {
         return Math.max(FeatureLevel.LEVEL_1, Math.min(access.router().featureLevel(), FeatureLevel.LEVEL_2));
     }
 
-    public Scope scope() {
-        return scope;
-    }
-
-    /** Throws UPGRADE_REQUIRED at feature level 0, where RADIUS relies on session records that all tenants share. */
-    public void requireAvailable() {
-        if (!isAvailable()) {
+    /** Throws UPGRADE_REQUIRED for a limited caller at feature level 0, where RADIUS relies on session records that all tenants share. */
+    public void requireAvailable(CallContext context) {
+        if (!context.scope().isUnlimited() && !isAvailable()) {
             throw Problem.upgradeRequired(
                             "RADIUS with a limited credential",
                             FeatureLevel.LEVEL_1,
@@ -106,53 +100,47 @@ public final class LineLeaseService {
     }
 
     /** A number that no other call returns, on any node. */
-    public long uniqueNumber() {
-        return CommandIds.after(access.ids().next());
+    public long uniqueNumber(CallContext context) {
+        return CommandIds.after(context.ids().next());
     }
 
     /**
      * Reads the subscriber's allocations and held addresses from the local replicas. From feature level 2 on, the keys select
      * among those of a crowded name.
      */
-    public CompletableFuture<StoredUnits> unitsOf(String subscriber, LineKeys keys) {
-        return Futures.guarded(
-                () -> access.reader().unitsOf(subscriber, featureLevel() < FeatureLevel.LEVEL_2 ? null : keys));
-    }
-
-    /** Returns the pools that this node knows. */
-    public PoolDirectory directory() {
-        return access.reader().directory();
+    public CompletableFuture<StoredUnits> unitsOf(String subscriber, LineKeys keys, CallContext context) {
+        return Futures.guarded(() ->
+                access.reader().unitsOf(subscriber, featureLevel() < FeatureLevel.LEVEL_2 ? null : keys, context));
     }
 
     /** True if this node knows a pool or a pool group of that id. */
-    public boolean isKnown(String id) {
-        return access.poolResolver().localGroup(id) != null || directory().byId(id) != null;
+    public boolean isKnown(String id, CallContext context) {
+        return context.resolver().localGroup(id) != null || context.directory().byId(id) != null;
     }
 
     /** True if the pool's leader would give the subscriber a reserved address. */
-    public CompletableFuture<Boolean> hasReservation(String subscriber, String poolId, long deadlineNanos) {
+    public CompletableFuture<Boolean> hasReservation(String subscriber, String poolId, CallContext context) {
         Function<PoolEntry, Command> dryRun = pool -> new Command.Foresee(
                 new Command.Allocate(pool.instance(), Identity.of(subscriber), new byte[0], null, null, 0));
         return access.commands()
-                .submit(poolId, access.ids().next(), dryRun, deadlineNanos)
+                .submit(poolId, context.ids().next(), dryRun, context)
                 .handle((result, thrown) -> result != null
                         && result.rawOutcome() instanceof Outcome.Foreseen foreseen
                         && foreseen.prospect() == Prospect.RESERVED);
     }
 
     /** Allocates under the first of the identities that the leader accepts for the login's line. */
-    public CompletableFuture<Granted> login(Request request, List<Identity> identities, long deadlineNanos) {
+    public CompletableFuture<Granted> login(Request request, List<Identity> identities, CallContext context) {
         long startNanos = System.nanoTime();
-        return Futures.guarded(() -> access.poolResolver()
-                        .resolveGroup(request.poolId, deadlineNanos)
+        return Futures.guarded(() -> context.resolveGroup(request.poolId)
                         .thenCompose(group -> silentLeases.explain(
-                                request.poolId, login(request, group, identities.iterator(), deadlineNanos))))
-                .whenComplete(
-                        (granted, thrown) -> allocationMeter.measure(request.poolId, startNanos, granted, thrown));
+                                request.poolId, login(request, group, identities.iterator(), context), context)))
+                .whenComplete((granted, thrown) ->
+                        allocationMeter.measure(request.poolId, startNanos, granted, thrown, context));
     }
 
     private CompletableFuture<Granted> login(
-            Request request, Optional<GroupEntry> group, Iterator<Identity> identities, long deadlineNanos) {
+            Request request, Optional<GroupEntry> group, Iterator<Identity> identities, CallContext context) {
         Identity holder = identities.next();
         AllocationSpec spec = new AllocationSpec(
                 holder,
@@ -166,11 +154,11 @@ public final class LineLeaseService {
                 0,
                 Idempotency.NONE,
                 request.attempt);
-        long commandId = access.ids().next();
+        long commandId = context.ids().next();
         CompletableFuture<Granted> granted = group.isPresent()
-                ? PoolGroupAllocator.allocate(access, group.get(), spec, commandId, deadlineNanos)
+                ? PoolGroupAllocator.allocate(access, group.get(), spec, commandId, context)
                 : access.commands()
-                        .submit(request.poolId, commandId, spec::command, deadlineNanos)
+                        .submit(request.poolId, commandId, spec::command, context)
                         .thenApply(Granted::of);
         return Futures.either(granted, CompletableFuture::completedFuture, problem -> {
             if (problem.reason() != Reason.VERSION_MISMATCH) {
@@ -179,16 +167,16 @@ public final class LineLeaseService {
             if (!identities.hasNext()) {
                 throw REPLICA_BEHIND.exception();
             }
-            return login(request, group, identities, deadlineNanos);
+            return login(request, group, identities, context);
         });
     }
 
     /** Returns the command's outcome, or nothing if the pool has been deleted. */
     public CompletableFuture<Optional<Outcome>> submit(
-            String poolId, Function<PoolEntry, Command> command, long deadlineNanos) {
+            String poolId, Function<PoolEntry, Command> command, CallContext context) {
         return Futures.either(
                 Futures.guarded(
-                        () -> access.commands().submit(poolId, access.ids().next(), command, deadlineNanos)),
+                        () -> access.commands().submit(poolId, context.ids().next(), command, context)),
                 result -> CompletableFuture.completedFuture(Optional.of(result.rawOutcome())),
                 problem -> problem.reason() == Reason.NO_SUCH_POOL || problem.reason() == Reason.POOL_SEALED
                         ? CompletableFuture.completedFuture(Optional.empty())
@@ -196,11 +184,11 @@ public final class LineLeaseService {
     }
 
     /** Stores a value under a key in a Raft group's log. Within the deduplication window, returns the first value stored. */
-    public CompletableFuture<Long> remember(int segment, long key, long value, long deadlineNanos) {
+    public CompletableFuture<Long> remember(int segment, long key, long value, CallContext context) {
         Command command = new DedupCommand.Once(new DedupCommand.Pin(List.of(value)), 0);
         // The key derives from the packet, so a limited caller could otherwise forge another tenant's.
-        long commandId = scope.isUnlimited() ? key : access.ids().of("remember", "", Long.toString(key));
-        return Futures.guarded(() -> access.router().submit(segment, commandId, command, deadlineNanos))
+        long commandId = context.scope().isUnlimited() ? key : context.ids().of("remember", "", Long.toString(key));
+        return Futures.guarded(() -> access.router().submit(segment, commandId, command, context.deadlineNanos()))
                 .thenApply(result ->
                         ((Outcome.Pinned) Outcomes.accepted(result)).targets().get(0));
     }

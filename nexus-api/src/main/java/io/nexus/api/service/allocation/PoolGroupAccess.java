@@ -2,11 +2,10 @@ package io.nexus.api.service.allocation;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.RequestValidator;
-import io.nexus.api.service.directory.PoolResolver;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.crdt.Token;
@@ -33,12 +32,7 @@ import org.jspecify.annotations.Nullable;
  * The operations that all calls through a pool group share: resolving its pools, and reading or changing a binding in
  * its home segment. A binding is the one allocation that a holder has in the pool group. Thread-safe; never blocks.
  */
-public record PoolGroupAccess(
-        PoolResolver poolResolver,
-        PoolCommands commands,
-        CommandRouter router,
-        CommandIds ids,
-        PoolGroupReader reader) {
+public record PoolGroupAccess(PoolCommands commands, CommandRouter router, PoolGroupReader reader) {
     /** Limits how often a call restarts because a concurrent request changed the binding or the pool group. */
     static final int ATTEMPTS_MAX = 12;
 
@@ -98,10 +92,10 @@ public record PoolGroupAccess(
         }
     }
 
-    public CompletableFuture<ResolvedGroup> resolve(GroupEntry group, long deadlineNanos) {
+    public CompletableFuture<ResolvedGroup> resolve(GroupEntry group, CallContext context) {
         CompletableFuture<List<PoolEntry>> all = CompletableFuture.completedFuture(new ArrayList<>());
         for (String id : group.pools()) {
-            all = all.thenCombine(poolResolver.resolvePool("pool_id", id, deadlineNanos), (list, pool) -> {
+            all = all.thenCombine(context.resolvePool("pool_id", id), (list, pool) -> {
                 list.add(pool);
                 return list;
             });
@@ -110,15 +104,20 @@ public record PoolGroupAccess(
     }
 
     /** Resolves the pool group again, from the leader of the meta group. */
-    CompletableFuture<ResolvedGroup> refresh(GroupEntry group, long deadlineNanos) {
-        return poolResolver.fetchGroup(group.id(), deadlineNanos).thenCompose(current -> {
-            if (current.isEmpty()) {
-                throw new Problem(
-                                Reason.NO_SUCH_POOL, "Pool group " + group.id() + " has been deleted.", "pool_id", null)
-                        .exception();
-            }
-            return resolve(current.get(), deadlineNanos);
-        });
+    CompletableFuture<ResolvedGroup> refresh(GroupEntry group, CallContext context) {
+        return context.resolver()
+                .fetchGroup(group.id(), context.deadlineNanos())
+                .thenCompose(current -> {
+                    if (current.isEmpty()) {
+                        throw new Problem(
+                                        Reason.NO_SUCH_POOL,
+                                        "Pool group " + group.id() + " has been deleted.",
+                                        "pool_id",
+                                        null)
+                                .exception();
+                    }
+                    return resolve(current.get(), context);
+                });
     }
 
     /**
@@ -133,8 +132,8 @@ public record PoolGroupAccess(
      * Submits a command to the home segment. Fails with POOL_CHANGED if that knows a later revision of the pool group.
      */
     CompletableFuture<BindingResult> submitToHome(
-            ResolvedGroup group, long commandId, Command command, long deadlineNanos) {
-        return router.submit(group.entry.home(), commandId, command, deadlineNanos)
+            ResolvedGroup group, long commandId, Command command, CallContext context) {
+        return router.submit(group.entry.home(), commandId, command, context.deadlineNanos())
                 .thenApply(result -> {
                     List<Allocation> bindings = ((Outcome.Accepted) Outcomes.accepted(result)).allocations();
                     return new BindingResult(bindings.stream().findFirst(), result.token(), Outcomes.isReplay(result));
@@ -142,15 +141,16 @@ public record PoolGroupAccess(
     }
 
     /** Reads the binding from the home segment. */
-    CompletableFuture<BindingResult> readBinding(ResolvedGroup group, Identity holder, long deadlineNanos) {
-        return submitToHome(group, ids.next(), new ClaimSeat(group.view(), holder, null, null, false), deadlineNanos);
+    CompletableFuture<BindingResult> readBinding(ResolvedGroup group, Identity holder, CallContext context) {
+        return submitToHome(
+                group, context.ids().next(), new ClaimSeat(group.view(), holder, null, null, false), context);
     }
 
     /** Reads the binding from the home segment, which gives the same response to every retry of the command id. */
     CompletableFuture<BindingResult> readBindingOnce(
-            ResolvedGroup group, Identity holder, long commandId, Idempotency idempotency, long deadlineNanos) {
+            ResolvedGroup group, Identity holder, long commandId, Idempotency idempotency, CallContext context) {
         Command read = idempotency.once(router, new ClaimSeat(group.view(), holder, null, null, true));
-        return submitToHome(group, commandId, read, deadlineNanos);
+        return submitToHome(group, commandId, read, context);
     }
 
     /**
@@ -162,9 +162,9 @@ public record PoolGroupAccess(
             Identity holder,
             @Nullable Holding expected,
             @Nullable Allocation next,
-            long deadlineNanos) {
+            CallContext context) {
         return submitToHome(
-                group, ids.next(), new ClaimSeat(group.view(), holder, expected, next, false), deadlineNanos);
+                group, context.ids().next(), new ClaimSeat(group.view(), holder, expected, next, false), context);
     }
 
     /** Returns true if the error means that the allocation has ended or its pool was deleted. */

@@ -6,6 +6,7 @@ import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.TargetPins;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.allocation.PoolGroupAccess.ResolvedGroup;
 import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
@@ -81,7 +82,7 @@ final class PoolGroupAllocator {
 
     private final PoolGroupAccess access;
     private final AllocationSpec spec;
-    private final long deadlineNanos;
+    private final CallContext context;
     private ResolvedGroup group;
     private List<PoolEntry> pools;
     /** The index of the first pool to try. The search wraps around. */
@@ -101,20 +102,20 @@ final class PoolGroupAllocator {
     private SeatCommand.@Nullable Holding pinned;
 
     private PoolGroupAllocator(
-            PoolGroupAccess access, ResolvedGroup group, AllocationSpec spec, long commandId, long deadlineNanos) {
+            PoolGroupAccess access, ResolvedGroup group, AllocationSpec spec, long commandId, CallContext context) {
         this.access = access;
         this.group = group;
         this.pools = List.of();
         this.spec = spec;
-        this.deadlineNanos = deadlineNanos;
+        this.context = context;
         this.isPinning = spec.idempotency().hasReceipts(access.router());
         this.commandId = commandId;
     }
 
     static CompletableFuture<Granted> allocate(
-            PoolGroupAccess access, GroupEntry group, AllocationSpec spec, long commandId, long deadlineNanos) {
-        return access.resolve(group, deadlineNanos).thenCompose(found -> {
-            PoolGroupAllocator allocator = new PoolGroupAllocator(access, found, spec, commandId, deadlineNanos);
+            PoolGroupAccess access, GroupEntry group, AllocationSpec spec, long commandId, CallContext context) {
+        return access.resolve(group, context).thenCompose(found -> {
+            PoolGroupAllocator allocator = new PoolGroupAllocator(access, found, spec, commandId, context);
             allocator.choosePools();
             return allocator.start();
         });
@@ -144,7 +145,7 @@ final class PoolGroupAllocator {
      * pool with exclusions, because they include allocations that were excluded later.
      */
     private boolean isFull(PoolEntry pool) {
-        PoolUsage usage = access.reader().directory().usage(pool.instance());
+        PoolUsage usage = context.directory().usage(pool.instance());
         return usage != null
                 && usage.allocated() == usage.size()
                 && usage.toVacate() == 0
@@ -164,7 +165,9 @@ final class PoolGroupAllocator {
                             group.entry().id())
                     .exception());
         }
-        return access.reader().holderState(group.entry(), spec.holder()).thenCompose(this::checkHints);
+        return access.reader()
+                .holderState(group.entry(), spec.holder(), context)
+                .thenCompose(this::checkHints);
     }
 
     /** A pinning request first asks the home segment if the local hints point to another segment. */
@@ -176,7 +179,9 @@ final class PoolGroupAllocator {
             return followHints(hints);
         }
         return Futures.either(
-                readBinding(pools.get(0), TargetPins.deadline(spec.idempotency(), deadlineNanos)),
+                readBinding(
+                        pools.get(0),
+                        context.withDeadline(TargetPins.deadline(spec.idempotency(), context.deadlineNanos()))),
                 this::onBinding,
                 problem -> {
                     if (problem.reason() == Reason.NO_SUCH_ALLOCATION) {
@@ -240,11 +245,11 @@ final class PoolGroupAllocator {
                 access.commands()
                         .submit(
                                 pool.spec().id(),
-                                isPinning ? access.ids().next() : commandId,
+                                isPinning ? context.ids().next() : commandId,
                                 spec.idempotency(),
                                 found -> spec.confirmClaim(
-                                        found, 0, true, access.ids().next()),
-                                deadlineNanos),
+                                        found, 0, true, context.ids().next()),
+                                context),
                 result -> claim(null, recordCreated(result)),
                 problem -> PoolGroupAccess.isGone(problem) ? tryPool(0) : failed(problem));
     }
@@ -273,9 +278,9 @@ final class PoolGroupAllocator {
                                                 found,
                                                 binding.generation(),
                                                 spec.acceptsAnyAddress(),
-                                                access.ids().next()),
+                                                context.ids().next()),
                                         TargetPins.key(binding)),
-                                deadlineNanos),
+                                context),
                 result -> onClaimConfirmed(binding, result),
                 problem -> PoolGroupAccess.isGone(problem) ? removeClaim(binding) : failed(problem));
     }
@@ -327,7 +332,7 @@ final class PoolGroupAllocator {
     private CompletableFuture<Granted> removeClaim(Allocation binding) {
         unpin();
         return Futures.either(
-                access.claim(group, spec.holder(), SeatCommand.Holding.of(binding), null, deadlineNanos),
+                access.claim(group, spec.holder(), SeatCommand.Holding.of(binding), null, context),
                 response -> response.binding().isPresent()
                         ? useBinding(response.binding().get())
                         : tryPool(0),
@@ -337,7 +342,7 @@ final class PoolGroupAllocator {
     /** Claims an allocation in the home segment, and then confirms whichever allocation is the binding. */
     private CompletableFuture<Granted> claim(SeatCommand.@Nullable Holding expected, Allocation offered) {
         return Futures.either(
-                access.claim(group, spec.holder(), expected, offered, deadlineNanos),
+                access.claim(group, spec.holder(), expected, offered, context),
                 response -> {
                     if (response.binding().isEmpty()) {
                         return start(); // the expected claim was removed concurrently
@@ -358,9 +363,9 @@ final class PoolGroupAllocator {
                 : access.router()
                         .submit(
                                 pool.segment(),
-                                access.ids().next(),
+                                context.ids().next(),
                                 new LeaveSeat(pool.instance(), spec.holder(), offered.generation()),
-                                deadlineNanos)
+                                context.deadlineNanos())
                         .handle((result, thrown) -> thrown == null);
     }
 
@@ -394,7 +399,7 @@ final class PoolGroupAllocator {
                                     pool.spec().id(),
                                     commandId,
                                     found -> deduplicated(spec.allocateInHome(group.view(), found)),
-                                    deadlineNanos),
+                                    context),
                     this::onHomeAllocation,
                     problem -> onPoolRejected(problem, index));
         }
@@ -413,7 +418,7 @@ final class PoolGroupAllocator {
     /** Reads the binding from the home segment. This must precede any offer in another segment. */
     private CompletableFuture<Granted> checkHome(PoolEntry pool, Supplier<CompletableFuture<Granted>> ifUnbound) {
         return Futures.either(
-                readBinding(pool, deadlineNanos),
+                readBinding(pool, context),
                 this::onBinding,
                 problem -> problem.reason() == Reason.NO_SUCH_ALLOCATION
                         ? ifUnbound.get()
@@ -421,9 +426,9 @@ final class PoolGroupAllocator {
     }
 
     /** Fails with NO_SUCH_ALLOCATION if the home segment has no binding for the holder. */
-    private CompletableFuture<PoolGroupAccess.BindingResult> readBinding(PoolEntry pool, long untilNanos) {
+    private CompletableFuture<PoolGroupAccess.BindingResult> readBinding(PoolEntry pool, CallContext step) {
         homeAsked = true;
-        return access.submitToHome(group, commandId, deduplicated(spec.findBinding(group.view(), pool)), untilNanos);
+        return access.submitToHome(group, commandId, deduplicated(spec.findBinding(group.view(), pool)), step);
     }
 
     /** Continues with the home segment's response to a {@code TakeSeat}. */
@@ -437,7 +442,12 @@ final class PoolGroupAllocator {
         // skip. Otherwise a retry would use the claim once the pool is back in the pool group.
         List<Long> decision = List.of(response.isReplay() ? USED : SKIPPED);
         return new TargetPins(access.router())
-                .pin(group.entry().home(), CommandIds.after(~commandId), spec.idempotency(), decision, deadlineNanos)
+                .pin(
+                        group.entry().home(),
+                        CommandIds.after(~commandId),
+                        spec.idempotency(),
+                        decision,
+                        context.deadlineNanos())
                 .thenCompose(recorded ->
                         recorded.get(0) == SKIPPED ? skip(binding, response.isReplay()) : reuse(binding, isMember));
     }
@@ -471,9 +481,9 @@ final class PoolGroupAllocator {
                 access.commands()
                         .submit(
                                 pool.spec().id(),
-                                access.ids().next(), // a fresh id is safe: no caller sees an unclaimed offer
+                                context.ids().next(), // a fresh id is safe: no caller sees an unclaimed offer
                                 spec::provisionalOffer,
-                                deadlineNanos),
+                                context),
                 result -> claim(null, recordCreated(result)),
                 problem -> onPoolRejected(problem, index));
     }
@@ -509,7 +519,7 @@ final class PoolGroupAllocator {
         if (problem.reason() != Reason.POOL_CHANGED) {
             return failed(problem);
         }
-        return access.refresh(group.entry(), deadlineNanos).thenCompose(found -> {
+        return access.refresh(group.entry(), context).thenCompose(found -> {
             group = found;
             choosePools();
             homeAsked = false;

@@ -6,6 +6,7 @@ import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.TargetPins;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.PoolGroupAccess.ResolvedGroup;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.PoolCommands;
@@ -46,7 +47,7 @@ final class PoolGroupCalls {
 
     /** Confirms or renews the bound allocation. Outside the home segment, only {@link KeepSeat} may confirm it. */
     CompletableFuture<PoolCommands.Result> renew(
-            GroupEntry group, Identity holder, RenewalSpec spec, long commandId, long deadlineNanos) {
+            GroupEntry group, Identity holder, RenewalSpec spec, long commandId, CallContext context) {
         CommandFactory factory = (pool, binding, isHome) -> {
             requireBoundAddress(spec.ip(), pool, binding);
             return isHome || !spec.isConfirm()
@@ -64,12 +65,12 @@ final class PoolGroupCalls {
                             spec.attachment());
         };
         CallIds ids = new CallIds(spec.idempotency(), commandId, CommandIds.after(commandId), false);
-        return apply(group, holder, ids, factory, deadlineNanos);
+        return apply(group, holder, ids, factory, context);
     }
 
     /** Releases or declines the bound allocation. A late retry must not end a later allocation, in any of the pools. */
     CompletableFuture<PoolCommands.Result> release(
-            GroupEntry group, Identity holder, ReleaseSpec spec, long commandId, long deadlineNanos) {
+            GroupEntry group, Identity holder, ReleaseSpec spec, long commandId, CallContext context) {
         CommandFactory factory = (pool, binding, isHome) -> {
             requireBoundAddress(spec.ip(), pool, binding);
             return spec.command(pool, holder, binding.generation());
@@ -77,8 +78,8 @@ final class PoolGroupCalls {
         Idempotency idempotency = spec.idempotency();
         // The literal is hashed into the command id, so it must never change.
         long lookupId =
-                access.ids().of("seat to " + spec.kind(), spec.identity().subscriber(), idempotency.requestId());
-        return apply(group, holder, new CallIds(idempotency, commandId, lookupId, true), factory, deadlineNanos);
+                context.ids().of("seat to " + spec.kind(), spec.identity().subscriber(), idempotency.requestId());
+        return apply(group, holder, new CallIds(idempotency, commandId, lookupId, true), factory, context);
     }
 
     /**
@@ -113,18 +114,18 @@ final class PoolGroupCalls {
      * With a request id, the home segment chooses the allocation and remembers it, so a retry cannot reach a later one.
      */
     private CompletableFuture<PoolCommands.Result> apply(
-            GroupEntry group, Identity holder, CallIds ids, CommandFactory factory, long deadlineNanos) {
-        return access.resolve(group, deadlineNanos)
+            GroupEntry group, Identity holder, CallIds ids, CommandFactory factory, CallContext context) {
+        return access.resolve(group, context)
                 .thenCompose(found -> ids.idempotency().requestId() == null
-                        ? applyFromReplica(found, holder, ids, factory, deadlineNanos)
-                        : applyToPinnedBinding(found, holder, ids, factory, deadlineNanos, 1));
+                        ? applyFromReplica(found, holder, ids, factory, context)
+                        : applyToPinnedBinding(found, holder, ids, factory, context, 1));
     }
 
     private CompletableFuture<PoolCommands.Result> applyFromReplica(
-            ResolvedGroup group, Identity holder, CallIds ids, CommandFactory factory, long deadlineNanos) {
+            ResolvedGroup group, Identity holder, CallIds ids, CommandFactory factory, CallContext context) {
         return access.reader()
-                .holderState(group.entry(), holder)
-                .thenCompose(hints -> applyToLocalBinding(group, holder, hints, ids, factory, deadlineNanos));
+                .holderState(group.entry(), holder, context)
+                .thenCompose(hints -> applyToLocalBinding(group, holder, hints, ids, factory, context));
     }
 
     /** Tries the binding that the local replica shows, and asks the home segment if there is none or it has ended. */
@@ -134,7 +135,7 @@ final class PoolGroupCalls {
             PoolGroupReader.HolderState hints,
             CallIds ids,
             CommandFactory factory,
-            long deadlineNanos) {
+            CallContext context) {
         Allocation first = hints.bound();
         for (Allocation held : hints.allocations()) {
             PoolEntry pool = group.pool(held.instance());
@@ -142,13 +143,13 @@ final class PoolGroupCalls {
         }
         Allocation tried = first;
         if (tried == null || group.pool(tried.instance()) == null) {
-            return applyToHomeBinding(group, holder, hints, null, ids, factory, deadlineNanos, 1);
+            return applyToHomeBinding(group, holder, hints, null, ids, factory, context, 1);
         }
         return Futures.either(
-                submit(group, tried, ids, factory, deadlineNanos),
+                submit(group, tried, ids, factory, context),
                 CompletableFuture::completedFuture,
                 problem -> PoolGroupAccess.isGone(problem)
-                        ? applyToHomeBinding(group, holder, hints, problem, ids, factory, deadlineNanos, 1)
+                        ? applyToHomeBinding(group, holder, hints, problem, ids, factory, context, 1)
                         : CompletableFuture.failedFuture(problem.exception()));
     }
 
@@ -162,10 +163,10 @@ final class PoolGroupCalls {
             @Nullable Problem earlierProblem,
             CallIds ids,
             CommandFactory factory,
-            long deadlineNanos,
+            CallContext context,
             int attempt) {
         return Futures.either(
-                access.readBinding(group, holder, deadlineNanos),
+                access.readBinding(group, holder, context),
                 response -> {
                     Allocation binding = response.binding()
                             .orElseGet(() ->
@@ -175,19 +176,12 @@ final class PoolGroupCalls {
                                             ? noAllocation(holder, group.entry().id())
                                             : earlierProblem)
                                     .exception())
-                            : submit(group, binding, ids, factory, deadlineNanos);
+                            : submit(group, binding, ids, factory, context);
                 },
                 problem -> problem.reason() == Reason.POOL_CHANGED && attempt < PoolGroupAccess.ATTEMPTS_MAX
-                        ? access.refresh(group.entry(), deadlineNanos)
+                        ? access.refresh(group.entry(), context)
                                 .thenCompose(current -> applyToHomeBinding(
-                                        current,
-                                        holder,
-                                        hints,
-                                        earlierProblem,
-                                        ids,
-                                        factory,
-                                        deadlineNanos,
-                                        attempt + 1))
+                                        current, holder, hints, earlierProblem, ids, factory, context, attempt + 1))
                         : CompletableFuture.failedFuture(problem.exception()));
     }
 
@@ -197,24 +191,25 @@ final class PoolGroupCalls {
             Identity holder,
             CallIds ids,
             CommandFactory factory,
-            long deadlineNanos,
+            CallContext context,
             int attempt) {
         Idempotency idempotency = ids.idempotency();
-        long lookupDeadline = ids.isRelease() ? deadlineNanos : TargetPins.deadline(idempotency, deadlineNanos);
+        CallContext lookup = ids.isRelease()
+                ? context
+                : context.withDeadline(TargetPins.deadline(idempotency, context.deadlineNanos()));
         return Futures.either(
-                access.readBindingOnce(group, holder, ids.lookupId(), idempotency, lookupDeadline),
-                response -> usableBinding(group, response, ids, deadlineNanos)
-                        .thenCompose(usable -> usable.map(
-                                        binding -> submit(group, binding, ids, factory, deadlineNanos))
-                                .orElseGet(() -> applyToDirectAllocation(group, holder, ids, factory, deadlineNanos))),
+                access.readBindingOnce(group, holder, ids.lookupId(), idempotency, lookup),
+                response -> usableBinding(group, response, ids, context)
+                        .thenCompose(usable -> usable.map(binding -> submit(group, binding, ids, factory, context))
+                                .orElseGet(() -> applyToDirectAllocation(group, holder, ids, factory, context))),
                 problem -> {
                     if (problem.reason() == Reason.POOL_CHANGED && attempt < PoolGroupAccess.ATTEMPTS_MAX) {
-                        return access.refresh(group.entry(), deadlineNanos)
-                                .thenCompose(current -> applyToPinnedBinding(
-                                        current, holder, ids, factory, deadlineNanos, attempt + 1));
+                        return access.refresh(group.entry(), context)
+                                .thenCompose(current ->
+                                        applyToPinnedBinding(current, holder, ids, factory, context, attempt + 1));
                     }
                     return !ids.isRelease() && TargetPins.maySkip(idempotency, problem)
-                            ? applyFromReplica(group, holder, ids, factory, deadlineNanos)
+                            ? applyFromReplica(group, holder, ids, factory, context)
                             : CompletableFuture.failedFuture(problem.exception());
                 });
     }
@@ -224,39 +219,44 @@ final class PoolGroupCalls {
      * are now.
      */
     private CompletableFuture<Optional<Allocation>> usableBinding(
-            ResolvedGroup group, PoolGroupAccess.BindingResult response, CallIds ids, long deadlineNanos) {
+            ResolvedGroup group, PoolGroupAccess.BindingResult response, CallIds ids, CallContext context) {
         return response.isReplay() && response.binding().isPresent()
-                ? pinFirst(group, List.of(response.binding().get()), ids, deadlineNanos)
+                ? pinFirst(group, List.of(response.binding().get()), ids, context)
                 : CompletableFuture.completedFuture(
                         response.binding().filter(binding -> group.pool(binding.instance()) != null));
     }
 
     /** Finds an allocation that was made directly in one of the pools. The home segment pins the choice. */
     private CompletableFuture<PoolCommands.Result> applyToDirectAllocation(
-            ResolvedGroup group, Identity holder, CallIds ids, CommandFactory factory, long deadlineNanos) {
+            ResolvedGroup group, Identity holder, CallIds ids, CommandFactory factory, CallContext context) {
         return access.reader()
-                .holderState(group.entry(), holder)
+                .holderState(group.entry(), holder, context)
                 .thenApply(hints -> hints.allocations().stream()
                         .filter(held -> group.pool(held.instance()) != null)
                         .toList())
-                .thenCompose(held -> pinFirst(group, held, ids, deadlineNanos))
-                .thenCompose(pinned -> pinned.map(held -> submit(group, held, ids, factory, deadlineNanos))
+                .thenCompose(held -> pinFirst(group, held, ids, context))
+                .thenCompose(pinned -> pinned.map(held -> submit(group, held, ids, factory, context))
                         .orElseGet(() -> CompletableFuture.failedFuture(
                                 noAllocation(holder, group.entry().id()).exception())));
     }
 
     private CompletableFuture<Optional<Allocation>> pinFirst(
-            ResolvedGroup group, List<Allocation> held, CallIds ids, long deadlineNanos) {
+            ResolvedGroup group, List<Allocation> held, CallIds ids, CallContext context) {
         List<Long> first = held.stream().limit(1).map(TargetPins::key).toList();
         return new TargetPins(access.router())
-                .pin(group.entry().home(), CommandIds.after(ids.lookupId()), ids.idempotency(), first, deadlineNanos)
+                .pin(
+                        group.entry().home(),
+                        CommandIds.after(ids.lookupId()),
+                        ids.idempotency(),
+                        first,
+                        context.deadlineNanos())
                 .thenApply(pinned -> held.stream()
                         .filter(allocation -> pinned.contains(TargetPins.key(allocation)))
                         .findFirst());
     }
 
     private CompletableFuture<PoolCommands.Result> submit(
-            ResolvedGroup group, Allocation binding, CallIds ids, CommandFactory factory, long deadlineNanos) {
+            ResolvedGroup group, Allocation binding, CallIds ids, CommandFactory factory, CallContext context) {
         PoolEntry pool = group.pool(binding.instance());
         if (pool == null) {
             return CompletableFuture.failedFuture(
@@ -266,11 +266,10 @@ final class PoolGroupCalls {
         Idempotency idempotency = ids.idempotency();
         // A call without a request id may try a second allocation, and the segment remembers its rejection of the
         // first.
-        long commandId = idempotency.requestId() == null ? access.ids().next() : ids.commandId();
+        long commandId = idempotency.requestId() == null ? context.ids().next() : ids.commandId();
         return ids.isRelease()
-                ? access.commands().submit(pool.spec().id(), commandId, idempotency, found -> command, deadlineNanos)
-                : access.commands()
-                        .submitOnce(pool.spec().id(), commandId, idempotency, found -> command, deadlineNanos);
+                ? access.commands().submit(pool.spec().id(), commandId, idempotency, found -> command, context)
+                : access.commands().submitOnce(pool.spec().id(), commandId, idempotency, found -> command, context);
     }
 
     private static Problem noAllocation(Identity holder, String groupId) {

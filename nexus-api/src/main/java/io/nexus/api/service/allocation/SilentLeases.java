@@ -2,7 +2,7 @@ package io.nexus.api.service.allocation;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
-import io.nexus.api.service.directory.PoolResolver;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.Reason;
 import java.util.List;
@@ -15,12 +15,12 @@ import java.util.function.ToLongFunction;
  *
  * @param byPool counts those leases by pool id; must not block
  */
-record SilentLeases(PoolResolver poolResolver, ToLongFunction<String> byPool) {
+record SilentLeases(ToLongFunction<String> byPool) {
     /** @param id the pool or pool group in which the call allocates */
-    <T> CompletableFuture<T> explain(String id, CompletableFuture<T> call) {
+    <T> CompletableFuture<T> explain(String id, CompletableFuture<T> call, CallContext context) {
         return call.exceptionallyCompose(thrown -> {
             Problem problem = Problems.of(thrown);
-            long leases = problem.reason() == Reason.POOL_EXHAUSTED ? count(id) : 0;
+            long leases = problem.reason() == Reason.POOL_EXHAUSTED ? count(id, context) : 0;
             if (leases == 0) {
                 return call;
             }
@@ -35,8 +35,8 @@ record SilentLeases(PoolResolver poolResolver, ToLongFunction<String> byPool) {
         });
     }
 
-    private long count(String id) {
-        GroupEntry group = poolResolver.localGroup(id);
+    private long count(String id, CallContext context) {
+        GroupEntry group = context.resolver().localGroup(id);
         return (group == null ? List.of(id) : group.pools())
                 .stream().mapToLong(byPool).sum();
     }

@@ -4,6 +4,7 @@ import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.service.bng.BngStatus.State;
+import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.statemachine.model.Bng;
 import java.time.Instant;
 import java.util.HashMap;
@@ -37,6 +38,7 @@ public final class BngMonitor implements AutoCloseable {
     private static final int SERIES_MAX = 200;
 
     private final BngQueryService queries;
+    private final PoolDirectory directory;
     private final BooleanSupplier isRunning;
     private final ScheduledExecutorService scheduler =
             Threads.named("bng-monitor").scheduler();
@@ -44,9 +46,10 @@ public final class BngMonitor implements AutoCloseable {
     private volatile Map<String, Long> silentLeasesByPool = Map.of();
 
     /** @param isRunning false while the node has not joined a cluster */
-    public BngMonitor(BngQueryService queries, Meters meters, BooleanSupplier isRunning) {
+    public BngMonitor(BngQueryService queries, PoolDirectory directory, Meters meters, BooleanSupplier isRunning) {
         this.isRunning = isRunning;
         this.queries = queries;
+        this.directory = directory;
         meters.family(MetricNames.BNGS, samples -> {
             for (State state : State.values()) {
                 samples.add(
@@ -94,7 +97,7 @@ public final class BngMonitor implements AutoCloseable {
     public synchronized void check() {
         Map<Bng, BngStatus> before = new HashMap<>();
         bngs.forEach(bng -> bng.identities().forEach(identity -> before.put(identity, bng)));
-        bngs = queries.survey();
+        bngs = queries.survey(directory);
         silentLeasesByPool = bngs.stream()
                 .filter(bng -> bng.state() == State.SILENT)
                 .flatMap(bng -> bng.pools().stream())

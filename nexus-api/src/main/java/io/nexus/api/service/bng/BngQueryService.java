@@ -4,8 +4,7 @@ import static io.nexus.api.common.concurrent.Futures.guarded;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.Requests;
-import io.nexus.api.service.access.Scope;
-import io.nexus.api.service.access.Scoped;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.service.read.ReplicaFreshness;
@@ -26,37 +25,24 @@ import java.util.stream.Stream;
  * Lists the BNGs in this node's replicas. A limited caller's result derives from its own pools only. Thread-safe; never
  * blocks. Futures fail with a {@code ProblemException}.
  */
-public final class BngQueryService implements Scoped<BngQueryService> {
+public final class BngQueryService {
     private static final int LIST_MAX = 1_000;
 
     /** Lower than {@link #LIST_MAX}, because each match lists its pools. */
     private static final int MATCHES_MAX = 20;
 
     private final ReplicaFreshness replicas;
-    private final PoolDirectory directory;
     private final IntSupplier featureLevel;
     private final InstantSource clock;
     private final Executor executor;
 
     /** @param clock the lease clock */
     public BngQueryService(
-            ReplicaFreshness replicas,
-            PoolDirectory directory,
-            IntSupplier featureLevel,
-            InstantSource clock,
-            Executor executor) {
+            ReplicaFreshness replicas, IntSupplier featureLevel, InstantSource clock, Executor executor) {
         this.replicas = replicas;
-        this.directory = directory;
         this.featureLevel = featureLevel;
         this.clock = clock;
         this.executor = executor;
-    }
-
-    @Override
-    public BngQueryService within(Scope scope) {
-        return scope.isUnlimited()
-                ? this
-                : new BngQueryService(replicas, scope.restrict(directory), featureLevel, clock, executor);
     }
 
     /**
@@ -69,27 +55,27 @@ public final class BngQueryService implements Scoped<BngQueryService> {
             List<BngStatus> bngs, int total, boolean withPools, List<ReadPosition> asOf, String answeredBy) {}
 
     /** @param nameOrAddress empty for all BNGs */
-    public CompletableFuture<Listing> list(String nameOrAddress, Requests.Freshness freshness, long deadlineNanos) {
-        return guarded(() -> replicas.await(freshness, true, this::segments, deadlineNanos)
-                .thenApplyAsync(caughtUp -> list(nameOrAddress, caughtUp.positions()), executor));
+    public CompletableFuture<Listing> list(String nameOrAddress, Requests.Freshness freshness, CallContext context) {
+        return guarded(() -> replicas.await(freshness, true, () -> segments(context), context.deadlineNanos())
+                .thenApplyAsync(caughtUp -> list(nameOrAddress, caughtUp.positions(), context), executor));
     }
 
-    private Set<Integer> segments() {
+    private Set<Integer> segments(CallContext context) {
         return Stream.concat(
                         Stream.of(ClusterPlan.META_SEGMENT),
-                        directory.all().stream().map(PoolEntry::segment))
+                        context.directory().all().stream().map(PoolEntry::segment))
                 .collect(Collectors.toSet());
     }
 
-    private Listing list(String nameOrAddress, Map<Integer, ReadPosition> positions) {
+    private Listing list(String nameOrAddress, Map<Integer, ReadPosition> positions, CallContext context) {
         int level = featureLevel.getAsInt();
         if (level < FeatureLevel.LEVEL_2) {
             throw Problem.upgradeRequired("The list of BNGs", FeatureLevel.LEVEL_2, level)
                     .exception();
         }
         boolean isSearch = !nameOrAddress.isEmpty();
-        List<PoolEntry> pools = directory.all();
-        List<BngStatus> matches = BngSurvey.of(pools, directory, positions, clock.millis()).stream()
+        List<PoolEntry> pools = context.directory().all();
+        List<BngStatus> matches = BngSurvey.of(pools, context.directory(), positions, clock.millis()).stream()
                 .filter(bng -> !isSearch || bng.isKnownAs(nameOrAddress))
                 .toList();
         return new Listing(
@@ -101,7 +87,7 @@ public final class BngQueryService implements Scoped<BngQueryService> {
     }
 
     /** Returns all BNGs, except in replicas of unknown staleness, whose rows prove no silence. */
-    List<BngStatus> survey() {
+    List<BngStatus> survey(PoolDirectory directory) {
         Map<Integer, ReadPosition> positions = replicas.positions();
         List<PoolEntry> pools = directory.all().stream()
                 .filter(pool -> {

@@ -7,10 +7,10 @@ import io.nexus.api.cluster.ClusterView.State;
 import io.nexus.api.cluster.identity.ImmutableSettings;
 import io.nexus.api.error.Problem;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.service.access.CatalogueCalls;
-import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Outcomes;
+import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.access.CatalogueCalls;
 import io.nexus.statemachine.command.Command.AdmitNode;
 import io.nexus.statemachine.command.Command.IssueToken;
 import io.nexus.statemachine.command.Command.MarkNode;
@@ -37,7 +37,6 @@ public final class MembershipService {
 
     private final ClusterView cluster;
     private final CommandRouter router;
-    private final CommandIds ids;
     private final CatalogueCalls catalogue;
     private final int replication;
     private final InstantSource clock;
@@ -50,17 +49,11 @@ public final class MembershipService {
      * @param self this node with its configured addresses
      */
     public MembershipService(
-            ClusterView cluster,
-            CommandRouter router,
-            CommandIds ids,
-            int replication,
-            InstantSource clock,
-            NodeEntry self) {
+            ClusterView cluster, CommandRouter router, int replication, InstantSource clock, NodeEntry self) {
         this.self = self;
         this.cluster = cluster;
         this.router = router;
-        this.ids = ids;
-        this.catalogue = new CatalogueCalls(router, ids);
+        this.catalogue = new CatalogueCalls(router);
         this.replication = replication;
         this.clock = clock;
     }
@@ -87,11 +80,11 @@ public final class MembershipService {
      *
      * @param ttlSeconds 0 for one hour
      */
-    public CompletableFuture<IssuedToken> createToken(long ttlSeconds, long deadlineNanos) {
-        return createToken(ttlSeconds, Idempotency.NONE, deadlineNanos);
+    public CompletableFuture<IssuedToken> createToken(long ttlSeconds, CallContext context) {
+        return createToken(ttlSeconds, Idempotency.NONE, context);
     }
 
-    public CompletableFuture<IssuedToken> createToken(long ttlSeconds, Idempotency idempotency, long deadlineNanos) {
+    public CompletableFuture<IssuedToken> createToken(long ttlSeconds, Idempotency idempotency, CallContext context) {
         Duration ttl = ttlSeconds == 0 ? TOKEN_TTL_DEFAULT : Duration.ofSeconds(ttlSeconds);
         if (ttl.isNegative() || ttl.compareTo(TOKEN_TTL_MAX) > 0) {
             throw Problem.field("ttl_seconds", "%d is not between 1 and %d.", ttlSeconds, TOKEN_TTL_MAX.toSeconds())
@@ -101,7 +94,7 @@ public final class MembershipService {
         long expires = clock.millis() + ttl.toMillis();
         String hash = JoinTokens.hash(token);
         return catalogue
-                .call("create token", "", idempotency, deadlineNanos, hash)
+                .call("create token", "", idempotency, context, hash)
                 .submit(new IssueToken(hash, expires))
                 .thenApply(result -> {
                     // A retry has generated another token, and the cluster cannot show the first one again.
@@ -130,7 +123,7 @@ public final class MembershipService {
             ImmutableSettings settings,
             int nodeReplication,
             int supportedLevel,
-            long deadlineNanos) {
+            CallContext context) {
         ClusterPlan topology = cluster.plan();
         if (supportedLevel < topology.featureLevel()) {
             throw Problem.of(
@@ -162,7 +155,7 @@ public final class MembershipService {
         }
         rejectDuringAddressChange(topology);
         rejectUnreachable(topology, node);
-        return submit(new AdmitNode(node, JoinTokens.hash(token)), deadlineNanos)
+        return submit(new AdmitNode(node, JoinTokens.hash(token)), context)
                 .thenApply(done -> new Joined(
                         topology.clusterId(),
                         topology.nodes().stream().map(NodeEntry::peerAddr).toList()));
@@ -211,38 +204,38 @@ public final class MembershipService {
         }
     }
 
-    public CompletableFuture<StateChange> drain(String node, boolean undo, long deadlineNanos) {
-        return drain(node, undo, Idempotency.NONE, deadlineNanos);
+    public CompletableFuture<StateChange> drain(String node, boolean undo, CallContext context) {
+        return drain(node, undo, Idempotency.NONE, context);
     }
 
     public CompletableFuture<StateChange> drain(
-            String node, boolean undo, Idempotency idempotency, long deadlineNanos) {
+            String node, boolean undo, Idempotency idempotency, CallContext context) {
         NodeEntry entry = find(node);
-        CatalogueCalls.Call call = catalogue.call("drain", node, idempotency, deadlineNanos, entry.nodeId(), undo);
+        CatalogueCalls.Call call = catalogue.call("drain", node, idempotency, context, entry.nodeId(), undo);
         return undo
                 ? changeState(call, entry, NodeStanding.DRAINING, NodeStanding.ACTIVE)
                 : changeState(call, entry, NodeStanding.ACTIVE, NodeStanding.DRAINING);
     }
 
-    public CompletableFuture<StateChange> leave(String node, boolean undo, long deadlineNanos) {
-        return leave(node, undo, Idempotency.NONE, deadlineNanos);
+    public CompletableFuture<StateChange> leave(String node, boolean undo, CallContext context) {
+        return leave(node, undo, Idempotency.NONE, context);
     }
 
     public CompletableFuture<StateChange> leave(
-            String node, boolean undo, Idempotency idempotency, long deadlineNanos) {
+            String node, boolean undo, Idempotency idempotency, CallContext context) {
         NodeEntry entry = find(node);
-        CatalogueCalls.Call call = catalogue.call("leave", node, idempotency, deadlineNanos, entry.nodeId(), undo);
+        CatalogueCalls.Call call = catalogue.call("leave", node, idempotency, context, entry.nodeId(), undo);
         return undo
                 ? changeState(call, entry, NodeStanding.LEAVING, NodeStanding.ACTIVE)
                 : changeState(call, entry, null, NodeStanding.LEAVING);
     }
 
     /** Removes a dead node. Fails while this node sees it as up. */
-    public CompletableFuture<StateChange> remove(String node, long deadlineNanos) {
-        return remove(node, Idempotency.NONE, deadlineNanos);
+    public CompletableFuture<StateChange> remove(String node, CallContext context) {
+        return remove(node, Idempotency.NONE, context);
     }
 
-    public CompletableFuture<StateChange> remove(String node, Idempotency idempotency, long deadlineNanos) {
+    public CompletableFuture<StateChange> remove(String node, Idempotency idempotency, CallContext context) {
         NodeEntry entry = find(node);
         if (cluster.liveness(entry.nodeId()).state() == State.UP) {
             throw Problem.of(
@@ -252,7 +245,7 @@ public final class MembershipService {
                     .exception();
         }
         return changeState(
-                catalogue.call("remove", node, idempotency, deadlineNanos, entry.nodeId()),
+                catalogue.call("remove", node, idempotency, context, entry.nodeId()),
                 entry,
                 null,
                 NodeStanding.REMOVED);
@@ -294,12 +287,13 @@ public final class MembershipService {
                         .exception());
     }
 
-    private CompletableFuture<Outcome.Accepted> submit(RosterCommand command, long deadlineNanos) {
-        return router.submit(META_SEGMENT, ids.next(), command, deadlineNanos).thenApply(result -> {
-            if (result.outcome() instanceof Outcome.Rejected rejected) {
-                throw Outcomes.problem(rejected);
-            }
-            return (Outcome.Accepted) result.outcome();
-        });
+    private CompletableFuture<Outcome.Accepted> submit(RosterCommand command, CallContext context) {
+        return router.submit(META_SEGMENT, context.ids().next(), command, context.deadlineNanos())
+                .thenApply(result -> {
+                    if (result.outcome() instanceof Outcome.Rejected rejected) {
+                        throw Outcomes.problem(rejected);
+                    }
+                    return (Outcome.Accepted) result.outcome();
+                });
     }
 }

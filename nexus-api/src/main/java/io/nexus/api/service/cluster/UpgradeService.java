@@ -6,8 +6,8 @@ import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.bootstrap.FeatureLevelProbe.Report;
 import io.nexus.api.error.Problem;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Outcomes;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.statemachine.command.Command.RaiseFeatureLevel;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.ClusterPlan;
@@ -29,17 +29,12 @@ public final class UpgradeService {
     private final ClusterView cluster;
     private final Function<NodeEntry, CompletableFuture<Report>> probe;
     private final CommandRouter router;
-    private final CommandIds ids;
 
     public UpgradeService(
-            ClusterView cluster,
-            Function<NodeEntry, CompletableFuture<Report>> probe,
-            CommandRouter router,
-            CommandIds ids) {
+            ClusterView cluster, Function<NodeEntry, CompletableFuture<Report>> probe, CommandRouter router) {
         this.cluster = cluster;
         this.probe = probe;
         this.router = router;
-        this.ids = ids;
     }
 
     /** The cluster's level and the answers of its nodes. */
@@ -98,12 +93,12 @@ public final class UpgradeService {
     }
 
     /** Raises the level to {@link FeatureLevel#HIGHEST}; completes with false if the cluster was there already. */
-    public CompletableFuture<Boolean> finalizeUpgrade(long deadlineNanos) {
+    public CompletableFuture<Boolean> finalizeUpgrade(CallContext context) {
         return status().thenCompose(status ->
-                status.finalized() ? CompletableFuture.completedFuture(false) : raise(status, deadlineNanos));
+                status.finalized() ? CompletableFuture.completedFuture(false) : raise(status, context));
     }
 
-    private CompletableFuture<Boolean> raise(Status status, long deadlineNanos) {
+    private CompletableFuture<Boolean> raise(Status status, CallContext context) {
         List<String> blockers = status.blockers();
         if (!blockers.isEmpty()) {
             boolean tooOld = status.nodes().stream().anyMatch(Status::isTooOld);
@@ -117,7 +112,10 @@ public final class UpgradeService {
         List<String> confirmed =
                 status.nodes().stream().map(report -> report.node().nodeId()).toList();
         return router.submit(
-                        META_SEGMENT, ids.next(), new RaiseFeatureLevel(FeatureLevel.HIGHEST, confirmed), deadlineNanos)
+                        META_SEGMENT,
+                        context.ids().next(),
+                        new RaiseFeatureLevel(FeatureLevel.HIGHEST, confirmed),
+                        context.deadlineNanos())
                 .thenApply(result -> {
                     if (result.outcome() instanceof Outcome.Rejected rejected) {
                         throw Outcomes.problem(rejected);

@@ -6,8 +6,7 @@ import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.HistoryQuery;
 import io.nexus.api.service.ReadConsistency;
-import io.nexus.api.service.access.Scope;
-import io.nexus.api.service.access.Scoped;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.history.HistoryReader.StoredHistory;
 import io.nexus.api.service.read.LookupQuery;
@@ -32,14 +31,13 @@ import org.jspecify.annotations.Nullable;
  * Finds the past holders of an address. The local replicas answer alone if they have a holder and cannot lack an entry
  * of the time range. Otherwise the lookup waits for a read barrier first. Thread-safe; never blocks.
  */
-public final class HistoryLookup implements Scoped<HistoryLookup> {
+public final class HistoryLookup {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final ReadSources sources;
     private final ReadCoordinator coordinator;
     private final Executor executor;
     private final HistoryReader reader;
-    private final PoolDirectory directory;
 
     /**
      * Creates the lookup.
@@ -51,45 +49,32 @@ public final class HistoryLookup implements Scoped<HistoryLookup> {
         this.coordinator = coordinator;
         this.executor = executor;
         this.reader = new HistoryReader(sources.store());
-        this.directory = sources.directory();
-    }
-
-    private HistoryLookup(HistoryLookup base, Scope scope) {
-        this.sources = base.sources;
-        this.coordinator = base.coordinator;
-        this.executor = base.executor;
-        this.reader = base.reader;
-        this.directory = scope.restrict(base.directory);
-    }
-
-    @Override
-    public HistoryLookup within(Scope scope) {
-        return scope.isUnlimited() ? this : new HistoryLookup(this, scope);
     }
 
     public CompletableFuture<HistoryResult> lookup(
-            HistoryQuery query, ReadConsistency consistency, long deadlineNanos) {
-        return CompletableFuture.supplyAsync(() -> consistency.isStrict() ? null : tryLocal(query), executor)
+            HistoryQuery query, ReadConsistency consistency, CallContext context) {
+        PoolDirectory directory = context.scope().restrict(sources.directory());
+        return CompletableFuture.supplyAsync(() -> consistency.isStrict() ? null : tryLocal(query, directory), executor)
                 .thenCompose(found -> found != null
                         ? CompletableFuture.completedFuture(found)
                         : coordinator
                                 .readAfterBarrier(
                                         LookupQuery.byAddress(query.space(), query.address()),
                                         consistency,
-                                        () -> relevantSegments(query),
-                                        () -> read(query),
-                                        deadlineNanos)
+                                        () -> relevantSegments(query, directory),
+                                        () -> read(query, directory),
+                                        context.deadlineNanos())
                                 .thenApply(HistoryLookup::requireConclusive));
     }
 
     /** Returns the local result, or null if a read barrier is needed. */
-    private @Nullable HistoryResult tryLocal(HistoryQuery query) {
-        Set<Integer> segments = relevantSegments(query);
+    private @Nullable HistoryResult tryLocal(HistoryQuery query, PoolDirectory directory) {
+        Set<Integer> segments = relevantSegments(query, directory);
         if (ReplicaFreshness.isCatalogueStale(sources.cluster())
                 || !segments.stream().allMatch(segment -> hasAllBefore(segment, query.toMillis()))) {
             return null;
         }
-        LocalRead<StoredHistory> found = coordinator.readLocal(segments, () -> read(query));
+        LocalRead<StoredHistory> found = coordinator.readLocal(segments, () -> read(query, directory));
         return found.value().entries().isEmpty() ? null : toResult(found.value(), found.positions());
     }
 
@@ -99,7 +84,7 @@ public final class HistoryLookup implements Scoped<HistoryLookup> {
         return sources.intact().test(segment) && position != null && position.clockMillis() >= millis;
     }
 
-    private StoredHistory read(HistoryQuery query) {
+    private StoredHistory read(HistoryQuery query, PoolDirectory directory) {
         return reader.read(
                 directory.everOverlapping(query.space(), query.address()),
                 query.address(),
@@ -111,7 +96,7 @@ public final class HistoryLookup implements Scoped<HistoryLookup> {
      * Returns the segments of the pools that contain or contained the address. It adds every replicated segment of
      * unknown staleness, which may have had such a pool without this node's knowledge.
      */
-    private Set<Integer> relevantSegments(HistoryQuery query) {
+    private Set<Integer> relevantSegments(HistoryQuery query, PoolDirectory directory) {
         Set<Integer> segments = new TreeSet<>();
         directory.everOverlapping(query.space(), query.address()).forEach(pool -> segments.add(pool.segment()));
         PoolEntry current = directory.containing(query.space(), query.address());

@@ -6,7 +6,7 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.service.HistoryQuery;
 import io.nexus.api.service.ReadConsistency;
-import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.directory.PoolSet;
 import io.nexus.api.service.history.HistoryLookup;
 import io.nexus.api.service.history.HistoryResult;
@@ -43,7 +43,6 @@ public final class LocalLookups implements Lookups {
     private static final ReadConsistency LINEARIZABLE = new ReadConsistency(null, 0, true);
 
     private final ReadSources sources;
-    private final Scope scope;
     private final Executor executor;
     private final ReadCoordinator coordinator;
     private final UnitReader unitReader;
@@ -56,43 +55,30 @@ public final class LocalLookups implements Lookups {
      */
     public LocalLookups(ReadSources sources, LookupThreads executor) {
         this.sources = sources;
-        this.scope = Scope.ALL;
         this.executor = executor;
         this.coordinator = new ReadCoordinator(sources, executor);
         this.unitReader = new UnitReader(sources.store(), sources.directory());
         this.history = new HistoryLookup(sources, coordinator, executor);
     }
 
-    private LocalLookups(LocalLookups base, Scope scope) {
-        this.sources = base.sources;
-        this.scope = scope;
-        this.executor = base.executor;
-        this.coordinator = base.coordinator;
-        this.unitReader = new UnitReader(sources.store(), scope.restrict(sources.directory()));
-        this.history = base.history.within(scope);
-    }
-
-    @Override
-    public Lookups within(Scope callerScope) {
-        return callerScope.isUnlimited() ? this : new LocalLookups(this, callerScope);
-    }
-
     @Override
     public CompletableFuture<LookupResult> bySubscriber(
-            String subscriber, @Nullable String poolId, ReadConsistency consistency, long deadlineNanos) {
+            String subscriber, @Nullable String poolId, ReadConsistency consistency, CallContext context) {
         @Nullable PoolEntry pool = poolId == null ? null : sources.directory().byId(poolId);
-        return lookup(LookupQuery.byAnySpelling(subscriber, poolId), pool, consistency, deadlineNanos);
+        return lookup(LookupQuery.byAnySpelling(subscriber, poolId), pool, consistency, context);
     }
 
     @Override
-    public Optional<LookupResult> bySubscriberCached(String subscriber, List<String> poolIds) {
+    public Optional<LookupResult> bySubscriberCached(String subscriber, List<String> poolIds, CallContext context) {
         Set<Integer> segments = poolIds.stream()
                 .map(sources.directory()::byId)
                 .filter(Objects::nonNull)
                 .map(PoolEntry::segment)
                 .collect(Collectors.toCollection(TreeSet::new));
         LookupResult found = coordinator.lookupCached(
-                LookupQuery.byAnySpelling(subscriber, null).restrictedTo(scope.poolSet()), segments);
+                LookupQuery.byAnySpelling(subscriber, null)
+                        .restrictedTo(context.scope().poolSet()),
+                segments);
         return Optional.ofNullable(found)
                 .map(result -> new LookupResult(
                         result.allocations().stream()
@@ -104,9 +90,9 @@ public final class LocalLookups implements Lookups {
 
     @Override
     public CompletableFuture<LookupResult> byAddress(
-            String space, Prefix address, ReadConsistency consistency, long deadlineNanos) {
+            String space, Prefix address, ReadConsistency consistency, CallContext context) {
         @Nullable PoolEntry pool = sources.directory().containing(space, address);
-        return lookup(LookupQuery.byAddress(space, address), pool, consistency, deadlineNanos);
+        return lookup(LookupQuery.byAddress(space, address), pool, consistency, context);
     }
 
     /**
@@ -114,35 +100,39 @@ public final class LocalLookups implements Lookups {
      * the scope, a miss also needs a current catalogue.
      */
     private CompletableFuture<LookupResult> lookup(
-            LookupQuery query, @Nullable PoolEntry pool, ReadConsistency consistency, long deadlineNanos) {
-        PoolSet visible = scope.poolSet();
+            LookupQuery query, @Nullable PoolEntry pool, ReadConsistency consistency, CallContext context) {
+        PoolSet visible = context.scope().poolSet();
         if (visible == null) {
-            return coordinator.lookup(query, pool, consistency, deadlineNanos);
+            return coordinator.lookup(query, pool, consistency, context.deadlineNanos());
         }
         CompletableFuture<LookupResult> first =
-                coordinator.lookup(query.restrictedTo(visible), pool, consistency, deadlineNanos);
-        if ((pool != null && visible.contains(pool)) || !scope.dependsOnCatalogue()) {
+                coordinator.lookup(query.restrictedTo(visible), pool, consistency, context.deadlineNanos());
+        if ((pool != null && visible.contains(pool)) || !context.scope().dependsOnCatalogue()) {
             return first;
         }
         return first.thenCompose(result -> !result.allocations().isEmpty()
                 ? first
                 : coordinator
-                        .awaitConsistency(LINEARIZABLE, () -> CATALOGUE, deadlineNanos)
-                        .thenCompose(caughtUpAt -> visible.equals(scope.poolSet())
+                        .awaitConsistency(LINEARIZABLE, () -> CATALOGUE, context.deadlineNanos())
+                        .thenCompose(caughtUpAt -> visible.equals(
+                                        context.scope().poolSet())
                                 ? first
                                 : coordinator.lookup(
-                                        query.restrictedTo(scope.poolSet()), pool, consistency, deadlineNanos)));
+                                        query.restrictedTo(context.scope().poolSet()),
+                                        pool,
+                                        consistency,
+                                        context.deadlineNanos())));
     }
 
     @Override
-    public CompletableFuture<LookupResult> bySubscriberLocal(String subscriber) {
-        return onExecutor(() -> coordinator.lookupLocal(
-                LookupQuery.bySubscriber(subscriber, null).restrictedTo(scope.poolSet())));
+    public CompletableFuture<LookupResult> bySubscriberLocal(String subscriber, CallContext context) {
+        return onExecutor(() -> coordinator.lookupLocal(LookupQuery.bySubscriber(subscriber, null)
+                .restrictedTo(context.scope().poolSet())));
     }
 
     @Override
-    public CompletableFuture<String> spellingInUse(String subscriber, List<String> poolIds) {
-        return onExecutor(() -> unitReader.spellingInUse(subscriber, poolIds));
+    public CompletableFuture<String> spellingInUse(String subscriber, List<String> poolIds, CallContext context) {
+        return onExecutor(() -> unitReader(context).spellingInUse(subscriber, poolIds));
     }
 
     @Override
@@ -155,11 +145,11 @@ public final class LocalLookups implements Lookups {
 
     @Override
     public CompletableFuture<HistoryResult> history(
-            HistoryQuery query, ReadConsistency consistency, long deadlineNanos) {
+            HistoryQuery query, ReadConsistency consistency, CallContext context) {
         return guarded(() -> {
             ConsistencyTokenValidator.requireSegment(
                     consistency.token(), sources.cluster().plan());
-            return history.lookup(query, consistency, deadlineNanos);
+            return history.lookup(query, consistency, context);
         });
     }
 
@@ -170,7 +160,7 @@ public final class LocalLookups implements Lookups {
     }
 
     @Override
-    public CompletableFuture<Explanation> explain(String space, Prefix address, long deadlineNanos) {
+    public CompletableFuture<Explanation> explain(String space, Prefix address, CallContext context) {
         Supplier<Set<Integer>> segments = () -> {
             PoolEntry pool = sources.directory().containing(space, address);
             return pool == null ? CATALOGUE : Set.of(pool.segment());
@@ -178,34 +168,40 @@ public final class LocalLookups implements Lookups {
         return explain(
                 LookupQuery.byAddress(space, address),
                 segments,
-                () -> unitReader.byAddress(space, address),
-                deadlineNanos);
+                () -> unitReader(context).byAddress(space, address),
+                context);
     }
 
     @Override
-    public CompletableFuture<Explanation> explain(String subscriber, long deadlineNanos) {
+    public CompletableFuture<Explanation> explain(String subscriber, CallContext context) {
         return explain(
                 LookupQuery.bySubscriber(subscriber, null),
                 coordinator::allSegments,
-                () -> unitReader.bySubscriber(subscriber),
-                deadlineNanos);
+                () -> unitReader(context).bySubscriber(subscriber),
+                context);
     }
 
     private CompletableFuture<Explanation> explain(
-            LookupQuery query, Supplier<Set<Integer>> segments, Supplier<List<UnitView>> read, long deadlineNanos) {
+            LookupQuery query, Supplier<Set<Integer>> segments, Supplier<List<UnitView>> read, CallContext context) {
         return coordinator
-                .readAfterBarrier(query, ReadConsistency.LOCAL, segments, read, deadlineNanos)
+                .readAfterBarrier(query, ReadConsistency.LOCAL, segments, read, context.deadlineNanos())
                 .thenApply(found -> new Explanation(found.value(), found.positions()));
     }
 
     @Override
-    public CompletableFuture<List<UnitReader.Reservation>> reservations(PoolEntry pool) {
-        return onExecutor(() -> unitReader.reservations(pool));
+    public CompletableFuture<List<UnitReader.Reservation>> reservations(PoolEntry pool, CallContext context) {
+        return onExecutor(() -> unitReader(context).reservations(pool));
     }
 
     @Override
     public void runBatch(Runnable task) {
         executor.execute(task);
+    }
+
+    private UnitReader unitReader(CallContext context) {
+        return context.scope().isUnlimited()
+                ? unitReader
+                : new UnitReader(sources.store(), context.scope().restrict(sources.directory()));
     }
 
     /** Runs a read on a thread that may block on disk. */

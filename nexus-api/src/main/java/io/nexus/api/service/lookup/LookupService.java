@@ -10,9 +10,7 @@ import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.DryRunResult;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
-import io.nexus.api.service.access.Scope;
-import io.nexus.api.service.access.Scoped;
-import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.history.HistoryEntry;
 import io.nexus.api.service.history.ReservationPeriod;
@@ -21,6 +19,7 @@ import io.nexus.api.service.history.UnitView;
 import io.nexus.api.service.read.LookupResult;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.statemachine.model.AddressText;
+import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
@@ -35,54 +34,24 @@ import org.jspecify.annotations.Nullable;
  * Serves the lookup requests of all transports. It validates a request, calls {@link Lookups}, and adds the pool
  * settings that a BNG needs to each allocation. Thread-safe; never blocks.
  */
-public final class LookupService implements Scoped<LookupService> {
+public final class LookupService {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final Lookups lookups;
     private final PoolGroupLookups groupLookups;
-    private final PoolDirectory directory;
     private final String selfId;
-    private final PoolResolver resolver;
     private final LatencyHistogram duration;
-    private final Scope scope;
 
     /**
      * Creates the service.
      *
      * @param selfId this node's id, which each response reports
      */
-    public LookupService(
-            Lookups lookups, PoolResolver resolver, PoolDirectory directory, String selfId, Meters meters) {
-        this(lookups, resolver, directory, selfId, meters.histogram(MetricNames.LOOKUP_DURATION), Scope.ALL);
-    }
-
-    private LookupService(
-            Lookups lookups,
-            PoolResolver resolver,
-            PoolDirectory directory,
-            String selfId,
-            LatencyHistogram duration,
-            Scope scope) {
-        this.duration = duration;
-        this.scope = scope;
-        this.resolver = resolver;
+    public LookupService(Lookups lookups, String selfId, Meters meters) {
         this.lookups = lookups;
-        this.groupLookups = new PoolGroupLookups(lookups, resolver);
-        this.directory = directory;
+        this.groupLookups = new PoolGroupLookups(lookups);
         this.selfId = selfId;
-    }
-
-    @Override
-    public LookupService within(Scope scope) {
-        return scope.isUnlimited()
-                ? this
-                : new LookupService(
-                        lookups.within(scope),
-                        scope.restrict(resolver),
-                        scope.restrict(directory),
-                        selfId,
-                        duration,
-                        scope);
+        this.duration = meters.histogram(MetricNames.LOOKUP_DURATION);
     }
 
     /**
@@ -114,22 +83,23 @@ public final class LookupService implements Scoped<LookupService> {
      * @param poolId the id of a pool or pool group; null for all pools
      */
     public CompletableFuture<LookupView> bySubscriber(
-            String subscriber, @Nullable String poolId, Requests.Freshness freshness, long deadlineNanos) {
+            String subscriber, @Nullable String poolId, Requests.Freshness freshness, CallContext context) {
         long startNanos = System.nanoTime();
-        boolean isRestoring = isRestoring(poolId); // checked first, because a restore may finish during the lookup
+        boolean isRestoring =
+                isRestoring(poolId, context); // checked first, because a restore may finish during the lookup
         CompletableFuture<LookupView> lookup = guarded(() -> groupLookups.bySubscriber(
                         RequestValidator.subscriber(subscriber),
                         poolId == null ? null : RequestValidator.pool("pool_id", poolId),
                         RequestValidator.consistency(freshness),
-                        deadlineNanos))
-                .thenApply(result -> toResponse(result, isRestoring).requestedAs(subscriber));
+                        context))
+                .thenApply(result -> toResponse(result, isRestoring, context).requestedAs(subscriber));
         return duration.recordWhenDone(startNanos, lookup);
     }
 
     /** Finds a subscriber's allocations in the local replicas. Never waits for a leader, even if nothing is found. */
-    public CompletableFuture<List<AllocationView>> bySubscriberLocal(String subscriber) {
-        return guarded(() -> lookups.bySubscriberLocal(RequestValidator.subscriber(subscriber)))
-                .thenApply(this::toViews);
+    public CompletableFuture<List<AllocationView>> bySubscriberLocal(String subscriber, CallContext context) {
+        return guarded(() -> lookups.bySubscriberLocal(RequestValidator.subscriber(subscriber), context))
+                .thenApply(result -> toViews(result, context));
     }
 
     /**
@@ -139,19 +109,19 @@ public final class LookupService implements Scoped<LookupService> {
      * @param space empty for the default address space
      */
     public CompletableFuture<LookupView> byAddress(
-            String ip, String space, Requests.Freshness freshness, long deadlineNanos) {
+            String ip, String space, Requests.Freshness freshness, CallContext context) {
         long startNanos = System.nanoTime();
-        boolean isRestoring = isRestoring(space, ip);
+        boolean isRestoring = isRestoring(space, ip, context);
         CompletableFuture<LookupView> lookup = guarded(() -> lookups.byAddress(
                         RequestValidator.space(space),
                         RequestValidator.address(ip),
                         RequestValidator.consistency(freshness),
-                        deadlineNanos))
+                        context))
                 .thenApply(result -> {
                     if (result.allocations().isEmpty()) {
-                        rejectIfTooWide(ip, space);
+                        rejectIfTooWide(ip, space, context);
                     }
-                    return toResponse(result, isRestoring);
+                    return toResponse(result, isRestoring, context);
                 });
         return duration.recordWhenDone(startNanos, lookup);
     }
@@ -182,9 +152,9 @@ public final class LookupService implements Scoped<LookupService> {
      * replica has no holder and cannot be confirmed to be current.
      */
     public CompletableFuture<HistoryResponse> history(
-            Requests.HistoryRequest request, Requests.Freshness freshness, long deadlineNanos) {
+            Requests.HistoryRequest request, Requests.Freshness freshness, CallContext context) {
         return guarded(() -> lookups.history(
-                        RequestValidator.historyQuery(request), RequestValidator.consistency(freshness), deadlineNanos))
+                        RequestValidator.historyQuery(request), RequestValidator.consistency(freshness), context))
                 .thenApply(result -> new HistoryResponse(
                         result.entries(),
                         result.reservations(),
@@ -218,19 +188,18 @@ public final class LookupService implements Scoped<LookupService> {
      *
      * @param space empty for the default address space
      */
-    public CompletableFuture<ExplainResult> explainAddress(String ip, String space, long deadlineNanos) {
-        return guarded(() ->
-                        lookups.explain(RequestValidator.space(space), RequestValidator.address(ip), deadlineNanos))
+    public CompletableFuture<ExplainResult> explainAddress(String ip, String space, CallContext context) {
+        return guarded(() -> lookups.explain(RequestValidator.space(space), RequestValidator.address(ip), context))
                 .thenApply(result -> {
                     if (result.units().isEmpty()) {
-                        rejectIfTooWide(ip, space);
+                        rejectIfTooWide(ip, space, context);
                     }
                     return toExplainResult(result);
                 });
     }
 
-    public CompletableFuture<ExplainResult> explainSubscriber(String subscriber, long deadlineNanos) {
-        return guarded(() -> lookups.explain(RequestValidator.subscriber(subscriber), deadlineNanos))
+    public CompletableFuture<ExplainResult> explainSubscriber(String subscriber, CallContext context) {
+        return guarded(() -> lookups.explain(RequestValidator.subscriber(subscriber), context))
                 .thenApply(this::toExplainResult);
     }
 
@@ -239,44 +208,46 @@ public final class LookupService implements Scoped<LookupService> {
     }
 
     /** Lists the reservations of a pool. */
-    public CompletableFuture<List<UnitReader.Reservation>> reservations(String poolId) {
+    public CompletableFuture<List<UnitReader.Reservation>> reservations(String poolId, CallContext context) {
         return guarded(() -> {
-            PoolEntry pool = directory.byId(RequestValidator.pool("pool_id", poolId));
+            PoolEntry pool = context.directory().byId(RequestValidator.pool("pool_id", poolId));
             if (pool == null) {
-                scope.requireTarget(poolId);
+                context.scope().requireTarget(poolId);
                 throw PoolResolver.noSuchPool("pool_id", poolId);
             }
-            return lookups.reservations(pool);
+            return lookups.reservations(pool, context);
         });
     }
 
     /** Returns whether a relevant pool is being restored. For a pool group or null, every pool counts. */
-    private boolean isRestoring(@Nullable String poolId) {
-        return directory.isRestoring(null) && directory.isRestoring(poolId == null ? null : directory.byId(poolId));
+    private boolean isRestoring(@Nullable String poolId, CallContext context) {
+        return context.directory().isRestoring(null)
+                && context.directory()
+                        .isRestoring(poolId == null ? null : context.directory().byId(poolId));
     }
 
-    private boolean isRestoring(String space, String ip) {
-        if (!directory.isRestoring(null)) {
+    private boolean isRestoring(String space, String ip, CallContext context) {
+        if (!context.directory().isRestoring(null)) {
             return false; // the usual case: no restore is in progress
         }
         Parsed<Prefix> address = AddressText.parseAddressOrPrefix(ip);
         PoolEntry pool = address.isOk()
-                ? directory.containing(space.isEmpty() ? PoolSpec.DEFAULT_SPACE : space, address.get())
+                ? context.directory().containing(space.isEmpty() ? PoolSpec.DEFAULT_SPACE : space, address.get())
                 : null;
-        return pool != null && directory.isRestoring(pool);
+        return pool != null && context.directory().isRestoring(pool);
     }
 
     /**
      * Rejects a prefix that is wider than a unit of a pool that it overlaps. This runs after a miss, when the lookup
      * has already consulted the leaders and the directory is as current as it will get.
      */
-    private void rejectIfTooWide(String ip, String space) {
+    private void rejectIfTooWide(String ip, String space, CallContext context) {
         Prefix prefix = RequestValidator.address(ip);
         String spaceName = RequestValidator.space(space);
         if (prefix.isAddress()) {
             return;
         }
-        for (PoolEntry pool : directory.all()) {
+        for (PoolEntry pool : context.directory().all()) {
             PoolSpec spec = pool.spec();
             if (prefix.length() < spec.unitLength()
                     && spec.space().equals(spaceName)
@@ -289,7 +260,7 @@ public final class LookupService implements Scoped<LookupService> {
     /**
      * @param isRestoring whether a restore is in progress, which makes an empty result inconclusive
      */
-    private LookupView toResponse(LookupResult result, boolean isRestoring) {
+    private LookupView toResponse(LookupResult result, boolean isRestoring, CallContext context) {
         if (result.allocations().isEmpty() && isRestoring) {
             throw Problem.retry(
                             Reason.SEGMENT_RECOVERING,
@@ -297,12 +268,17 @@ public final class LookupService implements Scoped<LookupService> {
                             "A pool is being restored from a backup, and its allocations are not complete yet. Retry shortly.")
                     .exception();
         }
-        return new LookupView(toViews(result), result.asOf(), selfId);
+        return new LookupView(toViews(result, context), result.asOf(), selfId);
     }
 
-    private List<AllocationView> toViews(LookupResult result) {
-        return result.allocations().stream()
-                .map(allocation -> new AllocationView(allocation, directory.byInstance(allocation.instance())))
-                .toList();
+    private List<AllocationView> toViews(LookupResult result, CallContext context) {
+        // Every lookup runs this, and a stream would allocate more than the result.
+        List<Allocation> found = result.allocations();
+        AllocationView[] views = new AllocationView[found.size()];
+        for (int i = 0; i < views.length; i++) {
+            views[i] = new AllocationView(
+                    found.get(i), context.directory().byInstance(found.get(i).instance()));
+        }
+        return List.of(views);
     }
 }

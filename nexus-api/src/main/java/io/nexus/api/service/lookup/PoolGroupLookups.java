@@ -3,7 +3,7 @@ package io.nexus.api.service.lookup;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.service.ReadConsistency;
-import io.nexus.api.service.directory.PoolResolver;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.read.LookupResult;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.crdt.Token;
@@ -39,11 +39,9 @@ public final class PoolGroupLookups {
     private static final long FALLBACK_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Lookups lookups;
-    private final PoolResolver resolver;
 
-    public PoolGroupLookups(Lookups lookups, PoolResolver resolver) {
+    public PoolGroupLookups(Lookups lookups) {
         this.lookups = lookups;
-        this.resolver = resolver;
     }
 
     /**
@@ -52,18 +50,20 @@ public final class PoolGroupLookups {
      * @param poolId the id of a pool or pool group; null for all pools
      */
     public CompletableFuture<LookupResult> bySubscriber(
-            String subscriber, @Nullable String poolId, ReadConsistency consistency, long deadlineNanos) {
-        return poolId == null || resolver.isPermittedLocally(poolId)
-                ? find(subscriber, poolId, consistency, deadlineNanos)
-                : resolver.requirePermitted(poolId, deadlineNanos)
-                        .thenCompose(permitted -> find(subscriber, poolId, consistency, deadlineNanos));
+            String subscriber, @Nullable String poolId, ReadConsistency consistency, CallContext context) {
+        return poolId == null || context.resolver().isPermittedLocally(poolId)
+                ? find(subscriber, poolId, consistency, context)
+                : context.resolver()
+                        .requirePermitted(poolId, context.deadlineNanos())
+                        .thenCompose(permitted -> find(subscriber, poolId, consistency, context));
     }
 
     private CompletableFuture<LookupResult> find(
-            String subscriber, @Nullable String poolId, ReadConsistency consistency, long deadlineNanos) {
-        CompletableFuture<LookupResult> result = poolId == null || resolver.isListedPool(poolId)
-                ? lookups.bySubscriber(subscriber, poolId, consistency, deadlineNanos)
-                : new GroupLookup(subscriber, poolId, consistency, deadlineNanos).run();
+            String subscriber, @Nullable String poolId, ReadConsistency consistency, CallContext context) {
+        CompletableFuture<LookupResult> result =
+                poolId == null || context.resolver().isListedPool(poolId)
+                        ? lookups.bySubscriber(subscriber, poolId, consistency, context)
+                        : new GroupLookup(subscriber, poolId, consistency, context).run();
         return result.thenApply(found -> keepBestSpelling(subscriber, found));
     }
 
@@ -98,23 +98,23 @@ public final class PoolGroupLookups {
         private final String subscriber;
         private final String id;
         private final ReadConsistency consistency;
-        private final long deadlineNanos;
+        private final CallContext context;
 
-        private GroupLookup(String subscriber, String id, ReadConsistency consistency, long deadlineNanos) {
+        private GroupLookup(String subscriber, String id, ReadConsistency consistency, CallContext context) {
             this.subscriber = subscriber;
             this.id = id;
             this.consistency = consistency;
-            this.deadlineNanos = deadlineNanos;
+            this.context = context;
         }
 
         private CompletableFuture<LookupResult> run() {
-            GroupEntry group = resolver.localGroup(id);
+            GroupEntry group = context.resolver().localGroup(id);
             Token token = consistency.token();
-            return group == null || token == null || resolver.hasPoolInSegment(group, token.stream())
+            return group == null || token == null || context.resolver().hasPoolInSegment(group, token.stream())
                     ? run(group)
                     // The token's write may be in a pool that has joined the group since.
-                    : lookups.awaitConsistency(consistency, () -> CATALOGUE, deadlineNanos)
-                            .thenCompose(caughtUpAt -> run(resolver.localGroup(id)));
+                    : lookups.awaitConsistency(consistency, () -> CATALOGUE, context.deadlineNanos())
+                            .thenCompose(caughtUpAt -> run(context.resolver().localGroup(id)));
         }
 
         private CompletableFuture<LookupResult> run(@Nullable GroupEntry group) {
@@ -126,19 +126,20 @@ public final class PoolGroupLookups {
 
         private CompletableFuture<LookupResult> search(@Nullable GroupEntry group) {
             return group == null
-                    ? lookups.bySubscriber(subscriber, id, consistency, deadlineNanos)
-                    : searchGroup(group, subscriber, consistency, deadlineNanos);
+                    ? lookups.bySubscriber(subscriber, id, consistency, context)
+                    : searchGroup(group, subscriber, consistency, context);
         }
 
         /** Catches up the catalogue, and repeats the lookup if the pool group has changed. */
         private CompletableFuture<LookupResult> recheckPoolList(@Nullable GroupEntry group, LookupResult result) {
             boolean foundAny = !result.allocations().isEmpty();
             long now = System.nanoTime();
-            long untilNanos = now + Math.min(deadlineNanos - now, foundAny ? FALLBACK_TIMEOUT_NANOS : Long.MAX_VALUE);
+            long untilNanos =
+                    now + Math.min(context.deadlineNanos() - now, foundAny ? FALLBACK_TIMEOUT_NANOS : Long.MAX_VALUE);
             CompletableFuture<LookupResult> confirmed = lookups.awaitConsistency(
                             LINEARIZABLE, () -> CATALOGUE, untilNanos)
                     .thenCompose(caughtUpAt -> {
-                        GroupEntry latest = resolver.localGroup(id);
+                        GroupEntry latest = context.resolver().localGroup(id);
                         return Objects.equals(latest, group)
                                 ? CompletableFuture.completedFuture(result)
                                 : search(latest);
@@ -148,9 +149,9 @@ public final class PoolGroupLookups {
     }
 
     private CompletableFuture<LookupResult> searchGroup(
-            GroupEntry group, String subscriber, ReadConsistency consistency, long deadlineNanos) {
+            GroupEntry group, String subscriber, ReadConsistency consistency, CallContext context) {
         Optional<LookupResult> cached = consistency.equals(ReadConsistency.LOCAL)
-                ? lookups.bySubscriberCached(subscriber, group.pools())
+                ? lookups.bySubscriberCached(subscriber, group.pools(), context)
                 : Optional.empty();
         // An offer alone is inconclusive: the subscriber may hold a confirmed allocation in another pool.
         return cached.filter(result -> hasConfirmed(result.allocations()))
@@ -158,13 +159,13 @@ public final class PoolGroupLookups {
                         new LookupResult(visibleAllocations(result.allocations()), result.asOf())))
                 .orElseGet(() -> CompletableFuture.completedFuture(group)
                         .thenComposeAsync(
-                                all -> searchEachPool(all, subscriber, consistency, deadlineNanos), lookups::runBatch));
+                                all -> searchEachPool(all, subscriber, consistency, context), lookups::runBatch));
     }
 
     private CompletableFuture<LookupResult> searchEachPool(
-            GroupEntry group, String subscriber, ReadConsistency consistency, long deadlineNanos) {
+            GroupEntry group, String subscriber, ReadConsistency consistency, CallContext context) {
         List<CompletableFuture<LookupResult>> perPool = group.pools().stream()
-                .map(pool -> lookups.bySubscriber(subscriber, pool, consistency, deadlineNanos))
+                .map(pool -> lookups.bySubscriber(subscriber, pool, consistency, context))
                 .toList();
         return CompletableFuture.allOf(perPool.toArray(CompletableFuture[]::new))
                 .handle((done, thrown) -> merge(perPool))

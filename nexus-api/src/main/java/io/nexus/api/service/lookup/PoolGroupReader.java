@@ -1,8 +1,6 @@
 package io.nexus.api.service.lookup;
 
-import io.nexus.api.service.access.Scope;
-import io.nexus.api.service.access.Scoped;
-import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.read.StoredUnit;
 import io.nexus.api.service.read.StoredUnits;
 import io.nexus.statemachine.model.Allocation;
@@ -31,9 +29,8 @@ import org.jspecify.annotations.Nullable;
  * Reads a holder's state in a pool group from the local replicas, so that an allocation knows which pool to try first.
  * The replicas may lag, so the result is only a hint and never decides a request. Thread-safe.
  */
-public final class PoolGroupReader implements Scoped<PoolGroupReader> {
+public final class PoolGroupReader {
     private final NodeStore store;
-    private final PoolDirectory directory;
     private final Executor executor;
 
     /**
@@ -41,19 +38,9 @@ public final class PoolGroupReader implements Scoped<PoolGroupReader> {
      *
      * @param executor may block on disk
      */
-    public PoolGroupReader(NodeStore store, PoolDirectory directory, Executor executor) {
+    public PoolGroupReader(NodeStore store, Executor executor) {
         this.store = store;
-        this.directory = directory;
         this.executor = executor;
-    }
-
-    private PoolGroupReader(PoolGroupReader base, Scope scope) {
-        this(base.store, scope.restrict(base.directory), base.executor);
-    }
-
-    @Override
-    public PoolGroupReader within(Scope scope) {
-        return scope.isUnlimited() ? this : new PoolGroupReader(this, scope);
     }
 
     /**
@@ -66,8 +53,8 @@ public final class PoolGroupReader implements Scoped<PoolGroupReader> {
     public record HolderState(
             @Nullable Allocation bound, List<Allocation> allocations, List<PoolEntry> reclaimablePools) {}
 
-    public CompletableFuture<HolderState> holderState(GroupEntry group, Identity holder) {
-        return read(rows -> holderState(rows, group, holder));
+    public CompletableFuture<HolderState> holderState(GroupEntry group, Identity holder, CallContext context) {
+        return read(rows -> holderState(rows, group, holder, context));
     }
 
     /**
@@ -75,12 +62,12 @@ public final class PoolGroupReader implements Scoped<PoolGroupReader> {
      *
      * @param keys select among the rows of a crowded name; null for all rows
      */
-    public CompletableFuture<StoredUnits> unitsOf(String subscriber, @Nullable LineKeys keys) {
+    public CompletableFuture<StoredUnits> unitsOf(String subscriber, @Nullable LineKeys keys, CallContext context) {
         return read(rows -> {
             List<StoredUnit> units = new ArrayList<>();
             NodeRows.HoldingVisitor visitor = (segment, key, value) -> {
                 UnitRow row = UnitRow.decode(value);
-                PoolEntry pool = directory.byInstance(RowKeys.instance(key));
+                PoolEntry pool = context.directory().byInstance(RowKeys.instance(key));
                 if (pool != null && row.holder().subscriber().equals(subscriber)) {
                     units.add(new StoredUnit(pool, RowKeys.unit(key), row));
                 }
@@ -104,11 +91,7 @@ public final class PoolGroupReader implements Scoped<PoolGroupReader> {
         }
     }
 
-    public PoolDirectory directory() {
-        return directory;
-    }
-
-    private HolderState holderState(NodeRows rows, GroupEntry group, Identity holder) {
+    private HolderState holderState(NodeRows rows, GroupEntry group, Identity holder, CallContext context) {
         List<Allocation> allocations = new ArrayList<>();
         List<PoolEntry> reclaimablePools = new ArrayList<>();
         rows.holdings(
@@ -116,7 +99,7 @@ public final class PoolGroupReader implements Scoped<PoolGroupReader> {
                 new LineKeys().identity(holder).toArray(),
                 (segment, key, value) -> {
                     UnitRow row = UnitRow.decode(value);
-                    PoolEntry pool = directory.byInstance(RowKeys.instance(key));
+                    PoolEntry pool = context.directory().byInstance(RowKeys.instance(key));
                     if (pool == null
                             || !row.holder().equals(holder)
                             || !group.pools().contains(pool.spec().id())) {

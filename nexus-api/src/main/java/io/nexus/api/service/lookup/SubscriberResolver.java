@@ -3,7 +3,7 @@ package io.nexus.api.service.lookup;
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problems;
 import io.nexus.api.service.ReadConsistency;
-import io.nexus.api.service.directory.PoolResolver;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.GroupEntry;
@@ -36,20 +36,18 @@ public final class SubscriberResolver {
 
     private final Lookups lookups;
     private final PoolGroupLookups groupLookups;
-    private final PoolResolver resolver;
 
-    public SubscriberResolver(Lookups lookups, PoolResolver resolver) {
+    public SubscriberResolver(Lookups lookups) {
         this.lookups = lookups;
-        this.groupLookups = new PoolGroupLookups(lookups, resolver);
-        this.resolver = resolver;
+        this.groupLookups = new PoolGroupLookups(lookups);
     }
 
     /** For a write that changes an existing allocation in a pool or pool group. */
-    public CompletableFuture<Identity> forUpdate(Identity given, String poolId, long deadlineNanos) {
+    public CompletableFuture<Identity> forUpdate(Identity given, String poolId, CallContext context) {
         if (Ids.spellings(given.subscriber()).size() == 1) {
             return CompletableFuture.completedFuture(given);
         }
-        return held(given.subscriber(), poolId, deadlineNanos)
+        return held(given.subscriber(), poolId, context)
                 .thenApply(held -> held.isEmpty() ? given : renamed(given, holder(held)));
     }
 
@@ -60,24 +58,24 @@ public final class SubscriberResolver {
      *
      * @param ip the requested address; empty for any
      */
-    public CompletableFuture<Identity> forAllocation(Identity given, String poolId, String ip, long deadlineNanos) {
+    public CompletableFuture<Identity> forAllocation(Identity given, String poolId, String ip, CallContext context) {
         String id = given.subscriber();
         if (!Ids.isMac(id)) {
             return CompletableFuture.completedFuture(given);
         }
-        List<String> poolIds = poolIds(poolId);
+        List<String> poolIds = poolIds(poolId, context);
         if (ip.isEmpty() && (isColonForm(id) || lookups.leads(poolIds))) {
             // A leader has applied every acknowledged write, so it needs no read barrier. BNGs send the colon form, and
             // a barrier would halve their rate; a lagging replica can only cost them a second address.
-            return lookups.spellingInUse(id, poolIds).thenApply(stored -> renamed(given, stored));
+            return lookups.spellingInUse(id, poolIds, context).thenApply(stored -> renamed(given, stored));
         }
-        return held(id, poolId, deadlineNanos)
+        return held(id, poolId, context)
                 .thenCompose(held -> {
                     if (!ip.isEmpty()) {
                         return CompletableFuture.completedFuture(contains(held, ip) ? holder(held) : id);
                     }
                     return held.isEmpty()
-                            ? lookups.spellingInUse(id, poolIds)
+                            ? lookups.spellingInUse(id, poolIds, context)
                             : CompletableFuture.completedFuture(holder(held));
                 })
                 .thenApply(stored -> renamed(given, stored));
@@ -89,8 +87,8 @@ public final class SubscriberResolver {
      * anything, because the segment already knows the command id.
      */
     public <T> CompletableFuture<T> release(
-            Identity given, String poolId, Function<Identity, CompletableFuture<T>> release, long deadlineNanos) {
-        return forUpdate(given, poolId, deadlineNanos).thenCompose(first -> {
+            Identity given, String poolId, Function<Identity, CompletableFuture<T>> release, CallContext context) {
+        return forUpdate(given, poolId, context).thenCompose(first -> {
             Iterator<Identity> others = Ids.spellings(given.subscriber()).stream()
                     .filter(spelling -> !spelling.equals(first.subscriber()))
                     .map(spelling -> renamed(given, spelling))
@@ -110,19 +108,20 @@ public final class SubscriberResolver {
     }
 
     /** The allocations of the best matching spelling. Only an exact match is taken from a replica that may lag. */
-    private CompletableFuture<List<Allocation>> held(String id, String poolId, long deadlineNanos) {
+    private CompletableFuture<List<Allocation>> held(String id, String poolId, CallContext context) {
         long now = System.nanoTime();
-        long until = now + Math.min((deadlineNanos - now) / 2, LOOKUP_TIMEOUT_NANOS);
-        return lookup(id, poolId, ReadConsistency.LOCAL, List.of(), until)
+        CallContext step =
+                context.withDeadline(now + Math.min((context.deadlineNanos() - now) / 2, LOOKUP_TIMEOUT_NANOS));
+        return lookup(id, poolId, ReadConsistency.LOCAL, List.of(), step)
                 .thenCompose(local -> local.isEmpty() || holder(local).equals(id)
                         ? CompletableFuture.completedFuture(local)
-                        : lookup(id, poolId, LINEARIZABLE, local, until));
+                        : lookup(id, poolId, LINEARIZABLE, local, step));
     }
 
     /** A failed lookup does not fail the write, which has its own retries and reports its own error. */
     private CompletableFuture<List<Allocation>> lookup(
-            String id, String poolId, ReadConsistency consistency, List<Allocation> fallback, long deadlineNanos) {
-        return Futures.guarded(() -> groupLookups.bySubscriber(id, poolId, consistency, deadlineNanos))
+            String id, String poolId, ReadConsistency consistency, List<Allocation> fallback, CallContext context) {
+        return Futures.guarded(() -> groupLookups.bySubscriber(id, poolId, consistency, context))
                 .handle((result, thrown) -> result == null ? fallback : result.allocations());
     }
 
@@ -130,8 +129,8 @@ public final class SubscriberResolver {
         return mac.indexOf(':') >= 0;
     }
 
-    private List<String> poolIds(String poolOrGroupId) {
-        GroupEntry group = resolver.localGroup(poolOrGroupId);
+    private List<String> poolIds(String poolOrGroupId, CallContext context) {
+        GroupEntry group = context.resolver().localGroup(poolOrGroupId);
         return group == null ? List.of(poolOrGroupId) : group.pools();
     }
 

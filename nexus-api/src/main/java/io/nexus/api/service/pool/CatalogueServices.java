@@ -1,7 +1,5 @@
 package io.nexus.api.service.pool;
 
-import io.nexus.api.service.access.Scope;
-import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.read.ReplicaFreshness;
 
 /**
@@ -9,12 +7,4 @@ import io.nexus.api.service.read.ReplicaFreshness;
  *
  * @param replicaFreshness the staleness of the replica that both read from
  */
-public record CatalogueServices(PoolGroupService groups, IspService isps, ReplicaFreshness replicaFreshness)
-        implements Scoped<CatalogueServices> {
-    @Override
-    public CatalogueServices within(Scope scope) {
-        return scope.isUnlimited()
-                ? this
-                : new CatalogueServices(groups.within(scope), isps.within(scope), replicaFreshness);
-    }
-}
+public record CatalogueServices(PoolGroupService groups, IspService isps, ReplicaFreshness replicaFreshness) {}

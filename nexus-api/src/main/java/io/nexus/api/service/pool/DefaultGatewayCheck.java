@@ -2,9 +2,9 @@ package io.nexus.api.service.pool;
 
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
-import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.ReadConsistency;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.lookup.Lookups;
 import io.nexus.api.service.read.LookupResult;
 import io.nexus.statemachine.command.Command;
@@ -41,12 +41,10 @@ final class DefaultGatewayCheck {
 
     private final Lookups lookups;
     private final PoolCommands commands;
-    private final CommandIds ids;
 
-    DefaultGatewayCheck(Lookups lookups, PoolCommands commands, CommandIds ids) {
+    DefaultGatewayCheck(Lookups lookups, PoolCommands commands) {
         this.lookups = lookups;
         this.commands = commands;
-        this.ids = ids;
     }
 
     /**
@@ -56,7 +54,7 @@ final class DefaultGatewayCheck {
      * @param change completes when the pool's segment has applied the update
      */
     <T> CompletableFuture<T> withGatewayReserved(
-            PoolEntry pool, PoolSpec changed, long deadlineNanos, Supplier<CompletableFuture<T>> change) {
+            PoolEntry pool, PoolSpec changed, CallContext context, Supplier<CompletableFuture<T>> change) {
         PoolSpec current = pool.spec();
         Prefix gateway = changed.assumedGateway();
         if (gateway == null || gateway.equals(current.assumedGateway()) || !current.contains(gateway)) {
@@ -72,30 +70,33 @@ final class DefaultGatewayCheck {
         Claimant claimant = Claimant.subscriber("gateway " + gateway.address() + " of pool " + current.id());
         Function<PoolEntry, Command> reserve = entry -> new Command.Reserve(entry.instance(), gatewayUnit, claimant);
         Function<PoolEntry, Command> unreserve = entry -> new Command.Unreserve(entry.instance(), gatewayUnit);
-        return requireFree(gateway, changed, deadlineNanos)
-                .thenCompose(
-                        free -> commands.submitOnce(current.id(), ids.next(), Idempotency.NONE, reserve, deadlineNanos))
+        return requireFree(gateway, changed, context)
+                .thenCompose(free ->
+                        commands.submitOnce(current.id(), context.ids().next(), Idempotency.NONE, reserve, context))
                 .thenCompose(reserved -> Futures.either(
                         change.get(),
                         done -> commands.submitOnce(
-                                        current.id(), ids.next(), Idempotency.NONE, unreserve, deadlineNanos)
+                                        current.id(), context.ids().next(), Idempotency.NONE, unreserve, context)
                                 .handle((unreserved, ignored) -> done),
                         problem -> (DEFINITE_REJECTIONS.contains(problem.reason())
                                         ? commands.submitOnce(
-                                                current.id(), ids.next(), Idempotency.NONE, unreserve, deadlineNanos)
+                                                current.id(),
+                                                context.ids().next(),
+                                                Idempotency.NONE,
+                                                unreserve,
+                                                context)
                                         : CompletableFuture.completedFuture(null))
                                 .handle((unreserved, ignored) -> {
                                     throw problem.exception();
                                 })));
     }
 
-    private CompletableFuture<Void> requireFree(Prefix gateway, PoolSpec pool, long deadlineNanos) {
-        return lookups.byAddress(pool.space(), gateway, LINEARIZABLE, deadlineNanos)
-                .thenAccept(answer -> {
-                    if (!answer.allocations().isEmpty()) {
-                        throw addressTaken(gateway, pool, answer);
-                    }
-                });
+    private CompletableFuture<Void> requireFree(Prefix gateway, PoolSpec pool, CallContext context) {
+        return lookups.byAddress(pool.space(), gateway, LINEARIZABLE, context).thenAccept(answer -> {
+            if (!answer.allocations().isEmpty()) {
+                throw addressTaken(gateway, pool, answer);
+            }
+        });
     }
 
     private static RuntimeException addressTaken(Prefix gateway, PoolSpec pool, LookupResult answer) {

@@ -6,14 +6,13 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 import io.nexus.api.error.Problem;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.service.access.CatalogueCalls;
-import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
+import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.access.CatalogueCalls;
 import io.nexus.api.service.access.Scope;
-import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.directory.CatalogueDirectory;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.service.read.ReplicaFreshness;
@@ -50,41 +49,21 @@ import org.jspecify.annotations.Nullable;
  * catalogue. Only the leader of the meta group reports that an ISP does not exist. Thread-safe; never blocks. Futures
  * fail with a {@code ProblemException}.
  */
-public final class IspService implements Scoped<IspService> {
+public final class IspService {
     private static final int ANY_REVISION = -1;
 
     private final CatalogueDirectory directory;
     private final ReplicaFreshness replicaFreshness;
     private final CommandRouter router;
-    private final CommandIds ids;
     private final CatalogueCalls catalogue;
-    private final Scope scope;
     private final ProvisioningGuard guard;
 
-    public IspService(
-            CatalogueDirectory directory, ReplicaFreshness replicaFreshness, CommandRouter router, CommandIds ids) {
+    public IspService(CatalogueDirectory directory, ReplicaFreshness replicaFreshness, CommandRouter router) {
         this.directory = directory;
         this.replicaFreshness = replicaFreshness;
         this.router = router;
-        this.ids = ids;
-        this.catalogue = new CatalogueCalls(router, ids);
-        this.scope = Scope.ALL;
-        this.guard = new ProvisioningGuard(scope, replicaFreshness);
-    }
-
-    private IspService(IspService base, Scope scope) {
-        this.directory = base.directory;
-        this.replicaFreshness = base.replicaFreshness;
-        this.router = base.router;
-        this.ids = scope.restrict(base.ids);
-        this.catalogue = new CatalogueCalls(router, ids);
-        this.scope = scope;
-        this.guard = new ProvisioningGuard(scope, replicaFreshness);
-    }
-
-    @Override
-    public IspService within(Scope scope) {
-        return scope.isUnlimited() ? this : new IspService(this, scope);
+        this.catalogue = new CatalogueCalls(router);
+        this.guard = new ProvisioningGuard(replicaFreshness);
     }
 
     /**
@@ -132,25 +111,25 @@ public final class IspService implements Scoped<IspService> {
      *
      * @param ifRevision the expected revision; 0 if the ISP must not exist, null for an unconditional write
      */
-    public CompletableFuture<Written> put(Request request, @Nullable Integer ifRevision, long deadlineNanos) {
-        return put(request, ifRevision, Idempotency.NONE, deadlineNanos);
+    public CompletableFuture<Written> put(Request request, @Nullable Integer ifRevision, CallContext context) {
+        return put(request, ifRevision, Idempotency.NONE, context);
     }
 
     public CompletableFuture<Written> put(
-            Request request, @Nullable Integer ifRevision, Idempotency idempotency, long deadlineNanos) {
-        return guard.run(deadlineNanos, () -> {
+            Request request, @Nullable Integer ifRevision, Idempotency idempotency, CallContext context) {
+        return guard.run(context, () -> {
             IspSpec spec = spec(request);
             IspEntry stored = directory.isp(spec.id());
             boolean isKnown = stored != null;
-            requireInScope(spec, stored);
+            requireInScope(spec, stored, context);
             Command command = write(request, new PutIsp(spec, ifRevision == null ? ANY_REVISION : ifRevision));
             String body = Arrays.toString(CommandCodec.encode(command));
             // A limited caller's write applies only to the revision that was checked against its scope.
-            Command checked = scope.isUnlimited() || ifRevision != null
+            Command checked = context.scope().isUnlimited() || ifRevision != null
                     ? command
                     : write(request, new PutIsp(spec, stored == null ? 0 : stored.revision()));
             return catalogue
-                    .call("put isp", spec.id(), idempotency, deadlineNanos, body)
+                    .call("put isp", spec.id(), idempotency, context, body)
                     .submit(checked)
                     .thenApply(result -> {
                         Outcome.IspAccepted accepted = (Outcome.IspAccepted) Outcomes.accepted(result);
@@ -160,7 +139,8 @@ public final class IspService implements Scoped<IspService> {
     }
 
     /** A realm directs logins to the ISP, so a limited caller cannot set or change it. */
-    private void requireInScope(IspSpec spec, @Nullable IspEntry stored) {
+    private void requireInScope(IspSpec spec, @Nullable IspEntry stored, CallContext context) {
+        Scope scope = context.scope();
         if (scope.isUnlimited()) {
             return;
         }
@@ -201,18 +181,18 @@ public final class IspService implements Scoped<IspService> {
      * @param ifRevision the expected revision; null for any
      * @return the consistency token of the catalogue write
      */
-    public CompletableFuture<Token> delete(String id, @Nullable Integer ifRevision, long deadlineNanos) {
-        return delete(id, ifRevision, Idempotency.NONE, deadlineNanos);
+    public CompletableFuture<Token> delete(String id, @Nullable Integer ifRevision, CallContext context) {
+        return delete(id, ifRevision, Idempotency.NONE, context);
     }
 
     public CompletableFuture<Token> delete(
-            String id, @Nullable Integer ifRevision, Idempotency idempotency, long deadlineNanos) {
+            String id, @Nullable Integer ifRevision, Idempotency idempotency, CallContext context) {
         return guarded(() -> {
             RequestValidator.pool("id", id);
-            scope.requireIsp(id);
+            context.scope().requireIsp(id);
             RemoveIsp command = new RemoveIsp(id, ifRevision == null ? ANY_REVISION : ifRevision);
             return catalogue
-                    .call("delete isp", id, idempotency, deadlineNanos, ifRevision)
+                    .call("delete isp", id, idempotency, context, ifRevision)
                     .submit(command)
                     .thenApply(result -> {
                         Outcomes.accepted(result);
@@ -221,23 +201,23 @@ public final class IspService implements Scoped<IspService> {
         });
     }
 
-    public CompletableFuture<Read> get(String id, Requests.Freshness freshness, long deadlineNanos) {
+    public CompletableFuture<Read> get(String id, Requests.Freshness freshness, CallContext context) {
         return guarded(() -> {
             RequestValidator.pool("id", id);
-            scope.requireIsp(id);
+            context.scope().requireIsp(id);
             return replicaFreshness
-                    .awaitCatalogue(freshness, deadlineNanos)
-                    .thenCompose(replicas -> read(id, replicas, deadlineNanos));
+                    .awaitCatalogue(freshness, context.deadlineNanos())
+                    .thenCompose(replicas -> read(id, replicas, context));
         });
     }
 
-    private CompletableFuture<Read> read(String id, ReplicaFreshness replicas, long deadlineNanos) {
+    private CompletableFuture<Read> read(String id, ReplicaFreshness replicas, CallContext context) {
         ReadPosition asOf = replicas.position(META_SEGMENT);
         IspEntry local = directory.isp(id);
         if (local != null) {
             return CompletableFuture.completedFuture(new Read(local, asOf, replicaFreshness.selfId()));
         }
-        return router.submit(META_SEGMENT, ids.next(), new FindIsp(id), deadlineNanos)
+        return router.submit(META_SEGMENT, context.ids().next(), new FindIsp(id), context.deadlineNanos())
                 .thenApply(result -> {
                     throwIfRejected(result);
                     return new Read(
@@ -252,16 +232,19 @@ public final class IspService implements Scoped<IspService> {
                 });
     }
 
-    public CompletableFuture<Listed> list(Requests.Freshness freshness, long deadlineNanos) {
-        return replicaFreshness.awaitCatalogue(freshness, deadlineNanos).thenApply(replicas -> {
-            ReadPosition asOf = replicas.position(META_SEGMENT);
-            return new Listed(
-                    directory.isps().stream()
-                            .filter(isp -> scope.allowsIsp(isp.spec().id()))
-                            .toList(),
-                    asOf,
-                    replicaFreshness.selfId());
-        });
+    public CompletableFuture<Listed> list(Requests.Freshness freshness, CallContext context) {
+        return replicaFreshness
+                .awaitCatalogue(freshness, context.deadlineNanos())
+                .thenApply(replicas -> {
+                    ReadPosition asOf = replicas.position(META_SEGMENT);
+                    return new Listed(
+                            directory.isps().stream()
+                                    .filter(isp ->
+                                            context.scope().allowsIsp(isp.spec().id()))
+                                    .toList(),
+                            asOf,
+                            replicaFreshness.selfId());
+                });
     }
 
     /**
@@ -270,7 +253,7 @@ public final class IspService implements Scoped<IspService> {
      *
      * @param namesPools true if the login names its own pools; one pool in common with the ISP suffices then
      */
-    public @Nullable IspSpec ofRealm(String realm, boolean namesPools) {
+    public @Nullable IspSpec ofRealm(String realm, boolean namesPools, CallContext context) {
         IspSpec isp = realm.isEmpty()
                 ? null
                 : directory.isps().stream()
@@ -278,10 +261,11 @@ public final class IspService implements Scoped<IspService> {
                         .filter(spec -> spec.realm().equals(realm))
                         .findFirst()
                         .orElse(null);
-        if (isp == null || scope.allowsIsp(isp.id())) {
+        if (isp == null || context.scope().allowsIsp(isp.id())) {
             return isp;
         }
-        long allowed = isp.pools().stream().filter(scope::allowsTarget).count();
+        long allowed =
+                isp.pools().stream().filter(context.scope()::allowsTarget).count();
         if (allowed == 0 || (!namesPools && allowed < isp.pools().size())) {
             throw Scope.outside("Realm " + realm);
         }

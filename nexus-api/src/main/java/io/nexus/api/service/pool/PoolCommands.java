@@ -5,9 +5,8 @@ import static io.nexus.api.service.Outcomes.problem;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
-import io.nexus.api.service.directory.PoolResolver;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
@@ -35,14 +34,10 @@ public final class PoolCommands {
     /** The field that names the pool in allocation requests. */
     private static final String POOL_FIELD = "pool_id";
 
-    private final PoolResolver poolResolver;
     private final CommandRouter router;
-    private final CommandIds ids;
 
-    public PoolCommands(PoolResolver poolResolver, CommandRouter router, CommandIds ids) {
-        this.poolResolver = poolResolver;
+    public PoolCommands(CommandRouter router) {
         this.router = router;
-        this.ids = ids;
     }
 
     /**
@@ -63,10 +58,10 @@ public final class PoolCommands {
      * @param command builds the command for the resolved pool; may throw a {@code ProblemException}
      */
     public CompletableFuture<Result> submit(
-            String poolId, long commandId, Function<PoolEntry, Command> command, long deadlineNanos) {
-        return poolResolver.resolvePool(POOL_FIELD, poolId, deadlineNanos).thenCompose(pool -> {
-            Call call = new Call(commandId, command, deadlineNanos);
-            return poolResolver.isOpen(pool) ? call.submit(pool, 1) : call.open(pool, 1);
+            String poolId, long commandId, Function<PoolEntry, Command> command, CallContext context) {
+        return context.resolvePool(POOL_FIELD, poolId).thenCompose(pool -> {
+            Call call = new Call(commandId, command, context);
+            return context.resolver().isOpen(pool) ? call.submit(pool, 1) : call.open(pool, 1);
         });
     }
 
@@ -76,9 +71,9 @@ public final class PoolCommands {
             long commandId,
             Idempotency idempotency,
             Function<PoolEntry, Command> command,
-            long deadlineNanos,
+            CallContext context,
             @Nullable Object... request) {
-        return submit(poolId, commandId, pool -> idempotency.once(router, command.apply(pool), request), deadlineNanos);
+        return submit(poolId, commandId, pool -> idempotency.once(router, command.apply(pool), request), context);
     }
 
     /** Submits a command that the segment deduplicates by itself; see {@link Idempotency#withAge}. */
@@ -87,24 +82,24 @@ public final class PoolCommands {
             long commandId,
             Idempotency idempotency,
             Function<PoolEntry, Command> command,
-            long deadlineNanos) {
-        return submit(poolId, commandId, pool -> idempotency.withAge(router, command.apply(pool)), deadlineNanos);
+            CallContext context) {
+        return submit(poolId, commandId, pool -> idempotency.withAge(router, command.apply(pool)), context);
     }
 
     /** Sends the pool's current definition to its segment. */
-    CompletableFuture<Void> open(PoolEntry pool, long deadlineNanos) {
-        return submitOpen(pool, deadlineNanos).thenAccept(outcome -> {
+    CompletableFuture<Void> open(PoolEntry pool, CallContext context) {
+        return submitOpen(pool, context).thenAccept(outcome -> {
             if (outcome instanceof Outcome.Rejected rejected) {
                 throw isPoolGone(rejected.reason()) ? deletionIncomplete(pool) : problem(rejected);
             }
         });
     }
 
-    private CompletableFuture<Outcome> submitOpen(PoolEntry pool, long deadlineNanos) {
-        return router.submit(pool.segment(), ids.next(), new Command.OpenPool(pool), deadlineNanos)
+    private CompletableFuture<Outcome> submitOpen(PoolEntry pool, CallContext context) {
+        return router.submit(pool.segment(), context.ids().next(), new Command.OpenPool(pool), context.deadlineNanos())
                 .thenApply(result -> {
                     if (!(result.outcome() instanceof Outcome.Rejected)) {
-                        poolResolver.markOpen(pool);
+                        context.resolver().markOpen(pool);
                     }
                     return result.outcome();
                 });
@@ -125,26 +120,26 @@ public final class PoolCommands {
     private final class Call {
         private final long commandId;
         private final Function<PoolEntry, Command> command;
-        private final long deadlineNanos;
+        private final CallContext context;
 
-        Call(long commandId, Function<PoolEntry, Command> command, long deadlineNanos) {
+        Call(long commandId, Function<PoolEntry, Command> command, CallContext context) {
             this.commandId = commandId;
             this.command = command;
-            this.deadlineNanos = deadlineNanos;
+            this.context = context;
         }
 
         /**
          * Opens the pool, then submits. The segment may lack the revision, or the local replica may only be lagging.
          */
         CompletableFuture<Result> open(PoolEntry pool, int attempt) {
-            return submitOpen(pool, deadlineNanos)
+            return submitOpen(pool, context)
                     .thenCompose(outcome -> outcome instanceof Outcome.Rejected rejected
                             ? onRejected(pool, rejected, attempt, rejected.reason() == Reason.POOL_SEALED)
                             : submit(pool, attempt));
         }
 
         CompletableFuture<Result> submit(PoolEntry pool, int attempt) {
-            return router.submit(pool.segment(), commandId, command.apply(pool), deadlineNanos)
+            return router.submit(pool.segment(), commandId, command.apply(pool), context.deadlineNanos())
                     .thenCompose(result -> {
                         Outcome outcome = Outcome.Replayed.unwrap(result.outcome());
                         if (!(outcome instanceof Outcome.Rejected rejected)) {
@@ -166,8 +161,8 @@ public final class PoolCommands {
             if (!isPoolGone(rejected.reason()) || attempt == ATTEMPTS_MAX) {
                 return CompletableFuture.failedFuture(problem(rejected));
             }
-            return poolResolver
-                    .fetchPool(POOL_FIELD, pool.spec().id(), deadlineNanos)
+            return context.resolver()
+                    .fetchPool(POOL_FIELD, pool.spec().id(), context.deadlineNanos())
                     .thenCompose(current -> isSealed && current.instance() == pool.instance()
                             ? CompletableFuture.failedFuture(deletionIncomplete(pool))
                             : open(current, attempt + 1));

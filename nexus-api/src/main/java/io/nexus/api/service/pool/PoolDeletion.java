@@ -6,8 +6,8 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Outcomes;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.CatalogueCommand.BeginRemoval;
 import io.nexus.statemachine.command.CatalogueCommand.GiveUpRemoval;
@@ -50,12 +50,10 @@ final class PoolDeletion {
 
     private final PoolCommands commands;
     private final CommandRouter router;
-    private final CommandIds ids;
 
-    PoolDeletion(PoolCommands commands, CommandRouter router, CommandIds ids) {
+    PoolDeletion(PoolCommands commands, CommandRouter router) {
         this.commands = commands;
         this.router = router;
-        this.ids = ids;
     }
 
     /**
@@ -64,37 +62,40 @@ final class PoolDeletion {
      *
      * @return the consistency token of the catalogue write
      */
-    CompletableFuture<Token> run(PoolEntry pool, long deadlineNanos) {
-        long removalId = ids.next();
-        return submit(META_SEGMENT, new BeginRemoval(pool.instance(), removalId), deadlineNanos)
+    CompletableFuture<Token> run(PoolEntry pool, CallContext context) {
+        long removalId = context.ids().next();
+        return submit(META_SEGMENT, new BeginRemoval(pool.instance(), removalId), context)
                 .exceptionallyCompose(thrown -> {
                     Problem problem = Problems.of(thrown);
                     boolean mayBeMarked = problem.reason() == Reason.OUTCOME_UNKNOWN; // no caller would clear the mark
-                    return mayBeMarked ? abort(pool, removalId, problem, deadlineNanos) : failed(problem);
+                    return mayBeMarked ? abort(pool, removalId, problem, context) : failed(problem);
                 })
                 .thenCompose(begun -> {
                     throwIfRejected(begun);
-                    return seal(pool, true, deadlineNanos)
+                    return seal(pool, true, context)
                             .thenAccept(PoolDeletion::throwIfRejected)
                             .exceptionallyCompose(thrown -> {
                                 Problem problem = Problems.of(thrown);
                                 boolean mayBeSealed = POSSIBLY_SEALED.contains(problem.reason());
-                                return mayBeSealed ? failed(problem) : abort(pool, removalId, problem, deadlineNanos);
+                                return mayBeSealed ? failed(problem) : abort(pool, removalId, problem, context);
                             });
                 })
-                .thenCompose(ignored ->
-                        router.submit(META_SEGMENT, ids.next(), new Command.RemovePool(pool.instance()), deadlineNanos))
+                .thenCompose(ignored -> router.submit(
+                        META_SEGMENT,
+                        context.ids().next(),
+                        new Command.RemovePool(pool.instance()),
+                        context.deadlineNanos()))
                 .thenApply(PoolDeletion::token);
     }
 
     /** Opens the pool first if its segment does not know it. Otherwise a delayed open could revive the deleted pool. */
-    private CompletableFuture<Outcome> seal(PoolEntry pool, boolean mayOpen, long deadlineNanos) {
-        return submit(pool.segment(), new Command.SealPool(pool.instance()), deadlineNanos)
+    private CompletableFuture<Outcome> seal(PoolEntry pool, boolean mayOpen, CallContext context) {
+        return submit(pool.segment(), new Command.SealPool(pool.instance()), context)
                 .thenCompose(outcome -> {
                     boolean isUnknown =
                             outcome instanceof Rejected rejected && rejected.reason() == Reason.NO_SUCH_POOL;
                     return isUnknown && mayOpen
-                            ? commands.open(pool, deadlineNanos).thenCompose(opened -> seal(pool, false, deadlineNanos))
+                            ? commands.open(pool, context).thenCompose(opened -> seal(pool, false, context))
                             : CompletableFuture.completedFuture(outcome);
                 });
     }
@@ -103,27 +104,29 @@ final class PoolDeletion {
      * Clears the removal mark, and fails with the given problem whether or not that succeeds in time. The abort has its
      * own deadline, because a segment without a leader uses up almost all of the request's time.
      */
-    private <T> CompletableFuture<T> abort(PoolEntry pool, long removalId, Problem problem, long deadlineNanos) {
+    private <T> CompletableFuture<T> abort(PoolEntry pool, long removalId, Problem problem, CallContext context) {
         long now = System.nanoTime();
         boolean isInUse = problem.reason() == Reason.POOL_IN_USE;
-        return submitAbort(new GiveUpRemoval(pool.instance(), removalId, isInUse), now + ABORT_TIMEOUT_NANOS)
+        return submitAbort(
+                        new GiveUpRemoval(pool.instance(), removalId, isInUse),
+                        context.withDeadline(now + ABORT_TIMEOUT_NANOS))
                 .copy() // the timeout applies to the copy; the retries continue
-                .orTimeout(Math.max(1, (deadlineNanos - now) / 2), TimeUnit.NANOSECONDS)
+                .orTimeout(Math.max(1, (context.deadlineNanos() - now) / 2), TimeUnit.NANOSECONDS)
                 .handle((done, failure) -> {
                     throw problem.exception();
                 });
     }
 
     /** Retries the abort until the meta group applies it, because the outage that failed the request may last. */
-    private CompletableFuture<Outcome> submitAbort(GiveUpRemoval command, long untilNanos) {
-        return submit(META_SEGMENT, command, System.nanoTime() + ABORT_ATTEMPT_NANOS)
+    private CompletableFuture<Outcome> submitAbort(GiveUpRemoval command, CallContext context) {
+        return submit(META_SEGMENT, command, context.withDeadline(System.nanoTime() + ABORT_ATTEMPT_NANOS))
                 .exceptionallyCompose(thrown -> {
                     Problem problem = Problems.of(thrown);
-                    if (!RETRYABLE.contains(problem.reason()) || untilNanos - System.nanoTime() <= 0) {
+                    if (!RETRYABLE.contains(problem.reason()) || context.deadlineNanos() - System.nanoTime() <= 0) {
                         return failed(problem);
                     }
                     Executor delayed = CompletableFuture.delayedExecutor(ABORT_ATTEMPT_NANOS, TimeUnit.NANOSECONDS);
-                    return CompletableFuture.supplyAsync(() -> submitAbort(command, untilNanos), delayed)
+                    return CompletableFuture.supplyAsync(() -> submitAbort(command, context), delayed)
                             .thenCompose(Function.identity());
                 });
     }
@@ -137,8 +140,9 @@ final class PoolDeletion {
         return removed.token();
     }
 
-    private CompletableFuture<Outcome> submit(int segment, Command command, long deadlineNanos) {
-        return router.submit(segment, ids.next(), command, deadlineNanos).thenApply(CommandResult::outcome);
+    private CompletableFuture<Outcome> submit(int segment, Command command, CallContext context) {
+        return router.submit(segment, context.ids().next(), command, context.deadlineNanos())
+                .thenApply(CommandResult::outcome);
     }
 
     private static void throwIfRejected(Outcome outcome) {

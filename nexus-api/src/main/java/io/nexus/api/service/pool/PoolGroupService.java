@@ -6,18 +6,14 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 import io.nexus.api.error.Problem;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.service.access.CatalogueCalls;
-import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
-import io.nexus.api.service.access.Scope;
-import io.nexus.api.service.access.Scoped;
+import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.access.CatalogueCalls;
 import io.nexus.api.service.directory.CatalogueDirectory;
-import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
-import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.crdt.Token;
@@ -41,15 +37,12 @@ import org.jspecify.annotations.Nullable;
  * Creates, updates, deletes and reads pool groups, which the meta group stores in the catalogue. Thread-safe; never
  * blocks. Futures fail with a {@code ProblemException}.
  */
-public final class PoolGroupService implements Scoped<PoolGroupService> {
+public final class PoolGroupService {
     private static final int ANY_REVISION = -1;
 
     private final CatalogueDirectory directory;
-    private final PoolDirectory pools;
     private final ReplicaFreshness replicaFreshness;
-    private final PoolResolver poolResolver;
     private final CatalogueCalls catalogue;
-    private final Scope scope;
     private final ProvisioningGuard guard;
 
     /**
@@ -57,35 +50,11 @@ public final class PoolGroupService implements Scoped<PoolGroupService> {
      *
      * @param replicaFreshness the staleness of the replicas that pool groups and their pools are read from
      */
-    public PoolGroupService(
-            CatalogueDirectory directory,
-            PoolDirectory pools,
-            ReplicaFreshness replicaFreshness,
-            PoolResolver poolResolver,
-            CommandRouter router,
-            CommandIds ids) {
+    public PoolGroupService(CatalogueDirectory directory, ReplicaFreshness replicaFreshness, CommandRouter router) {
         this.directory = directory;
-        this.pools = pools;
         this.replicaFreshness = replicaFreshness;
-        this.poolResolver = poolResolver;
-        this.catalogue = new CatalogueCalls(router, ids);
-        this.scope = Scope.ALL;
-        this.guard = new ProvisioningGuard(scope, replicaFreshness);
-    }
-
-    private PoolGroupService(PoolGroupService base, Scope scope) {
-        this.directory = base.directory;
-        this.pools = scope.restrict(base.pools);
-        this.replicaFreshness = base.replicaFreshness;
-        this.poolResolver = scope.restrict(base.poolResolver);
-        this.catalogue = new CatalogueCalls(base.catalogue.router(), scope.restrict(base.catalogue.ids()));
-        this.scope = scope;
-        this.guard = new ProvisioningGuard(scope, replicaFreshness);
-    }
-
-    @Override
-    public PoolGroupService within(Scope scope) {
-        return scope.isUnlimited() ? this : new PoolGroupService(this, scope);
+        this.catalogue = new CatalogueCalls(router);
+        this.guard = new ProvisioningGuard(replicaFreshness);
     }
 
     /**
@@ -116,21 +85,21 @@ public final class PoolGroupService implements Scoped<PoolGroupService> {
      */
     public record GroupListing(List<GroupView> groups, List<ReadPosition> asOf) {}
 
-    public CompletableFuture<Written> create(String id, List<String> poolIds, long deadlineNanos) {
-        return create(id, poolIds, Idempotency.NONE, deadlineNanos);
+    public CompletableFuture<Written> create(String id, List<String> poolIds, CallContext context) {
+        return create(id, poolIds, Idempotency.NONE, context);
     }
 
     public CompletableFuture<Written> create(
-            String id, List<String> poolIds, Idempotency idempotency, long deadlineNanos) {
-        return guard.run(deadlineNanos, () -> {
+            String id, List<String> poolIds, Idempotency idempotency, CallContext context) {
+        return guard.run(context, () -> {
             RequestValidator.pool("id", id);
             poolIds.forEach(pool -> RequestValidator.pool("pools", pool));
-            scope.requireUnclaimed(id);
-            poolIds.forEach(scope::requireTarget);
+            context.scope().requireUnclaimed(id);
+            poolIds.forEach(context.scope()::requireTarget);
             return catalogue
-                    .call("create group", id, idempotency, deadlineNanos, poolIds)
+                    .call("create group", id, idempotency, context, poolIds)
                     .submit(new CreateGroup(id, poolIds))
-                    .thenApply(this::written);
+                    .thenApply(result -> written(result, context));
         });
     }
 
@@ -139,20 +108,21 @@ public final class PoolGroupService implements Scoped<PoolGroupService> {
      *
      * @param revision the expected revision; -1 for any
      */
-    public CompletableFuture<Written> update(String id, List<String> poolIds, int revision, long deadlineNanos) {
-        return update(id, poolIds, revision, Idempotency.NONE, deadlineNanos);
+    public CompletableFuture<Written> update(String id, List<String> poolIds, int revision, CallContext context) {
+        return update(id, poolIds, revision, Idempotency.NONE, context);
     }
 
     public CompletableFuture<Written> update(
-            String id, List<String> poolIds, int revision, Idempotency idempotency, long deadlineNanos) {
-        return guard.run(deadlineNanos, () -> {
+            String id, List<String> poolIds, int revision, Idempotency idempotency, CallContext context) {
+        return guard.run(context, () -> {
             poolIds.forEach(pool -> RequestValidator.pool("pools", pool));
-            poolIds.forEach(scope::requireTarget);
-            return existing("group to update", id, idempotency, deadlineNanos)
+            poolIds.forEach(context.scope()::requireTarget);
+            return existing("group to update", id, idempotency, context)
                     .thenCompose(group -> catalogue
-                            .call("update group", id, idempotency, deadlineNanos, poolIds, revision)
-                            .submit(new UpdateGroup(group.instance(), expectedRevision(group, revision), poolIds)))
-                    .thenApply(this::written);
+                            .call("update group", id, idempotency, context, poolIds, revision)
+                            .submit(new UpdateGroup(
+                                    group.instance(), expectedRevision(group, revision, context), poolIds)))
+                    .thenApply(result -> written(result, context));
         });
     }
 
@@ -161,100 +131,103 @@ public final class PoolGroupService implements Scoped<PoolGroupService> {
      *
      * @return the consistency token of the catalogue write
      */
-    public CompletableFuture<Token> delete(String id, long deadlineNanos) {
-        return delete(id, Idempotency.NONE, deadlineNanos);
+    public CompletableFuture<Token> delete(String id, CallContext context) {
+        return delete(id, Idempotency.NONE, context);
     }
 
-    public CompletableFuture<Token> delete(String id, Idempotency idempotency, long deadlineNanos) {
+    public CompletableFuture<Token> delete(String id, Idempotency idempotency, CallContext context) {
         return guard.run(
-                deadlineNanos,
-                () -> existing("group to delete", id, idempotency, deadlineNanos)
+                context,
+                () -> existing("group to delete", id, idempotency, context)
                         .thenCompose(group -> catalogue
-                                .call("delete group", id, idempotency, deadlineNanos)
+                                .call("delete group", id, idempotency, context)
                                 .submit(new RemoveGroup(group.instance())))
                         .thenApply(result -> {
                             Outcomes.accepted(result);
                             if (!Outcomes.isReplay(result)) {
-                                poolResolver.cacheGroup(id, null);
+                                context.resolver().cacheGroup(id, null);
                             }
                             return result.token();
                         }));
     }
 
-    public CompletableFuture<GroupView> get(String id, long deadlineNanos) {
+    public CompletableFuture<GroupView> get(String id, CallContext context) {
         return guarded(() -> {
             RequestValidator.pool("id", id);
-            return poolResolver
-                    .requirePermitted(id, deadlineNanos)
-                    .thenCompose(permitted -> poolResolver.resolveGroup(id, deadlineNanos))
-                    .thenApply(group -> view(group.orElseThrow(() -> noSuchGroup(id))));
+            return context.resolver()
+                    .requirePermitted(id, context.deadlineNanos())
+                    .thenCompose(permitted -> context.resolveGroup(id))
+                    .thenApply(group -> view(group.orElseThrow(() -> noSuchGroup(id)), context));
         });
     }
 
     /** Reads one pool group with the requested consistency. Fails with NO_SUCH_POOL if it does not exist. */
-    public CompletableFuture<GroupListing> get(String id, Requests.Freshness freshness, long deadlineNanos) {
+    public CompletableFuture<GroupListing> get(String id, Requests.Freshness freshness, CallContext context) {
         if (freshness.equals(Requests.Freshness.ANY)) {
             Map<Integer, ReadPosition> positions = replicaFreshness.positions();
-            return get(id, deadlineNanos).thenApply(group -> listing(positions, List.of(group)));
+            return get(id, context).thenApply(group -> listing(positions, List.of(group), context));
         }
         return guarded(() -> {
             RequestValidator.pool("id", id);
             return replicaFreshness
-                    .await(freshness, true, () -> segments(visibleGroup(id)), deadlineNanos)
+                    .await(freshness, true, () -> segments(visibleGroup(id, context), context), context.deadlineNanos())
                     .thenApply(replicas -> {
                         Map<Integer, ReadPosition> positions = replicas.positions();
-                        GroupEntry group = visibleGroup(id);
+                        GroupEntry group = visibleGroup(id, context);
                         if (group == null) {
-                            scope.requireTarget(id);
+                            context.scope().requireTarget(id);
                             throw noSuchGroup(id);
                         }
-                        return listing(positions, List.of(view(group)));
+                        return listing(positions, List.of(view(group, context)), context);
                     });
         });
     }
 
     /** Reads all pool groups, sorted by id. */
-    public CompletableFuture<GroupListing> list(Requests.Freshness freshness, long deadlineNanos) {
+    public CompletableFuture<GroupListing> list(Requests.Freshness freshness, CallContext context) {
         return replicaFreshness
-                .await(freshness, true, () -> segments(visibleGroups()), deadlineNanos)
+                .await(freshness, true, () -> segments(visibleGroups(context), context), context.deadlineNanos())
                 .thenApply(replicas -> listing(
                         replicas.positions(),
-                        visibleGroups().stream().map(this::view).toList()));
+                        visibleGroups(context).stream()
+                                .map(group -> view(group, context))
+                                .toList(),
+                        context));
     }
 
     /** A limited caller's update applies only to the revision that was checked against its scope. */
-    private int expectedRevision(GroupEntry checked, int requested) {
-        return scope.isUnlimited() || requested != ANY_REVISION ? requested : checked.revision();
+    private int expectedRevision(GroupEntry checked, int requested, CallContext context) {
+        return context.scope().isUnlimited() || requested != ANY_REVISION ? requested : checked.revision();
     }
 
-    private @Nullable GroupEntry visibleGroup(String id) {
+    private @Nullable GroupEntry visibleGroup(String id, CallContext context) {
         GroupEntry group = directory.group(id);
-        return group != null && scope.allowsGroup(group) ? group : null;
+        return group != null && context.scope().allowsGroup(group) ? group : null;
     }
 
-    private List<GroupEntry> visibleGroups() {
-        return directory.groups().stream().filter(scope::allowsGroup).toList();
+    private List<GroupEntry> visibleGroups(CallContext context) {
+        return directory.groups().stream().filter(context.scope()::allowsGroup).toList();
     }
 
-    private GroupListing listing(Map<Integer, ReadPosition> positions, List<GroupView> groups) {
+    private GroupListing listing(Map<Integer, ReadPosition> positions, List<GroupView> groups, CallContext context) {
         return new GroupListing(
                 groups,
                 ReplicaFreshness.select(
                         positions,
-                        segments(groups.stream().map(GroupView::entry).toList())));
+                        segments(groups.stream().map(GroupView::entry).toList(), context)));
     }
 
     /** Returns no segments for a pool group that the local catalogue lacks. */
-    private Set<Integer> segments(@Nullable GroupEntry group) {
-        return group == null ? Set.of() : segments(List.of(group));
+    private Set<Integer> segments(@Nullable GroupEntry group, CallContext context) {
+        return group == null ? Set.of() : segments(List.of(group), context);
     }
 
     /** Returns the meta segment and the segments of the pools. */
-    private Set<Integer> segments(List<GroupEntry> groups) {
+    private Set<Integer> segments(List<GroupEntry> groups, CallContext context) {
         Set<Integer> segments = new TreeSet<>(Set.of(META_SEGMENT));
         groups.stream()
                 .flatMap(group -> group.pools().stream())
-                .map(pools::byId)
+                .map(context.directory()::byId)
                 .filter(Objects::nonNull)
                 .forEach(pool -> segments.add(pool.segment()));
         return segments;
@@ -265,36 +238,36 @@ public final class PoolGroupService implements Scoped<PoolGroupService> {
      * later pool group of the same id.
      */
     private CompletableFuture<GroupEntry> existing(
-            String kind, String id, Idempotency idempotency, long deadlineNanos) {
+            String kind, String id, Idempotency idempotency, CallContext context) {
         return catalogue
-                .call(kind, RequestValidator.pool("id", id), idempotency, deadlineNanos)
+                .call(kind, RequestValidator.pool("id", id), idempotency, context)
                 .submit(new CatalogueCommand.FindGroup(id))
                 .thenApply(found -> {
                     if (Outcome.Replayed.unwrap(found.outcome()) instanceof Outcome.Rejected rejected
                             && rejected.reason() == Reason.NO_SUCH_POOL) {
-                        scope.requireTarget(id);
+                        context.scope().requireTarget(id);
                         throw noSuchGroup(id);
                     }
                     GroupEntry group = ((Outcome.GroupAccepted) Outcomes.accepted(found)).group();
-                    scope.requireOwnGroup(group);
+                    context.scope().requireOwnGroup(group);
                     return group;
                 });
     }
 
-    private Written written(CommandResult result) {
+    private Written written(CommandResult result, CallContext context) {
         Outcome.GroupAccepted accepted = (Outcome.GroupAccepted) Outcomes.accepted(result);
         if (!Outcomes.isReplay(result)) {
-            poolResolver.cacheGroup(accepted.group().id(), accepted.group());
+            context.resolver().cacheGroup(accepted.group().id(), accepted.group());
         }
-        return new Written(view(accepted.group()), accepted.changed(), result.token());
+        return new Written(view(accepted.group(), context), accepted.changed(), result.token());
     }
 
-    private GroupView view(GroupEntry group) {
+    private GroupView view(GroupEntry group, CallContext context) {
         long size = 0;
         long allocated = 0;
         for (String id : group.pools()) {
-            PoolEntry pool = pools.byId(id);
-            PoolUsage usage = pool == null ? null : pools.usage(pool.instance());
+            PoolEntry pool = context.directory().byId(id);
+            PoolUsage usage = pool == null ? null : context.directory().usage(pool.instance());
             size += usage == null ? 0 : usage.size();
             allocated += usage == null ? 0 : usage.allocated();
         }

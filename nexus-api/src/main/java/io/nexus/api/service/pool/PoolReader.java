@@ -4,8 +4,7 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
-import io.nexus.api.service.access.Scope;
-import io.nexus.api.service.access.Scoped;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.PoolService.PoolView;
@@ -19,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Reads pools, their usage and their reservations with the requested consistency. Thread-safe; never blocks. */
-public final class PoolReader implements Scoped<PoolReader> {
+public final class PoolReader {
 
     private final PoolService pools;
     private final LookupService lookups;
@@ -27,15 +26,6 @@ public final class PoolReader implements Scoped<PoolReader> {
     public PoolReader(PoolService pools, LookupService lookups) {
         this.pools = pools;
         this.lookups = lookups;
-    }
-
-    private PoolReader(PoolReader base, Scope scope) {
-        this(base.pools.within(scope), base.lookups.within(scope));
-    }
-
-    @Override
-    public PoolReader within(Scope scope) {
-        return scope.isUnlimited() ? this : new PoolReader(this, scope);
     }
 
     /**
@@ -51,17 +41,17 @@ public final class PoolReader implements Scoped<PoolReader> {
     }
 
     /** Reads one pool. Fails with NO_SUCH_POOL if it does not exist. */
-    public CompletableFuture<PoolListing> get(String id, Requests.Freshness freshness, long deadlineNanos) {
+    public CompletableFuture<PoolListing> get(String id, Requests.Freshness freshness, CallContext context) {
         if (freshness.equals(Requests.Freshness.ANY)) {
             Map<Integer, ReadPosition> positions = pools.replicaFreshness().positions();
-            return pools.get(id, deadlineNanos).thenApply(pool -> PoolListing.of(positions, List.of(pool)));
+            return pools.get(id, context).thenApply(pool -> PoolListing.of(positions, List.of(pool)));
         }
         String poolId = RequestValidator.pool("id", id);
-        return awaitConsistency(List.of(poolId), freshness, deadlineNanos).thenApply(replicas -> {
+        return awaitConsistency(List.of(poolId), freshness, context).thenApply(replicas -> {
             Map<Integer, ReadPosition> positions = replicas.positions();
-            List<PoolView> found = pools.localPools(List.of(poolId));
+            List<PoolView> found = pools.localPools(List.of(poolId), context);
             if (found.isEmpty()) {
-                throw pools.missing("id", poolId);
+                throw PoolService.missing("id", poolId, context);
             }
             return PoolListing.of(positions, found);
         });
@@ -72,18 +62,18 @@ public final class PoolReader implements Scoped<PoolReader> {
      *
      * @param space empty for all spaces
      */
-    public CompletableFuture<PoolListing> list(String space, Requests.Freshness freshness, long deadlineNanos) {
+    public CompletableFuture<PoolListing> list(String space, Requests.Freshness freshness, CallContext context) {
         return pools.replicaFreshness()
                 .await(
                         freshness,
                         true,
                         () -> {
-                            Set<Integer> segments = segments(pools.list(space).stream());
+                            Set<Integer> segments = segments(pools.list(space, context).stream());
                             segments.add(META_SEGMENT);
                             return segments;
                         },
-                        deadlineNanos)
-                .thenApply(replicas -> PoolListing.of(replicas.positions(), pools.list(space)));
+                        context.deadlineNanos())
+                .thenApply(replicas -> PoolListing.of(replicas.positions(), pools.list(space, context)));
     }
 
     /**
@@ -95,24 +85,29 @@ public final class PoolReader implements Scoped<PoolReader> {
 
     /** Lists the reservations of a pool. Fails with NO_SUCH_POOL if it does not exist. */
     public CompletableFuture<ReservationListing> reservations(
-            String poolId, Requests.Freshness freshness, long deadlineNanos) {
+            String poolId, Requests.Freshness freshness, CallContext context) {
         List<String> requested = List.of(RequestValidator.pool("pool_id", poolId));
-        return awaitConsistency(requested, freshness, deadlineNanos).thenCompose(replicas -> {
+        return awaitConsistency(requested, freshness, context).thenCompose(replicas -> {
             Map<Integer, ReadPosition> positions = replicas.positions();
-            return lookups.reservations(poolId)
+            return lookups.reservations(poolId, context)
                     .thenApply(found -> new ReservationListing(
                             found,
                             ReplicaFreshness.select(
                                     positions,
-                                    pools.localPools(requested).stream().map(PoolView::entry))));
+                                    pools.localPools(requested, context).stream()
+                                            .map(PoolView::entry))));
         });
     }
 
     private CompletableFuture<ReplicaFreshness> awaitConsistency(
-            List<String> requested, Requests.Freshness freshness, long deadlineNanos) {
-        boolean isKnown = !pools.localPools(requested).isEmpty();
+            List<String> requested, Requests.Freshness freshness, CallContext context) {
+        boolean isKnown = !pools.localPools(requested, context).isEmpty();
         return pools.replicaFreshness()
-                .await(freshness, isKnown, () -> requiredSegments(pools.localPools(requested)), deadlineNanos);
+                .await(
+                        freshness,
+                        isKnown,
+                        () -> requiredSegments(pools.localPools(requested, context)),
+                        context.deadlineNanos());
     }
 
     /**

@@ -8,15 +8,13 @@ import io.nexus.api.error.Problems;
 import io.nexus.api.metrics.Timeline;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.service.access.CatalogueCalls;
-import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
+import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.access.CatalogueCalls;
 import io.nexus.api.service.access.Scope;
-import io.nexus.api.service.access.Scoped;
-import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.api.service.directory.PoolForecast;
 import io.nexus.api.service.directory.PoolResolver;
@@ -46,14 +44,11 @@ import org.jspecify.annotations.Nullable;
  * create or delete completes it. Thread-safe; never blocks. Futures fail with
  * {@link io.nexus.api.error.ProblemException}.
  */
-public final class PoolService implements Scoped<PoolService> {
+public final class PoolService {
     /** Limits the attempts of an update that conflicts with concurrent updates. */
     private static final int UPDATE_ATTEMPTS_MAX = 3;
 
-    private final PoolDirectory directory;
-    private final PoolResolver poolResolver;
     private final CommandRouter router;
-    private final CommandIds ids;
     private final ReplicaFreshness replicaFreshness;
     private final PoolCommands commands;
     private final CatalogueCalls catalogue;
@@ -61,8 +56,7 @@ public final class PoolService implements Scoped<PoolService> {
     private final SingleReplicaPools singleReplicaPools;
     private final DefaultGatewayCheck gatewayCheck;
     private final ShrinkLeaseTracker shrinkLeases;
-    private final Lookups lookups;
-    private final Scope scope;
+
     private final ProvisioningGuard guard;
 
     /**
@@ -73,49 +67,20 @@ public final class PoolService implements Scoped<PoolService> {
      * @param lookups finds the holder of an address that is to become a default gateway
      */
     public PoolService(
-            PoolDirectory directory,
-            PoolResolver poolResolver,
             CommandRouter router,
-            CommandIds ids,
             ReplicaFreshness replicaFreshness,
             SingleReplicaPools singleReplicaPools,
             Lookups lookups) {
-        this.directory = directory;
-        this.poolResolver = poolResolver;
         this.router = router;
-        this.ids = ids;
         this.replicaFreshness = replicaFreshness;
-        this.commands = new PoolCommands(poolResolver, router, ids);
-        this.deletion = new PoolDeletion(commands, router, ids);
-        this.catalogue = new CatalogueCalls(router, ids);
+        this.commands = new PoolCommands(router);
+        this.deletion = new PoolDeletion(commands, router);
+        this.catalogue = new CatalogueCalls(router);
         this.singleReplicaPools = singleReplicaPools;
-        this.gatewayCheck = new DefaultGatewayCheck(lookups, commands, ids);
+        this.gatewayCheck = new DefaultGatewayCheck(lookups, commands);
         this.shrinkLeases = new ShrinkLeaseTracker();
-        this.lookups = lookups;
-        this.scope = Scope.ALL;
-        this.guard = new ProvisioningGuard(scope, replicaFreshness);
-    }
 
-    private PoolService(PoolService base, Scope scope) {
-        this.directory = scope.restrict(base.directory);
-        this.poolResolver = scope.restrict(base.poolResolver);
-        this.router = base.router;
-        this.ids = scope.restrict(base.ids);
-        this.replicaFreshness = base.replicaFreshness;
-        this.commands = new PoolCommands(poolResolver, router, ids);
-        this.deletion = base.deletion;
-        this.catalogue = new CatalogueCalls(router, ids);
-        this.singleReplicaPools = base.singleReplicaPools;
-        this.lookups = base.lookups.within(scope);
-        this.gatewayCheck = new DefaultGatewayCheck(lookups, commands, ids);
-        this.shrinkLeases = base.shrinkLeases;
-        this.scope = scope;
-        this.guard = new ProvisioningGuard(scope, replicaFreshness);
-    }
-
-    @Override
-    public PoolService within(Scope scope) {
-        return scope.isUnlimited() ? this : new PoolService(this, scope);
+        this.guard = new ProvisioningGuard(replicaFreshness);
     }
 
     /**
@@ -171,8 +136,8 @@ public final class PoolService implements Scoped<PoolService> {
      */
     public record ChangedPool(PoolView pool, Token token) {}
 
-    public CompletableFuture<CreatedPool> create(Requests.NewPool request, long deadlineNanos) {
-        return create(request, "", deadlineNanos);
+    public CompletableFuture<CreatedPool> create(Requests.NewPool request, CallContext context) {
+        return create(request, "", context);
     }
 
     /**
@@ -180,23 +145,23 @@ public final class PoolService implements Scoped<PoolService> {
      *
      * @param node the name or id of the node for a single-replica pool; empty lets the cluster choose
      */
-    public CompletableFuture<CreatedPool> create(Requests.NewPool request, String node, long deadlineNanos) {
-        return create(request, node, Idempotency.NONE, deadlineNanos);
+    public CompletableFuture<CreatedPool> create(Requests.NewPool request, String node, CallContext context) {
+        return create(request, node, Idempotency.NONE, context);
     }
 
     public CompletableFuture<CreatedPool> create(
-            Requests.NewPool request, String node, Idempotency idempotency, long deadlineNanos) {
-        return guard.run(deadlineNanos, () -> {
+            Requests.NewPool request, String node, Idempotency idempotency, CallContext context) {
+        return guard.run(context, () -> {
             PoolSpec spec = PoolRequestValidator.spec(singleReplicaPools.normalizeReplicas(request));
-            if (!scope.allowsPool(spec.id(), spec.space())) {
+            if (!context.scope().allowsPool(spec.id(), spec.space())) {
                 throw Scope.outsideTarget(spec.id());
             }
-            scope.requireUnclaimed(spec.id());
+            context.scope().requireUnclaimed(spec.id());
             requireFeatureLevel(spec);
             return catalogue
-                    .call("create pool", spec.id(), idempotency, deadlineNanos, request, node)
+                    .call("create pool", spec.id(), idempotency, context, request, node)
                     .submit(new Command.CreatePool(spec, singleReplicaPools.candidateNodes(spec, node)))
-                    .thenCompose(result -> open(result, deadlineNanos)
+                    .thenCompose(result -> open(result, context)
                             .thenApply(view ->
                                     new CreatedPool(view, accepted(result).changed(), result.token())));
         });
@@ -206,18 +171,18 @@ public final class PoolService implements Scoped<PoolService> {
      * Opens the catalogue's entry in the pool's segment. A replay does so too, because the first attempt may have
      * stopped before.
      */
-    private CompletableFuture<PoolView> open(CommandResult result, long deadlineNanos) {
+    private CompletableFuture<PoolView> open(CommandResult result, CallContext context) {
         PoolEntry entry = Objects.requireNonNull(accepted(result).pool(), "The catalogue returned no pool entry.");
         boolean isReplay = Outcomes.isReplay(result);
         if (!isReplay) {
-            poolResolver.cachePool(entry.spec().id(), entry);
+            context.resolver().cachePool(entry.spec().id(), entry);
         }
-        return commands.open(entry, deadlineNanos).handle((opened, thrown) -> {
+        return commands.open(entry, context).handle((opened, thrown) -> {
             Problem problem = thrown == null ? null : Problems.of(thrown);
             if (problem != null && !(isReplay && problem.reason() == Reason.POOL_SEALED)) {
                 throw problem.exception();
             }
-            return view(entry);
+            return view(entry, context);
         });
     }
 
@@ -226,33 +191,33 @@ public final class PoolService implements Scoped<PoolService> {
      * the pool allocates nothing more in the removed part, which other pools may use once it is empty. An update that
      * changes nothing succeeds.
      */
-    public CompletableFuture<ChangedPool> update(Requests.PoolChange change, long deadlineNanos) {
-        return update(change, Idempotency.NONE, deadlineNanos);
+    public CompletableFuture<ChangedPool> update(Requests.PoolChange change, CallContext context) {
+        return update(change, Idempotency.NONE, context);
     }
 
     public CompletableFuture<ChangedPool> update(
-            Requests.PoolChange change, Idempotency idempotency, long deadlineNanos) {
-        return guard.run(deadlineNanos, () -> {
+            Requests.PoolChange change, Idempotency idempotency, CallContext context) {
+        return guard.run(context, () -> {
             String id = RequestValidator.pool("id", change.body().id());
-            scope.requireTarget(id);
+            context.scope().requireTarget(id);
             CatalogueCalls.Call call = catalogue.call(
-                    "update pool", id, idempotency, deadlineNanos, change.body(), new TreeSet<>(change.fields()));
+                    "update pool", id, idempotency, context, change.body(), new TreeSet<>(change.fields()));
             if (!idempotency.hasReceipts(router)) {
-                return update(change, id, call, UPDATE_ATTEMPTS_MAX, deadlineNanos);
+                return update(change, id, call, UPDATE_ATTEMPTS_MAX, context);
             }
             // Look for a receipt first: the gateway check reserves an address before the catalogue is written.
             return call.submit(new Command.Tick()).thenCompose(earlier -> {
                 accepted(earlier);
                 return Outcomes.isReplay(earlier)
-                        ? changed(earlier, deadlineNanos)
-                        : update(change, id, call, UPDATE_ATTEMPTS_MAX, deadlineNanos);
+                        ? changed(earlier, context)
+                        : update(change, id, call, UPDATE_ATTEMPTS_MAX, context);
             });
         });
     }
 
     private CompletableFuture<ChangedPool> update(
-            Requests.PoolChange change, String id, CatalogueCalls.Call call, int attemptsLeft, long deadlineNanos) {
-        return poolResolver.fetchPool("id", id, deadlineNanos).thenCompose(entry -> {
+            Requests.PoolChange change, String id, CatalogueCalls.Call call, int attemptsLeft, CallContext context) {
+        return context.resolver().fetchPool("id", id, context.deadlineNanos()).thenCompose(entry -> {
             PoolSpec wanted = PoolUpdateValidator.apply(entry.spec(), change);
             requireFeatureLevel(wanted);
             Command command = new Command.UpdatePool(entry.instance(), entry.revision(), wanted);
@@ -260,11 +225,11 @@ public final class PoolService implements Scoped<PoolService> {
                     gatewayCheck.withGatewayReserved(
                             entry,
                             wanted,
-                            deadlineNanos,
-                            () -> call.submit(command).thenCompose(result -> changed(result, deadlineNanos))),
+                            context,
+                            () -> call.submit(command).thenCompose(result -> changed(result, context))),
                     CompletableFuture::completedFuture,
                     problem -> problem.reason() == Reason.POOL_CHANGED && attemptsLeft > 1
-                            ? update(change, id, call, attemptsLeft - 1, deadlineNanos)
+                            ? update(change, id, call, attemptsLeft - 1, context)
                             : CompletableFuture.failedFuture(problem.exception()));
         });
     }
@@ -280,8 +245,8 @@ public final class PoolService implements Scoped<PoolService> {
         }
     }
 
-    private CompletableFuture<ChangedPool> changed(CommandResult result, long deadlineNanos) {
-        return open(result, deadlineNanos).thenApply(view -> new ChangedPool(view, result.token()));
+    private CompletableFuture<ChangedPool> changed(CommandResult result, CallContext context) {
+        return open(result, context).thenApply(view -> new ChangedPool(view, result.token()));
     }
 
     /** Returns the staleness of the replicas that pools are read from. Query it before reading the pools. */
@@ -293,9 +258,9 @@ public final class PoolService implements Scoped<PoolService> {
      * Reads a pool from the local directory, so that BNGs can start while there is no leader. Asks the leader of the
      * meta group only about an unknown pool.
      */
-    public CompletableFuture<PoolView> get(String id, long deadlineNanos) {
-        return guarded(() -> poolResolver.resolvePool("id", RequestValidator.pool("id", id), deadlineNanos))
-                .thenApply(this::view);
+    public CompletableFuture<PoolView> get(String id, CallContext context) {
+        return guarded(() -> context.resolvePool("id", RequestValidator.pool("id", id)))
+                .thenApply(entry -> view(entry, context));
     }
 
     /**
@@ -303,11 +268,11 @@ public final class PoolService implements Scoped<PoolService> {
      *
      * @param space empty for all spaces
      */
-    public List<PoolView> list(String space) {
+    public List<PoolView> list(String space, CallContext context) {
         String wanted = space.isEmpty() ? null : RequestValidator.space(space);
-        return directory.all().stream()
+        return context.directory().all().stream()
                 .filter(entry -> wanted == null || entry.spec().space().equals(wanted))
-                .map(this::view)
+                .map(entry -> view(entry, context))
                 .toList();
     }
 
@@ -315,24 +280,24 @@ public final class PoolService implements Scoped<PoolService> {
     public record BusyPool(String id, double perSecond) {}
 
     /** Returns the pools with the highest cluster-wide rates of new allocations, highest first. */
-    public List<BusyPool> busiest(int max) {
-        return directory.allocationRates().busiest(max).stream()
-                .flatMap(busy -> Stream.ofNullable(directory.byInstance(busy.instance()))
+    public List<BusyPool> busiest(int max, CallContext context) {
+        return context.directory().allocationRates().busiest(max).stream()
+                .flatMap(busy -> Stream.ofNullable(context.directory().byInstance(busy.instance()))
                         .map(pool -> new BusyPool(pool.spec().id(), busy.perSecond())))
                 .toList();
     }
 
     /** Returns the cluster's new allocations per second for each slot of a {@link Timeline}. */
-    public double[] allocationsPerSecond() {
-        return directory.allocationRates().perSecond();
+    public double[] allocationsPerSecond(CallContext context) {
+        return context.directory().allocationRates().perSecond();
     }
 
     /** Returns those of the pools that are in the local directory. */
-    public List<PoolView> localPools(List<String> poolIds) {
+    public List<PoolView> localPools(List<String> poolIds, CallContext context) {
         return poolIds.stream()
-                .map(directory::byId)
+                .map(context.directory()::byId)
                 .filter(Objects::nonNull)
-                .map(this::view)
+                .map(entry -> view(entry, context))
                 .toList();
     }
 
@@ -346,8 +311,8 @@ public final class PoolService implements Scoped<PoolService> {
      *
      * @param space empty for the default space
      */
-    public Optional<PoolEntry> containing(String space, Prefix prefix) {
-        return Optional.ofNullable(directory.containing(RequestValidator.space(space), prefix));
+    public Optional<PoolEntry> containing(String space, Prefix prefix, CallContext context) {
+        return Optional.ofNullable(context.directory().containing(RequestValidator.space(space), prefix));
     }
 
     /**
@@ -355,33 +320,33 @@ public final class PoolService implements Scoped<PoolService> {
      *
      * @return the consistency token of the catalogue write
      */
-    public CompletableFuture<Token> delete(String id, long deadlineNanos) {
-        return delete(id, Idempotency.NONE, deadlineNanos);
+    public CompletableFuture<Token> delete(String id, CallContext context) {
+        return delete(id, Idempotency.NONE, context);
     }
 
     /** The catalogue remembers which instance the first attempt found, so a retry never deletes a later pool of the same id. */
-    public CompletableFuture<Token> delete(String id, Idempotency idempotency, long deadlineNanos) {
+    public CompletableFuture<Token> delete(String id, Idempotency idempotency, CallContext context) {
         return guard.run(
-                deadlineNanos,
+                context,
                 () -> catalogue
-                        .call("delete pool", RequestValidator.pool("id", id), idempotency, deadlineNanos)
+                        .call("delete pool", RequestValidator.pool("id", id), idempotency, context)
                         .submit(new Command.FindPool(id))
                         .thenApply(found -> {
                             if (Outcome.Replayed.unwrap(found.outcome()) instanceof Outcome.Rejected rejected
                                     && rejected.reason() == Reason.NO_SUCH_POOL) {
-                                scope.requireTarget(id);
+                                context.scope().requireTarget(id);
                                 throw PoolResolver.noSuchPool("id", id);
                             }
                             return Objects.requireNonNull(accepted(found).pool(), "FindPool returned no pool entry.");
                         })
                         .thenCompose(entry -> {
-                            if (!scope.allowsPool(entry)) {
+                            if (!context.scope().allowsPool(entry)) {
                                 throw Scope.outsideTarget(id);
                             }
-                            return deletion.run(entry, deadlineNanos);
+                            return deletion.run(entry, context);
                         })
                         .thenApply(token -> {
-                            poolResolver.cachePool(id, null);
+                            context.resolver().cachePool(id, null);
                             return token;
                         }));
     }
@@ -401,20 +366,20 @@ public final class PoolService implements Scoped<PoolService> {
     public record Unreserved(boolean changed, Token token) {}
 
     /** Reserves an address or prefix for one claimant. */
-    public CompletableFuture<Reserved> reserve(Requests.Reserve request, long deadlineNanos) {
-        return reserve(request, Idempotency.NONE, deadlineNanos);
+    public CompletableFuture<Reserved> reserve(Requests.Reserve request, CallContext context) {
+        return reserve(request, Idempotency.NONE, context);
     }
 
-    public CompletableFuture<Reserved> reserve(Requests.Reserve request, Idempotency idempotency, long deadlineNanos) {
+    public CompletableFuture<Reserved> reserve(Requests.Reserve request, Idempotency idempotency, CallContext context) {
         return guarded(() -> {
             Claimant claimant = RequestValidator.claimant(request);
             return commands.submitOnce(
                             RequestValidator.pool("pool_id", request.poolId()),
-                            ids.of("reserve", request.poolId(), idempotency.requestId()),
+                            context.ids().of("reserve", request.poolId(), idempotency.requestId()),
                             idempotency,
                             pool -> new Command.Reserve(
                                     pool.instance(), RequestValidator.unit(request.ip(), pool.spec()), claimant),
-                            deadlineNanos,
+                            context,
                             request.ip(),
                             claimant)
                     .thenApply(result -> new Reserved(
@@ -428,29 +393,31 @@ public final class PoolService implements Scoped<PoolService> {
     }
 
     /** Removes the reservation of an address or prefix. Its current holder keeps the allocation. */
-    public CompletableFuture<Unreserved> unreserve(String poolId, String ip, long deadlineNanos) {
-        return unreserve(poolId, ip, Idempotency.NONE, deadlineNanos);
+    public CompletableFuture<Unreserved> unreserve(String poolId, String ip, CallContext context) {
+        return unreserve(poolId, ip, Idempotency.NONE, context);
     }
 
     public CompletableFuture<Unreserved> unreserve(
-            String poolId, String ip, Idempotency idempotency, long deadlineNanos) {
+            String poolId, String ip, Idempotency idempotency, CallContext context) {
         return guarded(() -> commands.submitOnce(
                         RequestValidator.pool("pool_id", poolId),
-                        ids.of("unreserve", poolId, idempotency.requestId()),
+                        context.ids().of("unreserve", poolId, idempotency.requestId()),
                         idempotency,
                         pool -> new Command.Unreserve(pool.instance(), RequestValidator.unit(ip, pool.spec())),
-                        deadlineNanos,
+                        context,
                         ip)
                 .thenApply(result -> new Unreserved(result.accepted().changed(), result.token())));
     }
 
     /** Returns the error for a pool that the local directory lacks or that is outside the caller's scope. */
-    RuntimeException missing(String field, String poolId) {
-        return scope.allowsTarget(poolId) ? PoolResolver.noSuchPool(field, poolId) : Scope.outsideTarget(poolId);
+    static RuntimeException missing(String field, String poolId, CallContext context) {
+        return context.scope().allowsTarget(poolId)
+                ? PoolResolver.noSuchPool(field, poolId)
+                : Scope.outsideTarget(poolId);
     }
 
-    private PoolView view(PoolEntry entry) {
-        PoolUsage usage = directory.usage(entry.instance());
+    private PoolView view(PoolEntry entry, CallContext context) {
+        PoolUsage usage = context.directory().usage(entry.instance());
         return new PoolView(
                 entry,
                 replicaFreshness.raftGroups().leader(entry.segment()),
@@ -458,8 +425,8 @@ public final class PoolService implements Scoped<PoolService> {
                 usage != null
                         ? usage
                         : new PoolUsage(0, AddressPlan.of(entry.spec()).allocatable(), false),
-                directory.forecast(entry.instance()),
-                directory.isRestoring(entry),
+                context.directory().forecast(entry.instance()),
+                context.directory().isRestoring(entry),
                 shrinkLeases.lastEndMillis(entry.instance()));
     }
 

@@ -3,8 +3,7 @@ package io.nexus.api.service.pool;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.service.CommandIds;
-import io.nexus.api.service.directory.PoolResolver;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.ShrinkPool;
 import io.nexus.statemachine.model.PoolEntry;
@@ -17,16 +16,12 @@ import java.util.concurrent.CompletableFuture;
  * {@link io.nexus.api.error.ProblemException}.
  */
 public final class PoolShrinking {
-    private final PoolResolver poolResolver;
     private final CommandRouter router;
-    private final CommandIds ids;
     private final PoolCommands commands;
 
-    public PoolShrinking(PoolResolver poolResolver, CommandRouter router, CommandIds ids) {
-        this.poolResolver = poolResolver;
+    public PoolShrinking(CommandRouter router) {
         this.router = router;
-        this.ids = ids;
-        this.commands = new PoolCommands(poolResolver, router, ids);
+        this.commands = new PoolCommands(router);
     }
 
     /**
@@ -35,25 +30,27 @@ public final class PoolShrinking {
      * @param pool the catalogue's entry
      * @return false if the part is still in use, or the shrink no longer applies
      */
-    public CompletableFuture<Boolean> tryComplete(PoolEntry pool, long deadlineNanos) {
-        CompletableFuture<Void> opened = poolResolver.isOpen(pool)
+    public CompletableFuture<Boolean> tryComplete(PoolEntry pool, CallContext context) {
+        CompletableFuture<Void> opened = context.resolver().isOpen(pool)
                 ? CompletableFuture.completedFuture(null)
-                : commands.open(pool, deadlineNanos);
+                : commands.open(pool, context);
         ShrinkPool command = new ShrinkPool(pool.instance(), pool.revision());
-        return opened.thenCompose(open -> router.submit(pool.segment(), ids.next(), command, deadlineNanos))
+        return opened.thenCompose(
+                        open -> router.submit(pool.segment(), context.ids().next(), command, context.deadlineNanos()))
                 .thenCompose(emptinessCheck -> emptinessCheck.outcome() instanceof Outcome.Accepted
-                        ? shrinkInCatalogue(command, deadlineNanos)
+                        ? shrinkInCatalogue(command, context)
                         : CompletableFuture.completedFuture(false));
     }
 
-    private CompletableFuture<Boolean> shrinkInCatalogue(ShrinkPool command, long deadlineNanos) {
-        return router.submit(META_SEGMENT, ids.next(), command, deadlineNanos).thenCompose(result -> {
-            PoolEntry shrunk = result.outcome() instanceof Outcome.Accepted accepted ? accepted.pool() : null;
-            if (shrunk == null) {
-                return CompletableFuture.completedFuture(false);
-            }
-            poolResolver.cachePool(shrunk.spec().id(), shrunk);
-            return commands.open(shrunk, deadlineNanos).thenApply(open -> true);
-        });
+    private CompletableFuture<Boolean> shrinkInCatalogue(ShrinkPool command, CallContext context) {
+        return router.submit(META_SEGMENT, context.ids().next(), command, context.deadlineNanos())
+                .thenCompose(result -> {
+                    PoolEntry shrunk = result.outcome() instanceof Outcome.Accepted accepted ? accepted.pool() : null;
+                    if (shrunk == null) {
+                        return CompletableFuture.completedFuture(false);
+                    }
+                    context.resolver().cachePool(shrunk.spec().id(), shrunk);
+                    return commands.open(shrunk, context).thenApply(open -> true);
+                });
     }
 }

@@ -4,7 +4,7 @@ import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
 import io.nexus.api.service.Requests;
-import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.read.ReplicaFreshness;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -16,11 +16,9 @@ import java.util.function.Supplier;
 final class ProvisioningGuard {
     private static final Requests.Freshness LINEARIZABLE = new Requests.Freshness("", 0, true);
 
-    private final Scope scope;
     private final ReplicaFreshness freshness;
 
-    ProvisioningGuard(Scope scope, ReplicaFreshness freshness) {
-        this.scope = scope;
+    ProvisioningGuard(ReplicaFreshness freshness) {
         this.freshness = freshness;
     }
 
@@ -28,11 +26,11 @@ final class ProvisioningGuard {
      * Runs a change. For a limited caller, the local catalogue catches up first, so that the checks do not count a pool that
      * has left the scope. The rejections that may name another tenant's pool, pool group or ISP get a neutral message.
      */
-    <T> CompletableFuture<T> run(long deadlineNanos, Supplier<CompletableFuture<T>> change) {
-        if (scope.isUnlimited()) {
+    <T> CompletableFuture<T> run(CallContext context, Supplier<CompletableFuture<T>> change) {
+        if (context.scope().isUnlimited()) {
             return Futures.guarded(change);
         }
-        return Futures.guarded(() -> freshness.awaitCatalogue(LINEARIZABLE, deadlineNanos))
+        return Futures.guarded(() -> freshness.awaitCatalogue(LINEARIZABLE, context.deadlineNanos()))
                 .thenCompose(caughtUp -> change.get())
                 .exceptionally(thrown -> {
                     throw redacted(Problems.of(thrown)).exception();

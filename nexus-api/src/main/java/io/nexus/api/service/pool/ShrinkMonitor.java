@@ -2,6 +2,8 @@ package io.nexus.api.service.pool;
 
 import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.raft.RaftGroupView;
+import io.nexus.api.service.access.CallContextFactory;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.statemachine.model.PoolEntry;
@@ -28,6 +30,7 @@ public final class ShrinkMonitor implements AutoCloseable {
     private final PoolDirectory directory;
     private final RaftGroupView raftGroups;
     private final PoolShrinking shrinking;
+    private final CallContextFactory contexts;
     private final ShrinkLeaseTracker shrinkLeases;
     private final String selfId;
     private final ScheduledExecutorService scheduler =
@@ -43,12 +46,14 @@ public final class ShrinkMonitor implements AutoCloseable {
             PoolDirectory directory,
             RaftGroupView raftGroups,
             PoolShrinking shrinking,
+            CallContextFactory contexts,
             ShrinkLeaseTracker shrinkLeases,
             String selfId) {
         this.store = store;
         this.directory = directory;
         this.raftGroups = raftGroups;
         this.shrinking = shrinking;
+        this.contexts = contexts;
         this.shrinkLeases = shrinkLeases;
         this.selfId = selfId;
     }
@@ -77,7 +82,7 @@ public final class ShrinkMonitor implements AutoCloseable {
         } else if (selfId.equals(raftGroups.leader(pool.segment()))) {
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
             CompletableFuture<Boolean> unused = shrinking
-                    .tryComplete(pool, deadline)
+                    .tryComplete(pool, contexts.create(Scope.ALL, deadline))
                     .whenComplete((done, thrown) -> {
                         if (thrown == null && done) {
                             LOG.atInfo()

@@ -6,10 +6,8 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.Requests;
-import io.nexus.api.service.access.Scope;
-import io.nexus.api.service.access.Scoped;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.directory.CatalogueDirectory;
-import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.read.ReadPosition;
@@ -33,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Lists the allocations in this node's store, page by page or as a stream. Thread-safe; never blocks, because the
  * executor does the reading. Futures fail with {@link ProblemException}.
  */
-public final class AllocationQueryService implements Scoped<AllocationQueryService> {
+public final class AllocationQueryService {
     private static final int PAGE_SIZE_DEFAULT = 100;
     private static final int PAGE_SIZE_MAX = 1_000;
     /**
@@ -42,12 +40,10 @@ public final class AllocationQueryService implements Scoped<AllocationQueryServi
     public static final int STREAMS_MAX = 8;
 
     private final ReplicaFreshness replicas;
-    private final PoolDirectory pools;
     private final CatalogueDirectory catalogue;
     private final InstantSource clock;
     private final Executor executor;
     private final Semaphore streamPermits;
-    private final Scope scope;
 
     /**
      * Creates the service.
@@ -55,33 +51,12 @@ public final class AllocationQueryService implements Scoped<AllocationQueryServi
      * @param executor may block; throws a {@link ProblemException} when it is overloaded
      */
     public AllocationQueryService(
-            ReplicaFreshness replicas,
-            PoolDirectory pools,
-            CatalogueDirectory catalogue,
-            InstantSource clock,
-            Executor executor) {
+            ReplicaFreshness replicas, CatalogueDirectory catalogue, InstantSource clock, Executor executor) {
         this.replicas = replicas;
-        this.pools = pools;
         this.catalogue = catalogue;
         this.clock = clock;
         this.executor = executor;
         this.streamPermits = new Semaphore(STREAMS_MAX);
-        this.scope = Scope.ALL;
-    }
-
-    private AllocationQueryService(AllocationQueryService base, Scope scope) {
-        this.replicas = base.replicas;
-        this.pools = scope.restrict(base.pools);
-        this.catalogue = base.catalogue;
-        this.clock = base.clock;
-        this.executor = base.executor;
-        this.streamPermits = base.streamPermits;
-        this.scope = scope;
-    }
-
-    @Override
-    public AllocationQueryService within(Scope scope) {
-        return scope.isUnlimited() ? this : new AllocationQueryService(this, scope);
     }
 
     /**
@@ -101,7 +76,7 @@ public final class AllocationQueryService implements Scoped<AllocationQueryServi
 
     /** Reads one page from the live rows, without a snapshot. */
     public CompletableFuture<Listing> list(
-            AllocationFilter filter, PageRequest pageRequest, Requests.Freshness freshness, long deadlineNanos) {
+            AllocationFilter filter, PageRequest pageRequest, Requests.Freshness freshness, CallContext context) {
         try {
             if (pageRequest.size < 0 || pageRequest.size > PAGE_SIZE_MAX) {
                 throw Problem.field("page_size", "%d is not between 1 and %d.", pageRequest.size, PAGE_SIZE_MAX)
@@ -109,15 +84,16 @@ public final class AllocationQueryService implements Scoped<AllocationQueryServi
             }
             PageToken from = PageToken.parse(pageRequest.token, filter.fingerprint());
             int max = pageRequest.size == 0 ? PAGE_SIZE_DEFAULT : pageRequest.size;
-            return awaitFreshness(filter, freshness, deadlineNanos)
-                    .thenApplyAsync(caughtUp -> page(filter, from, max, caughtUp), executor);
+            return awaitFreshness(filter, freshness, context)
+                    .thenApplyAsync(caughtUp -> page(filter, from, max, caughtUp, context), executor);
         } catch (ProblemException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    private Listing page(AllocationFilter filter, PageToken from, int max, ReplicaFreshness caughtUp) {
-        List<PoolEntry> selected = pools(filter, from);
+    private Listing page(
+            AllocationFilter filter, PageToken from, int max, ReplicaFreshness caughtUp, CallContext context) {
+        List<PoolEntry> selected = pools(filter, from, context);
         Map<Integer, ReadPosition> asOf = caughtUp.positions();
         PageReader reader = new PageReader(filter, clock.millis(), replicas.store()::segment);
         return listing(filter, reader.read(selected, from, max), asOf);
@@ -139,7 +115,7 @@ public final class AllocationQueryService implements Scoped<AllocationQueryServi
      * @param freshness applies to the start of the stream
      */
     public CompletableFuture<AllocationStream> stream(
-            AllocationFilter filter, String token, Requests.Freshness freshness, long deadlineNanos) {
+            AllocationFilter filter, String token, Requests.Freshness freshness, CallContext context) {
         if (!streamPermits.tryAcquire()) { // before the read barrier, because waiting for it may hold a caller's thread
             return CompletableFuture.failedFuture(Problem.retry(
                             Reason.OVERLOADED,
@@ -149,8 +125,8 @@ public final class AllocationQueryService implements Scoped<AllocationQueryServi
                             STREAMS_MAX)
                     .exception());
         }
-        return awaitFreshness(filter, freshness, deadlineNanos)
-                .thenApply(caughtUp -> stream(filter, PageToken.parse(token, filter.fingerprint()), caughtUp))
+        return awaitFreshness(filter, freshness, context)
+                .thenApply(caughtUp -> stream(filter, PageToken.parse(token, filter.fingerprint()), caughtUp, context))
                 .whenComplete((stream, failure) -> {
                     if (stream == null) {
                         streamPermits.release();
@@ -158,54 +134,63 @@ public final class AllocationQueryService implements Scoped<AllocationQueryServi
                 });
     }
 
-    private AllocationStream stream(AllocationFilter filter, PageToken from, ReplicaFreshness caughtUp) {
+    private AllocationStream stream(
+            AllocationFilter filter, PageToken from, ReplicaFreshness caughtUp, CallContext context) {
         Map<Integer, ReadPosition> positions = caughtUp.positions();
-        List<PoolEntry> selected = pools(filter, from); // reports an invalid request before the first page
+        List<PoolEntry> selected = pools(filter, from, context); // reports an invalid request before the first page
         Set<Integer> segments = selected.stream().map(PoolEntry::segment).collect(Collectors.toSet());
         segments.add(META_SEGMENT);
         return new AllocationStream(
-                this, caughtUp, filter, from, ReplicaFreshness.select(positions, segments), streamPermits::release);
+                this,
+                caughtUp,
+                filter,
+                from,
+                ReplicaFreshness.select(positions, segments),
+                streamPermits::release,
+                context);
     }
 
     private CompletableFuture<ReplicaFreshness> awaitFreshness(
-            AllocationFilter filter, Requests.Freshness freshness, long deadlineNanos) {
+            AllocationFilter filter, Requests.Freshness freshness, CallContext context) {
         String id = filter.poolId();
-        boolean isKnown = id == null || group(id) != null || pools.byId(id) != null;
-        return replicas.await(freshness, isKnown, () -> segments(filter), deadlineNanos);
+        boolean isKnown =
+                id == null || group(id, context) != null || context.directory().byId(id) != null;
+        return replicas.await(freshness, isKnown, () -> segments(filter, context), context.deadlineNanos());
     }
 
     /** Returns the segments to catch up; see {@link io.nexus.api.service.read.ConsistencyWaiter#awaitConsistency}. */
-    private Set<Integer> segments(AllocationFilter filter) {
+    private Set<Integer> segments(AllocationFilter filter, CallContext context) {
         String id = filter.poolId();
-        if (id != null && group(id) == null) {
-            PoolEntry pool = pools.byId(id);
+        if (id != null && group(id, context) == null) {
+            PoolEntry pool = context.directory().byId(id);
             if (pool == null) {
                 return Set.of();
             }
-            PoolUsage usage = pools.usage(pool.instance());
+            PoolUsage usage = context.directory().usage(pool.instance());
             boolean isSealed = usage != null && usage.sealed(); // the pool may have been recreated in another segment
             return isSealed ? Set.of(pool.segment(), META_SEGMENT) : Set.of(pool.segment());
         }
-        Set<Integer> segments =
-                pools(filter, PageToken.START).stream().map(PoolEntry::segment).collect(Collectors.toSet());
+        Set<Integer> segments = pools(filter, PageToken.START, context).stream()
+                .map(PoolEntry::segment)
+                .collect(Collectors.toSet());
         segments.add(META_SEGMENT);
         return segments;
     }
 
     /** Returns the pools that the filter selects, ordered by instance. */
-    List<PoolEntry> pools(AllocationFilter filter, PageToken from) {
+    List<PoolEntry> pools(AllocationFilter filter, PageToken from, CallContext context) {
         String id = filter.poolId();
-        GroupEntry group = id == null ? null : group(id);
+        GroupEntry group = id == null ? null : group(id, context);
         if (id == null || group != null) {
-            return pools.all().stream()
+            return context.directory().all().stream()
                     .filter(pool ->
                             group == null || group.pools().contains(pool.spec().id()))
                     .sorted(Comparator.comparing(PoolEntry::instance, Integer::compareUnsigned))
                     .toList();
         }
-        @Nullable PoolEntry pool = pools.byId(id);
+        @Nullable PoolEntry pool = context.directory().byId(id);
         if (pool == null) {
-            scope.requireTarget(id);
+            context.scope().requireTarget(id);
             throw PoolResolver.noSuchPool("pool_id", id);
         }
         if (from != PageToken.START && from.instance() != pool.instance()) {
@@ -215,9 +200,9 @@ public final class AllocationQueryService implements Scoped<AllocationQueryServi
         return List.of(pool);
     }
 
-    private @Nullable GroupEntry group(String id) {
+    private @Nullable GroupEntry group(String id, CallContext context) {
         GroupEntry group = catalogue.group(id);
-        return group != null && scope.allowsGroup(group) ? group : null;
+        return group != null && context.scope().allowsGroup(group) ? group : null;
     }
 
     long nowMillis() {

@@ -1,6 +1,7 @@
 package io.nexus.api.service.query;
 
 import io.nexus.api.error.ProblemException;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.query.AllocationQueryService.Listing;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.service.read.ReplicaFreshness;
@@ -32,6 +33,9 @@ public final class AllocationStream implements AutoCloseable {
     private final Runnable onClose;
     private final long nowMillis;
 
+    /** The stream outlives the deadline of this context, and uses only its scope. */
+    private final CallContext context;
+
     private @Nullable PageToken next;
     private @Nullable PoolSnapshot snapshot;
     private boolean isClosed;
@@ -45,13 +49,15 @@ public final class AllocationStream implements AutoCloseable {
             AllocationFilter filter,
             PageToken from,
             List<ReadPosition> asOf,
-            Runnable onClose) {
+            Runnable onClose,
+            CallContext context) {
         this.queries = queries;
         this.freshness = freshness;
         this.filter = filter;
         this.next = from;
         this.asOf = asOf;
         this.onClose = onClose;
+        this.context = context;
         this.nowMillis = queries.nowMillis();
     }
 
@@ -74,7 +80,7 @@ public final class AllocationStream implements AutoCloseable {
         if (from == null || isClosed) {
             throw new IllegalStateException("The allocation stream is closed or has no more pages.");
         }
-        List<PoolEntry> pools = queries.pools(filter, from);
+        List<PoolEntry> pools = queries.pools(filter, from, context);
         for (PoolEntry pool : pools) {
             if (Integer.compareUnsigned(pool.instance(), from.instance()) >= 0) {
                 PageToken start = pool.instance() == from.instance() ? from : new PageToken(pool.instance(), 0);

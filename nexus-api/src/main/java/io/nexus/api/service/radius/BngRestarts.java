@@ -4,6 +4,7 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.radius.packet.PacketIdentity;
 import io.nexus.api.service.radius.packet.RadiusPacket;
@@ -51,27 +52,25 @@ final class BngRestarts {
     /** The result of the first round for one pool. */
     private record Survey(PoolEntry pool, List<Bng> bngs, long restartedAtMillis, long eventMillis) {}
 
-    CompletableFuture<Void> report(RadiusPacket packet, long deadlineNanos) {
+    CompletableFuture<Void> report(RadiusPacket packet, CallContext context) {
         PacketIdentity identity = PacketIdentity.of(packet, leases.featureLevel());
         if (identity.bng().isAnonymous()) {
             throw Problem.field("gateway_id", "is missing").exception();
         }
         long now = clock.millis();
         RestartTime time = RestartTime.of(packet, now);
-        long metaDeadline = Futures.partialDeadline(deadlineNanos, 4);
-        long surveyDeadline = Futures.partialDeadline(deadlineNanos, 2);
+        CallContext metaStep = context.withDeadline(Futures.partialDeadline(context.deadlineNanos(), 4));
+        CallContext surveyStep = context.withDeadline(Futures.partialDeadline(context.deadlineNanos(), 2));
         List<CompletableFuture<Survey>> surveyRound = throttled(
-                leases.directory().all(),
+                context.directory().all(),
                 PoolEntry::segment,
-                pool -> survey(pool, packet, identity, time, metaDeadline, surveyDeadline));
+                pool -> survey(pool, packet, identity, time, metaStep, surveyStep));
         return Futures.successes(surveyRound).thenCompose(surveys -> {
             Set<Bng> known =
                     surveys.stream().flatMap(survey -> survey.bngs.stream()).collect(Collectors.toSet());
             RestartScope scope = new RestartScope(identity.bng(), known, surveys.size() == surveyRound.size());
             List<CompletableFuture<Boolean>> endRound = throttled(
-                    surveys,
-                    survey -> survey.pool.segment(),
-                    survey -> endSessions(survey, scope, packet, deadlineNanos));
+                    surveys, survey -> survey.pool.segment(), survey -> endSessions(survey, scope, packet, context));
             CompletableFuture<Void> done = Futures.all(endRound).thenAcceptBoth(Futures.all(surveyRound), (a, b) -> {});
             boolean givesUp = !time.isStated()
                     && surveys.stream().anyMatch(survey -> now - survey.restartedAtMillis > RETRANSMISSION_MILLIS_MAX);
@@ -88,18 +87,18 @@ final class BngRestarts {
             RadiusPacket packet,
             PacketIdentity identity,
             RestartTime time,
-            long metaDeadline,
-            long deadlineNanos) {
+            CallContext metaStep,
+            CallContext context) {
         long key = identity.hashAtBng(
                 packet.text("Acct-Status-Type"),
                 identity.sessionId(),
                 Boolean.toString(packet.receivedSeconds() != 0),
                 Integer.toString(pool.instance()));
-        CompletableFuture<Long> firstSeen = leases.remember(META_SEGMENT, key, time.latestMillis(), metaDeadline)
+        CompletableFuture<Long> firstSeen = leases.remember(META_SEGMENT, key, time.latestMillis(), metaStep)
                 .exceptionally(thrown -> time.latestMillis())
-                .thenCompose(inMeta -> leases.remember(pool.segment(), key, inMeta, deadlineNanos)
+                .thenCompose(inMeta -> leases.remember(pool.segment(), key, inMeta, context)
                         .thenApply(inSegment -> Math.min(inMeta, inSegment)));
-        return leases.submit(pool.spec().id(), found -> new FindBngs(found.instance(), identity.bng()), deadlineNanos)
+        return leases.submit(pool.spec().id(), found -> new FindBngs(found.instance(), identity.bng()), context)
                 .thenCombine(
                         firstSeen,
                         (outcome, seen) -> new Survey(
@@ -113,22 +112,22 @@ final class BngRestarts {
     }
 
     private CompletableFuture<Boolean> endSessions(
-            Survey survey, RestartScope scope, RadiusPacket packet, long deadlineNanos) {
+            Survey survey, RestartScope scope, RadiusPacket packet, CallContext context) {
         List<CompletableFuture<Boolean>> parts = new ArrayList<>();
         for (Bng bng : survey.bngs) {
             if (scope.includes(bng)) {
-                parts.add(endSessionsFrom(survey, bng, false, 0, deadlineNanos));
+                parts.add(endSessionsFrom(survey, bng, false, 0, context));
             }
         }
         if (scope.includesUnboundLeases() && !packet.bngId().isEmpty()) {
-            parts.add(endSessionsFrom(survey, Bng.named(packet.bngId()), true, 0, deadlineNanos));
+            parts.add(endSessionsFrom(survey, Bng.named(packet.bngId()), true, 0, context));
         }
         return Futures.all(parts).thenApply(done -> true);
     }
 
     /** Ends the sessions in chunks, so that no command delays other requests for long. */
     private CompletableFuture<Boolean> endSessionsFrom(
-            Survey survey, Bng bng, boolean isUnbound, long fromUnit, long deadlineNanos) {
+            Survey survey, Bng bng, boolean isUnbound, long fromUnit, CallContext context) {
         return leases.submit(
                         survey.pool.spec().id(),
                         pool -> new EndBngSessions(
@@ -138,13 +137,13 @@ final class BngRestarts {
                                 survey.restartedAtMillis,
                                 fromUnit,
                                 survey.eventMillis),
-                        deadlineNanos)
+                        context)
                 .thenCompose(outcome -> {
                     long next = outcome.map(part -> ((Outcome.ReleasedPart) part).nextUnit())
                             .orElse(0L);
                     return next == 0
                             ? CompletableFuture.completedFuture(true)
-                            : endSessionsFrom(survey, bng, isUnbound, next, deadlineNanos);
+                            : endSessionsFrom(survey, bng, isUnbound, next, context);
                 });
     }
 

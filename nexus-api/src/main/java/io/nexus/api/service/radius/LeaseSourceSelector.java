@@ -2,6 +2,7 @@ package io.nexus.api.service.radius;
 
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problems;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.PoolService;
@@ -36,13 +37,13 @@ final class LeaseSourceSelector {
         this.pools = pools;
         this.catalogue = catalogue;
         this.leases = leases;
-        this.statics = new StaticAddresses(pools, leases);
+        this.statics = new StaticAddresses(pools);
         this.routes = new RoutedBlocks(statics);
     }
 
     /** @param poolIds empty for a user whom Nexus does not serve: only static addresses in its pools are registered then */
     CompletableFuture<List<LeaseSource>> select(
-            RadiusPacket packet, List<String> poolIds, String space, long deadlineNanos) {
+            RadiusPacket packet, List<String> poolIds, String space, CallContext context) {
         List<RadiusAttribute> named = new ArrayList<>();
         for (RadiusAttribute attribute : RadiusAttribute.values()) {
             if (!poolIds.isEmpty() && !namedPool(packet, attribute).isEmpty()) {
@@ -52,13 +53,13 @@ final class LeaseSourceSelector {
         List<CompletableFuture<LeaseSource>> candidates = new ArrayList<>();
         for (RadiusAttribute attribute : named) {
             String id = namedPool(packet, attribute);
-            if (leases.isKnown(id)) {
-                candidates.add(source(id, deadlineNanos));
+            if (leases.isKnown(id, context)) {
+                candidates.add(source(id, context));
             } else {
                 catalogue.replicaFreshness().requireRecentCatalogue(); // otherwise it is a pool on the BNG
             }
         }
-        poolIds.forEach(id -> candidates.add(source(id, deadlineNanos)));
+        poolIds.forEach(id -> candidates.add(source(id, context)));
         return Futures.all(candidates).thenApply(sources -> {
             Map<RadiusAttribute, LeaseSource> first = new EnumMap<>(RadiusAttribute.class);
             for (LeaseSource source : sources) {
@@ -69,12 +70,13 @@ final class LeaseSourceSelector {
             return withStatics(
                     packet,
                     first,
-                    space.isEmpty() && !sources.isEmpty() ? sources.get(0).space() : space);
+                    space.isEmpty() && !sources.isEmpty() ? sources.get(0).space() : space,
+                    context);
         });
     }
 
     private List<LeaseSource> withStatics(
-            RadiusPacket packet, Map<RadiusAttribute, LeaseSource> dynamic, String space) {
+            RadiusPacket packet, Map<RadiusAttribute, LeaseSource> dynamic, String space, CallContext context) {
         List<LeaseSource> selected = new ArrayList<>();
         for (RadiusAttribute attribute : RadiusAttribute.values()) {
             List<String> staticValues = new ArrayList<>(packet.values("reply:" + attribute.text()));
@@ -83,9 +85,10 @@ final class LeaseSourceSelector {
             if (staticValues.isEmpty() && source != null) {
                 selected.add(source);
             }
-            staticValues.forEach(text -> statics.source(attribute, text, space).ifPresent(selected::add));
+            staticValues.forEach(
+                    text -> statics.source(attribute, text, space, context).ifPresent(selected::add));
         }
-        return routes.addTo(selected, packet, space);
+        return routes.addTo(selected, packet, space, context);
     }
 
     /** RFC 2869, section 5.18; RFC 3162, section 2.6; RFC 6911, sections 3.4 and 3.5. */
@@ -99,28 +102,28 @@ final class LeaseSourceSelector {
                 });
     }
 
-    private CompletableFuture<LeaseSource> source(String id, long deadlineNanos) {
-        PoolEntry local = leases.directory().byId(id);
+    private CompletableFuture<LeaseSource> source(String id, CallContext context) {
+        PoolEntry local = context.directory().byId(id);
         return local == null
                 ? catalogue
                         .groups()
-                        .get(id, deadlineNanos)
-                        .thenCompose(group -> source(id, group.entry().pools(), deadlineNanos))
+                        .get(id, context)
+                        .thenCompose(group -> source(id, group.entry().pools(), context))
                         .exceptionallyCompose(thrown -> Problems.of(thrown).reason() == Reason.NO_SUCH_POOL
-                                ? source(id, List.of(id), deadlineNanos)
+                                ? source(id, List.of(id), context)
                                 : CompletableFuture.failedFuture(thrown))
-                : CompletableFuture.completedFuture(source(id, List.of(id), local));
+                : CompletableFuture.completedFuture(source(id, List.of(id), local, context));
     }
 
-    private CompletableFuture<LeaseSource> source(String id, List<String> poolIds, long deadlineNanos) {
-        return pools.get(poolIds.get(0), deadlineNanos).thenApply(first -> source(id, poolIds, first.entry()));
+    private CompletableFuture<LeaseSource> source(String id, List<String> poolIds, CallContext context) {
+        return pools.get(poolIds.get(0), context).thenApply(first -> source(id, poolIds, first.entry(), context));
     }
 
-    private LeaseSource source(String id, List<String> poolIds, PoolEntry first) {
+    private LeaseSource source(String id, List<String> poolIds, PoolEntry first, CallContext context) {
         PoolSpec spec = first.spec();
         long seconds = RadiusLease.seconds(spec);
         for (String poolId : poolIds.subList(1, poolIds.size())) {
-            PoolEntry pool = leases.directory().byId(poolId);
+            PoolEntry pool = context.directory().byId(poolId);
             if (pool != null) {
                 seconds = Math.min(seconds, RadiusLease.seconds(pool.spec()));
             }

@@ -1,6 +1,7 @@
 package io.nexus.api.service.radius;
 
 import io.nexus.api.error.Problem;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.PoolService;
@@ -59,17 +60,17 @@ final class LineLogic implements SessionLogic {
     }
 
     @Override
-    public CompletableFuture<LoginTransaction> begin(RadiusPacket packet, Policy policy, long deadlineNanos) {
-        return LineLogin.begin(leases, records, packet, policy, deadlineNanos);
+    public CompletableFuture<LoginTransaction> begin(RadiusPacket packet, Policy policy, CallContext context) {
+        return LineLogin.begin(leases, records, packet, policy, context);
     }
 
     @Override
-    public CompletableFuture<Void> restart(RadiusPacket packet, long deadlineNanos) {
-        return restarts.report(packet, deadlineNanos);
+    public CompletableFuture<Void> restart(RadiusPacket packet, CallContext context) {
+        return restarts.report(packet, context);
     }
 
     @Override
-    public CompletableFuture<Void> report(RadiusPacket packet, boolean isStop, String space, long deadlineNanos) {
+    public CompletableFuture<Void> report(RadiusPacket packet, boolean isStop, String space, CallContext context) {
         ReportedAddresses addresses = ReportedAddresses.of(packet);
         ClassAttribute classAttribute = ClassAttribute.in(packet);
         int level = leases.featureLevel();
@@ -84,10 +85,10 @@ final class LineLogic implements SessionLogic {
             throw Problem.field("subscriber_id", "%s", nameProblem).exception();
         }
         CompletableFuture<Subscriber> found = isNamed
-                ? Subscriber.find(leases, packet.subscriber(), identity.keys(classAttribute.login()))
+                ? Subscriber.find(leases, packet.subscriber(), identity.keys(classAttribute.login()), context)
                 : CompletableFuture.completedFuture(Subscriber.UNNAMED);
         CompletableFuture<Boolean> recorded =
-                isNamed ? records.showsOtherSession(packet) : CompletableFuture.completedFuture(false);
+                isNamed ? records.showsOtherSession(packet, context) : CompletableFuture.completedFuture(false);
         return found.thenCompose(subscriber -> recorded.thenCompose(showsOtherSession -> {
             Set<Flag> flags = flags(packet, isStop, addresses, subscriber, showsOtherSession);
             SessionReport report = report(packet, identity, flags, subscriber, classAttribute, timing);
@@ -98,10 +99,9 @@ final class LineLogic implements SessionLogic {
                     classAttribute,
                     seconds(packet, "Acct-Delay-Time"),
                     seconds(packet, "Acct-Session-Time"));
-            return new ReportDelivery(leases, lookups, pools, records, delivered, deadlineNanos)
+            return new ReportDelivery(leases, lookups, pools, records, delivered, context)
                     .deliver(subscriber, space)
-                    .thenCompose(
-                            outcomes -> finish(packet, identity, report, outcomes, showsOtherSession, deadlineNanos));
+                    .thenCompose(outcomes -> finish(packet, identity, report, outcomes, showsOtherSession, context));
         }));
     }
 
@@ -162,7 +162,7 @@ final class LineLogic implements SessionLogic {
             SessionReport report,
             List<Outcome.Reported> outcomes,
             boolean showsOtherSession,
-            long deadlineNanos) {
+            CallContext context) {
         for (Outcome.Reported outcome : outcomes) {
             Outcome.Rejected refusal = outcome.refusal();
             if (refusal != null) {
@@ -181,14 +181,12 @@ final class LineLogic implements SessionLogic {
         if (!report.is(Flag.STOP)) {
             return report.is(Flag.SERVICE)
                     ? CompletableFuture.completedFuture(null)
-                    : records.reportedUnlessParentIsShown(recorded, identity, deadlineNanos);
+                    : records.reportedUnlessParentIsShown(recorded, identity, context);
         }
         boolean isOffline = matches.isEmpty()
                 ? !showsOtherSession && !report.is(Flag.SERVICE)
                 : matches.stream().noneMatch(LeaseMatch::isInUse);
-        return isOffline
-                ? records.loggedOut(recorded, identity, deadlineNanos)
-                : CompletableFuture.completedFuture(null);
+        return isOffline ? records.loggedOut(recorded, identity, context) : CompletableFuture.completedFuture(null);
     }
 
     private static long seconds(RadiusPacket packet, String attribute) {

@@ -2,6 +2,7 @@ package io.nexus.api.service.radius;
 
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.radius.level1.IdentityOrder;
@@ -54,6 +55,7 @@ final class LineLogin implements LoginTransaction {
 
     private final LineLeaseService leases;
     private final RadiusSessions sessions;
+    private final CallContext loginContext;
     private final RadiusPacket packet;
     private final PacketIdentity identity;
     private final Subscriber subscriber;
@@ -72,7 +74,9 @@ final class LineLogin implements LoginTransaction {
             PacketIdentity identity,
             int featureLevel,
             Subscriber subscriber,
-            Policy policy) {
+            Policy policy,
+            CallContext context) {
+        this.loginContext = context;
         this.leases = leases;
         this.sessions = sessions;
         this.packet = packet;
@@ -91,11 +95,11 @@ final class LineLogin implements LoginTransaction {
                                 > 1);
         this.nowMillis = sessions.nowMillis();
         this.login = earlierLoginNumber().orElseGet(() -> loginNumber(packet, identity, subscriber.id()));
-        this.attempt = leases.uniqueNumber();
+        this.attempt = leases.uniqueNumber(context);
     }
 
     static CompletableFuture<LoginTransaction> begin(
-            LineLeaseService leases, RadiusSessions sessions, RadiusPacket packet, Policy policy, long deadlineNanos) {
+            LineLeaseService leases, RadiusSessions sessions, RadiusPacket packet, Policy policy, CallContext context) {
         String problem = Ids.subscriberProblem(packet.subscriber());
         if (problem != null) {
             throw Problem.field("subscriber_id", "%s", problem).exception();
@@ -107,11 +111,11 @@ final class LineLogin implements LoginTransaction {
         for (int probe = 0; probe < IdentityOrder.PROBES; probe++) {
             keys.identity(identity.line().identity(name, identity.bng(), probe));
         }
-        return Subscriber.find(leases, packet.subscriber(), keys)
-                .thenCompose(
-                        found -> orReserved(leases, found, Ids.subscriber(packet.subscriber()), policy, deadlineNanos))
+        return Subscriber.find(leases, packet.subscriber(), keys, context)
+                .thenCompose(found -> orReserved(leases, found, Ids.subscriber(packet.subscriber()), policy, context))
                 .thenApply(subscriber -> {
-                    LineLogin login = new LineLogin(leases, sessions, packet, identity, level, subscriber, policy);
+                    LineLogin login =
+                            new LineLogin(leases, sessions, packet, identity, level, subscriber, policy, context);
                     login.requireNoLineElsewhere(policy.sources());
                     return login;
                 });
@@ -119,13 +123,16 @@ final class LineLogin implements LoginTransaction {
 
     /** A new name is stored with its realm in lower case, unless an address is reserved for the exact spelling. */
     private static CompletableFuture<Subscriber> orReserved(
-            LineLeaseService leases, Subscriber found, String exact, Policy policy, long deadlineNanos) {
+            LineLeaseService leases, Subscriber found, String exact, Policy policy, CallContext context) {
         if (!found.units().isEmpty() || found.isCrowded() || found.id().equals(exact)) {
             return CompletableFuture.completedFuture(found);
         }
         return Futures.all(policy.sources().stream()
                         .flatMap(source -> source.poolIds().stream())
-                        .map(poolId -> leases.hasReservation(exact, poolId, Futures.partialDeadline(deadlineNanos, 4)))
+                        .map(poolId -> leases.hasReservation(
+                                exact,
+                                poolId,
+                                context.withDeadline(Futures.partialDeadline(context.deadlineNanos(), 4))))
                         .toList())
                 .thenApply(reserved -> reserved.contains(true) ? new Subscriber(exact, List.of(), false) : found);
     }
@@ -158,22 +165,22 @@ final class LineLogin implements LoginTransaction {
     }
 
     @Override
-    public CompletableFuture<Granted> allocate(LeaseSource source, long deadlineNanos) {
+    public CompletableFuture<Granted> allocate(LeaseSource source, CallContext context) {
         StoredUnit own = leaseWithSharedIdentity(source);
         if (own == null) {
-            return leases.login(request(source, source.id()), identities(source), deadlineNanos);
+            return leases.login(request(source, source.id()), identities(source), context);
         }
         return Futures.either(
                 leases.login(
                         request(source, own.pool().spec().id()),
                         List.of(own.row().holder()),
-                        deadlineNanos),
+                        context),
                 CompletableFuture::completedFuture,
                 // The lease that the replica shows may have ended, and its pool may have no room for another.
                 problem -> problem.equals(LineLeaseService.REPLICA_BEHIND)
                                 || problem.reason() == Reason.POOL_EXHAUSTED
                                 || problem.reason() == Reason.POOL_DRAINING
-                        ? leases.login(request(source, source.id()), identities(source), deadlineNanos)
+                        ? leases.login(request(source, source.id()), identities(source), context)
                         : CompletableFuture.failedFuture(problem.exception()));
     }
 
@@ -268,21 +275,21 @@ final class LineLogin implements LoginTransaction {
     }
 
     @Override
-    public CompletableFuture<?> rollBack(LeaseSource source, @Nullable Granted granted, long deadlineNanos) {
+    public CompletableFuture<?> rollBack(LeaseSource source, @Nullable Granted granted, CallContext context) {
         List<String> poolIds = granted == null
                 ? source.poolIds()
                 : List.of(granted.view().allocation().poolId());
         return Futures.all(poolIds.stream()
                 .map(poolId -> leases.submit(
-                        poolId, pool -> new RollBackLogin(pool.instance(), subscriber.id(), attempt), deadlineNanos))
+                        poolId, pool -> new RollBackLogin(pool.instance(), subscriber.id(), attempt), context))
                 .toList());
     }
 
     @Override
-    public CompletableFuture<String> commit(List<GrantedLease> granted, long deadlineNanos) {
+    public CompletableFuture<String> commit(List<GrantedLease> granted, CallContext context) {
         List<Allocation> allocations =
                 granted.stream().map(lease -> lease.view().allocation()).toList();
-        return sessions.loggedIn(packet, identity, granted, deadlineNanos)
+        return sessions.loggedIn(packet, identity, granted, context)
                 .thenApply(recorded -> granted.isEmpty()
                         ? ""
                         : ClassAttribute.of(login, allocations).value());
@@ -345,7 +352,10 @@ final class LineLogin implements LoginTransaction {
                 ? SessionLiveness.byClock(nowMillis)
                 : SessionLiveness.estimate(
                         nowMillis,
-                        bng -> leases.directory().poolsOf(bng).get(unit.pool().instance()));
+                        bng -> loginContext
+                                .directory()
+                                .poolsOf(bng)
+                                .get(unit.pool().instance()));
         return new LineMatcher(attempt(1), identity.attachment(), isNameShared, liveness);
     }
 

@@ -5,10 +5,11 @@ import io.nexus.api.common.concurrent.Scheduler;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
 import io.nexus.api.error.StatusTable;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.access.Scope;
-import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.AllocationService.Granted;
+import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.radius.packet.RadiusPacket;
@@ -31,18 +32,18 @@ import org.jspecify.annotations.Nullable;
  * Gives an authenticated user one lease for each address attribute, all of them or none. Thread-safe, never blocks; futures
  * fail with {@link io.nexus.api.error.ProblemException}.
  */
-public final class RadiusAccess implements Scoped<RadiusAccess> {
+public final class RadiusAccess {
     /** No Stop follows a rejection, so a rollback continues after the request's deadline. */
     private static final long ROLLBACK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** The response waits this long for the rollback. */
     private static final long ROLLBACK_WAIT_MILLIS = 500;
 
-    private final AllocationService allocations;
+    private final LineLeaseService leases;
     private final CatalogueServices catalogue;
     private final RadiusLevels levels;
     private final LeaseSourceSelector selector;
-    private final PoolService pools;
+
     private final Scheduler scheduler;
 
     public RadiusAccess(
@@ -58,48 +59,35 @@ public final class RadiusAccess implements Scoped<RadiusAccess> {
             RadiusLevels levels,
             Scheduler scheduler) {
         this.scheduler = scheduler;
-        this.allocations = allocations;
+        this.leases = allocations.lineLeases();
         this.catalogue = catalogue;
         this.levels = levels;
-        this.pools = pools;
-        this.selector = new LeaseSourceSelector(pools, catalogue, allocations.lineLeases());
-    }
 
-    private RadiusAccess(RadiusAccess base, Scope scope) {
-        this(
-                base.allocations.within(scope),
-                base.pools.within(scope),
-                base.catalogue.within(scope),
-                base.levels.within(scope),
-                base.scheduler);
-    }
-
-    @Override
-    public RadiusAccess within(Scope scope) {
-        return scope.isUnlimited() ? this : new RadiusAccess(this, scope);
+        this.selector = new LeaseSourceSelector(pools, catalogue, leases);
     }
 
     /** Returns the attributes of the Access-Accept, or none for a user whom Nexus does not serve. */
     public CompletableFuture<Map<String, List<String>>> accept(
-            RadiusPacket packet, LoginOptions options, long deadlineNanos) {
+            RadiusPacket packet, LoginOptions options, CallContext context) {
+        leases.requireAvailable(context);
         if (!options.acceptsUnmanaged()) {
             packet.requireSubscriber();
         }
         IspSpec isp =
-                catalogue.isps().ofRealm(packet.realm(), !options.poolIds().isEmpty());
+                catalogue.isps().ofRealm(packet.realm(), !options.poolIds().isEmpty(), context);
         boolean isUnmanaged = options.poolIds().isEmpty() && isp == null;
         if (isUnmanaged) {
             catalogue.replicaFreshness().requireRecentCatalogue(); // the response is final, and the realm may be new
         }
         List<String> poolIds = options.poolIds().isEmpty() && isp != null ? isp.pools() : options.poolIds();
-        return selector.select(packet, poolIds, options.space(), deadlineNanos).thenCompose(sources -> {
+        return selector.select(packet, poolIds, options.space(), context).thenCompose(sources -> {
             if (!isUnmanaged || !sources.isEmpty()) {
-                return login(packet.requireSubscriber(), sources, options, isp, deadlineNanos);
+                return login(packet.requireSubscriber(), sources, options, isp, context);
             }
             if (options.acceptsUnmanaged()) {
                 return CompletableFuture.completedFuture(Map.of());
             }
-            if (!packet.realm().isEmpty() && !allocations.lineLeases().scope().isUnlimited()) {
+            if (!packet.realm().isEmpty() && !context.scope().isUnlimited()) {
                 throw Scope.outside("Realm " + packet.realm()); // the same error as for another tenant's realm
             }
             throw Problem.field("pool_id", "is missing, and no ISP has the realm of the user name")
@@ -112,17 +100,17 @@ public final class RadiusAccess implements Scoped<RadiusAccess> {
             List<LeaseSource> selected,
             LoginOptions options,
             @Nullable IspSpec isp,
-            long deadlineNanos) {
+            CallContext context) {
         LoginPolicy policy = options.policy(isp);
         long secondsMin = RadiusLease.secondsMin(isp);
         List<LeaseSource> sources = selected.stream()
                 .map(source -> source.lastingAtLeast(secondsMin))
                 .toList();
         SessionLogic.Policy linePolicy = new SessionLogic.Policy(sources, secondsMin, policy.rejectSecondLine());
-        return levels.current()
-                .begin(packet, linePolicy, deadlineNanos)
-                .thenCompose(login -> allocateAll(login, sources, policy.admitPartial(), deadlineNanos)
-                        .thenCompose(leases -> login.commit(leases, deadlineNanos)
+        return levels.current(context)
+                .begin(packet, linePolicy, context)
+                .thenCompose(login -> allocateAll(login, sources, policy.admitPartial(), context)
+                        .thenCompose(leases -> login.commit(leases, context)
                                 .thenApply(classValue -> RadiusReply.attributes(
                                         packet, sources, leases, isp, options.sendsClass() ? classValue : ""))));
     }
@@ -144,20 +132,21 @@ public final class RadiusAccess implements Scoped<RadiusAccess> {
     }
 
     private CompletableFuture<List<GrantedLease>> allocateAll(
-            LoginTransaction login, List<LeaseSource> sources, boolean admitsPartial, long deadlineNanos) {
+            LoginTransaction login, List<LeaseSource> sources, boolean admitsPartial, CallContext context) {
         // A partial login needs time left to respond after a Raft group has timed out.
-        long untilNanos =
-                admitsPartial && sources.size() > 1 ? Futures.partialDeadline(deadlineNanos, 2) : deadlineNanos;
+        CallContext step = admitsPartial && sources.size() > 1
+                ? context.withDeadline(Futures.partialDeadline(context.deadlineNanos(), 2))
+                : context;
         return Futures.all(sources.stream()
-                        .map(source -> login.allocate(source, untilNanos)
+                        .map(source -> login.allocate(source, step)
                                 .handle((granted, thrown) ->
                                         new SourceResult(source, granted, thrown == null ? null : Problems.of(thrown))))
                         .toList())
-                .thenCompose(results -> acceptOrRollBack(login, results, admitsPartial, deadlineNanos));
+                .thenCompose(results -> acceptOrRollBack(login, results, admitsPartial, context));
     }
 
     private CompletableFuture<List<GrantedLease>> acceptOrRollBack(
-            LoginTransaction login, List<SourceResult> results, boolean admitsPartial, long deadlineNanos) {
+            LoginTransaction login, List<SourceResult> results, boolean admitsPartial, CallContext context) {
         List<GrantedLease> leases = new ArrayList<>();
         List<SourceResult> failed = new ArrayList<>();
         Problem cause = null;
@@ -173,22 +162,23 @@ public final class RadiusAccess implements Scoped<RadiusAccess> {
             return CompletableFuture.completedFuture(leases);
         }
         if (admitsPartial && !leases.isEmpty() && failed.stream().allMatch(result -> result.isUnavailable(login))) {
-            return rollBack(login, failed).thenApply(done -> leases);
+            return rollBack(login, failed, context).thenApply(done -> leases);
         }
         RuntimeException rejection = cause.exception();
-        return rollBack(login, results)
-                .thenCompose(done -> login.abort(deadlineNanos))
+        return rollBack(login, results, context)
+                .thenCompose(done -> login.abort(context))
                 .thenCompose(done -> CompletableFuture.failedFuture(rejection));
     }
 
     /** Never fails: a lease that cannot be rolled back expires. */
-    private CompletableFuture<Boolean> rollBack(LoginTransaction login, List<SourceResult> results) {
-        long deadlineNanos = System.nanoTime() + ROLLBACK_TIMEOUT_NANOS;
+    private CompletableFuture<Boolean> rollBack(
+            LoginTransaction login, List<SourceResult> results, CallContext context) {
+        CallContext step = context.withDeadline(System.nanoTime() + ROLLBACK_TIMEOUT_NANOS);
         CompletableFuture<Boolean> finished = CompletableFuture.allOf(results.stream()
                         .filter(result -> result.problem == null
                                 || StatusTable.row(result.problem.reason()).retryable()
                                 || result.source.poolIds().size() > 1)
-                        .map(result -> login.rollBack(result.source, result.granted, deadlineNanos))
+                        .map(result -> login.rollBack(result.source, result.granted, step))
                         .toArray(CompletableFuture[]::new))
                 .handle((done, thrown) -> thrown == null);
         if (!finished.isDone()) {

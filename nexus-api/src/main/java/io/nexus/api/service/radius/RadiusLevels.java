@@ -1,7 +1,6 @@
 package io.nexus.api.service.radius;
 
-import io.nexus.api.service.access.Scope;
-import io.nexus.api.service.access.Scoped;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.allocation.LineLeaseService;
@@ -13,11 +12,10 @@ import io.nexus.api.service.radius.session.SessionLogic;
 import java.time.InstantSource;
 
 /** Selects the RADIUS logic of the cluster's feature level. Thread-safe, never blocks. */
-public final class RadiusLevels implements Scoped<RadiusLevels> {
+public final class RadiusLevels {
     private final LineLeaseService leases;
     private final SessionLogic baseLevel;
     private final SessionLogic lines;
-    private final Scoped<RadiusLevels> views;
 
     public RadiusLevels(
             AllocationService allocations,
@@ -29,25 +27,11 @@ public final class RadiusLevels implements Scoped<RadiusLevels> {
         this.leases = allocations.lineLeases();
         this.baseLevel = new BaseLevelLogic(allocations, lookups, pools, bngReleases, records, clock);
         this.lines = new LineLogic(leases, lookups, pools, records, clock);
-        this.views = scope -> new RadiusLevels(
-                allocations.within(scope),
-                lookups.within(scope),
-                pools.within(scope),
-                bngReleases.within(scope),
-                records.within(scope),
-                clock);
     }
 
-    @Override
-    public RadiusLevels within(Scope scope) {
-        if (scope.isUnlimited()) {
-            return this;
-        }
-        leases.requireAvailable(); // level 0 reads and writes session records that all tenants share
-        return views.within(scope);
-    }
-
-    SessionLogic current() {
+    /** Throws UPGRADE_REQUIRED for a limited caller at level 0, which uses session records that all tenants share. */
+    SessionLogic current(CallContext context) {
+        leases.requireAvailable(context);
         return leases.isAvailable() ? lines : baseLevel;
     }
 }

@@ -2,6 +2,7 @@ package io.nexus.api.service.radius;
 
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.service.Requests;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.PoolService;
@@ -60,7 +61,7 @@ final class ReportDelivery {
     private final PoolService pools;
     private final RadiusSessions records;
     private final Packet packet;
-    private final long deadlineNanos;
+    private final CallContext context;
     private final Map<String, List<Prefix>> namedByPool = new LinkedHashMap<>();
     private final Map<Integer, Long> classUnitByInstance = new HashMap<>();
     private final Set<RadiusAttribute> classKinds = EnumSet.noneOf(RadiusAttribute.class);
@@ -84,13 +85,13 @@ final class ReportDelivery {
             PoolService pools,
             RadiusSessions records,
             Packet packet,
-            long deadlineNanos) {
+            CallContext context) {
         this.leases = leases;
         this.lookups = lookups;
         this.pools = pools;
         this.records = records;
         this.packet = packet;
-        this.deadlineNanos = deadlineNanos;
+        this.context = context;
     }
 
     /** Fails if any pool could not be reached, after all the others have the report. */
@@ -124,7 +125,7 @@ final class ReportDelivery {
     private List<String> locate(Subscriber subscriber, String space) {
         Map<Prefix, String> known = new LinkedHashMap<>();
         for (ClassAttribute.Lease lease : packet.classAttribute.leases()) {
-            PoolEntry pool = leases.directory().byInstance(lease.instance());
+            PoolEntry pool = context.directory().byInstance(lease.instance());
             if (pool != null && lease.unit() < AddressPlan.of(pool.spec()).unitCount()) {
                 classUnitByInstance.put(lease.instance(), lease.unit());
                 classKinds.add(RadiusAttribute.of(pool.spec()));
@@ -141,8 +142,8 @@ final class ReportDelivery {
         }
         for (ReportedAddresses.Entry entry : packet.addresses.entries()) {
             Optional<String> poolId = Optional.ofNullable(known.get(entry.prefix()))
-                    .filter(id -> leases.directory().byId(id) != null)
-                    .or(() -> pools.containing(space, entry.prefix())
+                    .filter(id -> context.directory().byId(id) != null)
+                    .or(() -> pools.containing(space, entry.prefix(), context)
                             .map(pool -> pool.spec().id()));
             poolId.ifPresent(id ->
                     namedByPool.computeIfAbsent(id, key -> new ArrayList<>()).add(entry.prefix()));
@@ -154,7 +155,7 @@ final class ReportDelivery {
         if (anchors.isEmpty() || (anchors.get(0).subscriber().equals(reported.id()) && !reported.isCrowded())) {
             return CompletableFuture.completedFuture(reported);
         }
-        return Subscriber.read(leases, anchors.get(0).subscriber(), LineKeys.of(resolved(anchors.get(0))));
+        return Subscriber.read(leases, anchors.get(0).subscriber(), LineKeys.of(resolved(anchors.get(0))), context);
     }
 
     /**
@@ -214,8 +215,8 @@ final class ReportDelivery {
     }
 
     private boolean mayBeOfOneKind(String poolId, String otherId) {
-        PoolEntry pool = leases.directory().byId(poolId);
-        PoolEntry other = leases.directory().byId(otherId);
+        PoolEntry pool = context.directory().byId(poolId);
+        PoolEntry other = context.directory().byId(otherId);
         return pool == null || other == null || RadiusAttribute.of(pool.spec()) == RadiusAttribute.of(other.spec());
     }
 
@@ -248,7 +249,11 @@ final class ReportDelivery {
             return CompletableFuture.completedFuture(null);
         }
         SessionReport report = anchor == null ? packet.report : resolved(anchor);
-        return lookups.bySubscriber(report.subscriber(), null, LINEARIZABLE, Futures.partialDeadline(deadlineNanos, 4))
+        return lookups.bySubscriber(
+                        report.subscriber(),
+                        null,
+                        LINEARIZABLE,
+                        context.withDeadline(Futures.partialDeadline(context.deadlineNanos(), 4)))
                 .thenAccept(result -> sendAll(result.allocations().stream()
                         .collect(Collectors.toMap(
                                 view -> view.allocation().poolId(),
@@ -271,15 +276,21 @@ final class ReportDelivery {
         List<Prefix> named = namedByPool.getOrDefault(poolId, List.of());
         sent.put(
                 poolId,
-                leases.submit(poolId, pool -> command(pool, report, named), deadlineNanos)
+                leases.submit(poolId, pool -> command(pool, report, named), context)
                         .thenApply(outcome -> {
                             Reported reported = (Reported) outcome.orElse(NOTHING);
                             reported.conflicts().forEach(conflict -> leases.reportConflict(poolId, conflict));
                             Heartbeat heartbeat = reported.heartbeat();
-                            PoolEntry pool = leases.directory().byId(poolId);
+                            PoolEntry pool = context.directory().byId(poolId);
                             if (heartbeat != null && pool != null) {
                                 records.heartbeats()
-                                        .relay(leases, pool.instance(), report.bng(), heartbeat, records.nowMillis());
+                                        .relay(
+                                                leases,
+                                                pool.instance(),
+                                                report.bng(),
+                                                heartbeat,
+                                                records.nowMillis(),
+                                                context);
                             }
                             return reported;
                         }));

@@ -1,6 +1,7 @@
 package io.nexus.api.service.radius;
 
 import io.nexus.api.error.Problem;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.session.LeaseSource;
 import io.nexus.statemachine.model.AddressText;
@@ -20,15 +21,15 @@ import java.util.Optional;
  */
 record RoutedBlocks(StaticAddresses statics) {
     /** Returns the login's sources followed by those that its routes need. */
-    List<LeaseSource> addTo(List<LeaseSource> sources, RadiusPacket packet, String space) {
+    List<LeaseSource> addTo(List<LeaseSource> sources, RadiusPacket packet, String space, CallContext context) {
         List<Prefix> blocks = new ArrayList<>(ReplyRoutes.destinations(packet));
         ReplyRoutes.netmaskLength(packet).ifPresent(length -> {
-            netmaskBlock(packet, length, space).ifPresent(blocks::add);
-            sources.forEach(source -> requireNoBlockAroundDynamicAddress(source, length));
+            netmaskBlock(packet, length, space, context).ifPresent(blocks::add);
+            sources.forEach(source -> requireNoBlockAroundDynamicAddress(source, length, context));
         });
         List<LeaseSource> all = new ArrayList<>(sources);
         for (Prefix block : blocks) {
-            statics.routedSource(block, space).ifPresent(route -> add(all, route, block));
+            statics.routedSource(block, space, context).ifPresent(route -> add(all, route, block));
         }
         return all;
     }
@@ -56,14 +57,14 @@ record RoutedBlocks(StaticAddresses statics) {
      * Returns the block that Framed-IP-Netmask routes around a static address (RFC 2865, section 5.9). A netmask that covers
      * a whole pool routes nothing: it is the mask of a shared subnet, which a DHCP client needs.
      */
-    private Optional<Prefix> netmaskBlock(RadiusPacket packet, int length, String space) {
+    private Optional<Prefix> netmaskBlock(RadiusPacket packet, int length, String space, CallContext context) {
         Parsed<Prefix> address = AddressText.parseAddress(packet.text("reply:Framed-IP-Address"));
         if (!address.isOk()) {
             return Optional.empty();
         }
         Prefix block = ReplyRoutes.block(address.get(), length);
         String spaceName = space.isEmpty() ? PoolSpec.DEFAULT_SPACE : space;
-        boolean isPartOfPool = statics.leases().directory().all().stream()
+        boolean isPartOfPool = context.directory().all().stream()
                 .map(PoolEntry::spec)
                 .anyMatch(pool -> pool.space().equals(spaceName)
                         && pool.cidr().contains(block)
@@ -71,12 +72,12 @@ record RoutedBlocks(StaticAddresses statics) {
         return isPartOfPool ? Optional.of(block) : Optional.empty();
     }
 
-    private void requireNoBlockAroundDynamicAddress(LeaseSource source, int length) {
+    private void requireNoBlockAroundDynamicAddress(LeaseSource source, int length, CallContext context) {
         if (source.requested() != null || source.attribute() != RadiusAttribute.FRAMED_IP_ADDRESS) {
             return;
         }
         for (String poolId : source.poolIds()) {
-            PoolEntry pool = statics.leases().directory().byId(poolId);
+            PoolEntry pool = context.directory().byId(poolId);
             if (pool != null
                     && pool.spec().cidr().length() < length
                     && length < pool.spec().unitLength()) {

@@ -1,7 +1,7 @@
 package io.nexus.api.service.radius;
 
 import io.nexus.api.error.Problem;
-import io.nexus.api.service.allocation.LineLeaseService;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.radius.session.LeaseSource;
 import io.nexus.api.service.radius.session.RadiusLease;
@@ -21,36 +21,38 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the addresses that the RADIUS server assigns itself against the pools. Thread-safe, never blocks. */
-record StaticAddresses(PoolService pools, LineLeaseService leases) {
+record StaticAddresses(PoolService pools) {
     /**
      * The lease that keeps a static address from other lines; empty if no pool hands the address out. A part of a pool's
      * prefix leases the whole prefix. Throws NOT_ALLOCATABLE for a prefix that covers several of them.
      *
      * @param space empty for the default space
      */
-    Optional<LeaseSource> source(RadiusAttribute attribute, String text, String space) {
+    Optional<LeaseSource> source(RadiusAttribute attribute, String text, String space, CallContext context) {
         Parsed<Prefix> parsed = AddressText.parseAddressOrPrefix(text);
         String problem = parsed.problem();
         if (problem != null) {
             throw Problem.field("reply:" + attribute.text(), "%s", problem).exception();
         }
-        return sourceOf(attribute, parsed.get(), space);
+        return sourceOf(attribute, parsed.get(), space, context);
     }
 
     /** Like {@link #source}, for a block that the reply routes to the subscriber. */
-    Optional<LeaseSource> routedSource(Prefix block, String space) {
-        return sourceOf(null, block, space);
+    Optional<LeaseSource> routedSource(Prefix block, String space, CallContext context) {
+        return sourceOf(null, block, space, context);
     }
 
     /** @param attribute null for that of the pool */
-    private Optional<LeaseSource> sourceOf(@Nullable RadiusAttribute attribute, Prefix prefix, String space) {
-        PoolEntry pool = pools.containing(space, prefix).orElse(null);
+    private Optional<LeaseSource> sourceOf(
+            @Nullable RadiusAttribute attribute, Prefix prefix, String space, CallContext context) {
+        PoolEntry pool = pools.containing(space, prefix, context).orElse(null);
         OptionalLong unit = pool == null ? OptionalLong.empty() : AddressPlan.unitContaining(pool.spec(), prefix);
         if (pool == null || unit.isEmpty()) {
             String spaceName = space.isEmpty() ? PoolSpec.DEFAULT_SPACE : space;
-            leases.scope().requireNoForeignPool(spaceName, prefix); // no lease could keep the address from another line
+            context.scope()
+                    .requireNoForeignPool(spaceName, prefix); // no lease could keep the address from another line
             if (!prefix.isAddress()) {
-                requireNoOverlap(prefix, spaceName);
+                requireNoOverlap(prefix, spaceName, context);
             }
             return Optional.empty();
         }
@@ -67,8 +69,8 @@ record StaticAddresses(PoolService pools, LineLeaseService leases) {
                         plan.prefix(unit.getAsLong())));
     }
 
-    private void requireNoOverlap(Prefix prefix, String space) {
-        for (PoolEntry pool : leases.directory().all()) {
+    private void requireNoOverlap(Prefix prefix, String space, CallContext context) {
+        for (PoolEntry pool : context.directory().all()) {
             PoolSpec spec = pool.spec();
             if (spec.space().equals(space) && spec.cidr().overlaps(prefix) && handsOutPartOf(spec, prefix)) {
                 throw Problem.of(

@@ -6,7 +6,7 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.replication.records.AwaitedWrites;
 import io.nexus.api.replication.records.RecordWrite;
 import io.nexus.api.replication.records.Records;
-import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.crdt.records.Conflict;
 import io.nexus.crdt.records.Dot;
@@ -37,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * Reads and writes subscriber, session and device records. Both use only the local replica, so they need no quorum;
  * writes replicate asynchronously. Thread-safe; never blocks. Futures fail with
  * {@link io.nexus.api.error.ProblemException}.
+ *
+ * <p>Records outside the caller's scope look absent, and writing them fails with PERMISSION_DENIED. The scope does not
+ * apply to {@link #conflicts}.
  */
 public final class RecordService {
     /** The {@code ifMatch} value that matches any version of an existing record. */
@@ -58,8 +61,6 @@ public final class RecordService {
             Pattern.compile("([0-7][0-9a-f]{15})-([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})");
 
     private final Records records;
-    private final ScopedRecords scoped;
-    private final boolean isUnlimited;
     private final AwaitedWrites awaited;
     private final DeferredPuts deferred;
     private final Executor readers;
@@ -73,30 +74,10 @@ public final class RecordService {
      */
     public RecordService(Records records, Executor readers, BooleanSupplier isClusterMember) {
         this.records = records;
-        this.scoped = new ScopedRecords(records, Scope.ALL);
-        this.isUnlimited = true;
         this.awaited = new AwaitedWrites(records);
         this.deferred = new DeferredPuts(records);
         this.readers = readers;
         this.isClusterMember = isClusterMember;
-    }
-
-    private RecordService(RecordService all, Scope scope) {
-        this.records = all.records;
-        this.scoped = new ScopedRecords(records, scope);
-        this.isUnlimited = false;
-        this.awaited = all.awaited;
-        this.deferred = all.deferred;
-        this.readers = all.readers;
-        this.isClusterMember = all.isClusterMember;
-    }
-
-    /**
-     * Returns the service for a caller's scope. Records outside the scope look absent, and writing them fails with
-     * PERMISSION_DENIED. The scope does not apply to {@link #conflicts}.
-     */
-    public RecordService within(Scope scope) {
-        return scope.isUnlimited() ? this : new RecordService(this, scope);
     }
 
     /**
@@ -173,15 +154,15 @@ public final class RecordService {
      * @param ifMatch the expected version, {@code *} or {@link #NONE}; empty for an unconditional write
      */
     public CompletableFuture<Put> put(
-            RecordKind kind, String id, Map<String, Object> rawFields, String ifMatch, long deadlineNanos) {
+            RecordKind kind, String id, Map<String, Object> rawFields, String ifMatch, CallContext context) {
         return guarded(() -> {
             String key = kind.key(RecordValidator.id(id));
             requireCluster();
             Map<String, Object> fields = RecordValidator.fields(kind, rawFields);
             byte[] value = RecordValidator.encoded(fields);
             String storedId = Objects.requireNonNull(kind.id(key));
-            return write(deadlineNanos, new RecordWrite(key, before -> {
-                        scoped.requireWritable(kind, id, before, fields);
+            return write(context, new RecordWrite(key, before -> {
+                        scoped(context).requireWritable(kind, id, before, fields);
                         requireVersion(kind, id, before, ifMatch);
                         return value;
                     }))
@@ -195,8 +176,8 @@ public final class RecordService {
      * completes when the write is durable. Only for an unlimited scope.
      */
     public CompletableFuture<Version> putDeferred(
-            RecordKind kind, String id, Map<String, Object> rawFields, long deadlineNanos) {
-        return guarded(() -> withDeadline(deadlineNanos, defer(kind, id, rawFields, DEFERRAL, newer -> false))
+            RecordKind kind, String id, Map<String, Object> rawFields, CallContext context) {
+        return guarded(() -> withDeadline(context, defer(kind, id, rawFields, DEFERRAL, newer -> false, context))
                 .thenApply(written -> Version.of(written.revision())));
     }
 
@@ -211,11 +192,12 @@ public final class RecordService {
             String id,
             Map<String, Object> rawFields,
             Predicate<Map<String, Object>> yieldsTo,
-            long deadlineNanos) {
+            CallContext context) {
         return guarded(() -> {
-            CompletableFuture<Records.Written> committed = defer(kind, id, rawFields, WRITE_BEHIND_DELAY, yieldsTo);
+            CompletableFuture<Records.Written> committed =
+                    defer(kind, id, rawFields, WRITE_BEHIND_DELAY, yieldsTo, context);
             return committed.isDone() || records.queueLength() >= WRITE_BEHIND_MAX
-                    ? withDeadline(deadlineNanos, committed)
+                    ? withDeadline(context, committed)
                     : CompletableFuture.completedFuture(null);
         });
     }
@@ -225,8 +207,9 @@ public final class RecordService {
             String id,
             Map<String, Object> rawFields,
             Duration maxDelay,
-            Predicate<Map<String, Object>> yieldsTo) {
-        requireUnlimited();
+            Predicate<Map<String, Object>> yieldsTo,
+            CallContext context) {
+        requireUnlimited(context);
         String key = kind.key(RecordValidator.id(id));
         requireCluster();
         return deferred.put(key, RecordValidator.fields(kind, rawFields), maxDelay, yieldsTo);
@@ -236,31 +219,35 @@ public final class RecordService {
      * Returns a record's fields, or nothing if this node does not have the record. Unlike {@link #get}, it does not commit
      * a deferred write. Only for an unlimited scope.
      */
-    public CompletableFuture<Optional<Map<String, Object>>> fields(RecordKind kind, String id) {
+    public CompletableFuture<Optional<Map<String, Object>>> fields(RecordKind kind, String id, CallContext context) {
         return guarded(() -> {
-            requireUnlimited();
+            requireUnlimited(context);
             Map<String, Object> uncommitted = deferred.fields(kind.key(RecordValidator.id(id)));
             return uncommitted != null
                     ? CompletableFuture.completedFuture(Optional.of(uncommitted))
-                    : readAsync(() -> Optional.ofNullable(scoped.get(kind, id))
+                    : readAsync(() -> Optional.ofNullable(scoped(context).get(kind, id))
                             .map(Revision::value)
                             .map(RecordValues::decode));
         });
     }
 
-    private void requireUnlimited() {
-        if (!isUnlimited) {
+    private ScopedRecords scoped(CallContext context) {
+        return new ScopedRecords(records, context.scope());
+    }
+
+    private static void requireUnlimited(CallContext context) {
+        if (!context.scope().isUnlimited()) {
             throw new IllegalStateException("Deferred writes do not check a caller's scope.");
         }
     }
 
     /** Deletes a record. Fails with NO_SUCH_RECORD if the local replica does not have it. */
-    public CompletableFuture<Version> delete(RecordKind kind, String id, String ifMatch, long deadlineNanos) {
+    public CompletableFuture<Version> delete(RecordKind kind, String id, String ifMatch, CallContext context) {
         return guarded(() -> {
             String key = kind.key(RecordValidator.id(id));
             requireCluster();
-            return write(deadlineNanos, new RecordWrite(key, before -> {
-                        scoped.requireWritable(kind, id, before, null);
+            return write(context, new RecordWrite(key, before -> {
+                        scoped(context).requireWritable(kind, id, before, null);
                         if (before == null && ifMatch.isEmpty()) {
                             records.freshness().requireComplete();
                             throw missing(kind, id, ReadPosition.of(records)).exception();
@@ -273,15 +260,15 @@ public final class RecordService {
     }
 
     /** Reads a record. Fails with NO_SUCH_RECORD if the local replica does not have it. */
-    public CompletableFuture<View> get(RecordKind kind, String id) {
-        return read(kind, id).thenApply(Read::existing);
+    public CompletableFuture<View> get(RecordKind kind, String id, CallContext context) {
+        return read(kind, id, context).thenApply(Read::existing);
     }
 
     /** Reads a record. Fails with NODE_STARTING if it is missing and the local replica is still incomplete. */
-    public CompletableFuture<Read> read(RecordKind kind, String id) {
+    public CompletableFuture<Read> read(RecordKind kind, String id, CallContext context) {
         return readAfter(deferred.commit(kind.key(id)), () -> {
             ReadPosition asOf = ReadPosition.of(records);
-            Revision found = scoped.get(kind, RecordValidator.id(id));
+            Revision found = scoped(context).get(kind, RecordValidator.id(id));
             if (found == null) {
                 requireCompleteReplica();
             }
@@ -295,9 +282,9 @@ public final class RecordService {
      *
      * @param atLeast the version of the write; empty for none
      */
-    public CompletableFuture<Read> read(RecordKind kind, String id, String atLeast) {
+    public CompletableFuture<Read> read(RecordKind kind, String id, String atLeast, CallContext context) {
         if (atLeast.isEmpty()) {
-            return read(kind, id);
+            return read(kind, id, context);
         }
         return readAsync(() -> awaited.await(parseWrite(kind, id, atLeast), WRITE_WAIT_NANOS))
                 .thenCompose(Function.identity())
@@ -312,7 +299,7 @@ public final class RecordService {
                                         id)
                                 .exception();
                     }
-                    return read(kind, id);
+                    return read(kind, id, context);
                 });
     }
 
@@ -333,12 +320,12 @@ public final class RecordService {
      * @param after the id after which the page starts; empty for the first page
      * @param limit 0 for the default
      */
-    public CompletableFuture<Page> list(RecordKind kind, String prefix, String after, long limit) {
+    public CompletableFuture<Page> list(RecordKind kind, String prefix, String after, long limit, CallContext context) {
         return readAfter(deferred.commitAll(kind.key("")), () -> {
             int max = RecordValidator.limit(limit);
             requireCompleteReplica();
             ReadPosition asOf = ReadPosition.of(records);
-            List<Revision> found = scoped.list(kind, prefix, after, max + 1);
+            List<Revision> found = scoped(context).list(kind, prefix, after, max + 1);
             List<View> views = found.stream()
                     .limit(max)
                     .map(revision -> view(kind, revision))
@@ -358,14 +345,14 @@ public final class RecordService {
                 .toList());
     }
 
-    private CompletableFuture<Records.Written> write(long deadlineNanos, RecordWrite write) {
-        return withDeadline(deadlineNanos, records.write(write));
+    private CompletableFuture<Records.Written> write(CallContext context, RecordWrite write) {
+        return withDeadline(context, records.write(write));
     }
 
     /** A write that times out may still reach the disk, so its outcome is unknown. */
     private static CompletableFuture<Records.Written> withDeadline(
-            long deadlineNanos, CompletableFuture<Records.Written> write) {
-        return write.orTimeout(Math.max(1, deadlineNanos - System.nanoTime()), TimeUnit.NANOSECONDS)
+            CallContext context, CompletableFuture<Records.Written> write) {
+        return write.orTimeout(Math.max(1, context.deadlineNanos() - System.nanoTime()), TimeUnit.NANOSECONDS)
                 .exceptionallyCompose(thrown -> CompletableFuture.failedFuture(
                         thrown instanceof TimeoutException
                                 ? Problem.of(

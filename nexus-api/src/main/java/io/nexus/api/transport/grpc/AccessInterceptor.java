@@ -21,6 +21,7 @@ import io.nexus.api.access.ClientRequest;
 import io.nexus.api.access.CredentialHeader;
 import io.nexus.api.error.GrpcErrors;
 import io.nexus.api.error.Problem;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.access.Scope;
 import io.nexus.statemachine.model.Reason;
 import java.net.InetAddress;
@@ -62,6 +63,11 @@ public final class AccessInterceptor implements ServerInterceptor {
     /** Returns the scope of the call that the current thread is handling. */
     static Scope scope() {
         return admission().scope();
+    }
+
+    /** Creates the context of the call that the current thread is handling. */
+    static CallContext context() {
+        return admission().context(DeadlineInterceptor.deadlineNanos());
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.nexus.api.transport.grpc;
 import io.grpc.stub.StreamObserver;
 import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.service.Idempotency;
-import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.v1.AllocateRequest;
@@ -24,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves {@code nexus.v1.AllocationService}. A lookup that finds nothing succeeds with {@code found = false}. */
 public final class AllocationEndpoint extends AllocationServiceGrpc.AllocationServiceImplBase {
-    private final Scoped<AllocationService> allocations;
-    private final Scoped<LookupService> lookups;
+    private final AllocationService allocations;
+    private final LookupService lookups;
 
     public AllocationEndpoint(AllocationService allocations, LookupService lookups) {
         this.allocations = allocations;
@@ -34,86 +33,56 @@ public final class AllocationEndpoint extends AllocationServiceGrpc.AllocationSe
 
     @Override
     public void allocate(AllocateRequest request, StreamObserver<AllocateResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
-        UnaryCalls.respond(
-                observer,
-                () -> allocations.within(AccessInterceptor.scope()).allocate(request, deadline),
-                ProtoMapper::response);
+        UnaryCalls.respond(observer, context -> allocations.allocate(request, context), ProtoMapper::response);
     }
 
     @Override
     public void offer(AllocateRequest request, StreamObserver<AllocateResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
-        UnaryCalls.respond(
-                observer,
-                () -> allocations.within(AccessInterceptor.scope()).offer(request, deadline),
-                ProtoMapper::response);
+        UnaryCalls.respond(observer, context -> allocations.offer(request, context), ProtoMapper::response);
     }
 
     @Override
     public void confirm(ConfirmRequest request, StreamObserver<RenewResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
-        UnaryCalls.respond(
-                observer,
-                () -> allocations.within(AccessInterceptor.scope()).confirm(request, deadline),
-                ProtoMapper::response);
+        UnaryCalls.respond(observer, context -> allocations.confirm(request, context), ProtoMapper::response);
     }
 
     @Override
     public void decline(ReleaseRequest request, StreamObserver<ReleaseResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
-        UnaryCalls.respond(
-                observer,
-                () -> allocations.within(AccessInterceptor.scope()).decline(request, deadline),
-                ProtoMapper::response);
+        UnaryCalls.respond(observer, context -> allocations.decline(request, context), ProtoMapper::response);
     }
 
     @Override
     public void release(ReleaseRequest request, StreamObserver<ReleaseResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
-        UnaryCalls.respond(
-                observer,
-                () -> allocations.within(AccessInterceptor.scope()).release(request, deadline),
-                ProtoMapper::response);
+        UnaryCalls.respond(observer, context -> allocations.release(request, context), ProtoMapper::response);
     }
 
     @Override
     public void renew(RenewRequest request, StreamObserver<RenewResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
-        UnaryCalls.respond(
-                observer,
-                () -> allocations.within(AccessInterceptor.scope()).renew(request, deadline),
-                ProtoMapper::response);
+        UnaryCalls.respond(observer, context -> allocations.renew(request, context), ProtoMapper::response);
     }
 
     @Override
     public void releaseAll(ReleaseAllRequest request, StreamObserver<ReleaseResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> allocations
-                        .within(AccessInterceptor.scope())
-                        .releaseAll(
-                                request.getSubscriberId(),
-                                orNull(request.getPoolId()),
-                                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                                deadline),
+                context -> allocations.releaseAll(
+                        request.getSubscriberId(),
+                        orNull(request.getPoolId()),
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        context),
                 ProtoMapper::response);
     }
 
     @Override
     public void renewAll(RenewAllRequest request, StreamObserver<RenewAllResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> allocations
-                        .within(AccessInterceptor.scope())
-                        .renewAll(
-                                request.getSubscriberId(),
-                                orNull(request.getPoolId()),
-                                request.getTtlSeconds(),
-                                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                                deadline),
+                context -> allocations.renewAll(
+                        request.getSubscriberId(),
+                        orNull(request.getPoolId()),
+                        request.getTtlSeconds(),
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        context),
                 all -> RenewAllResponse.newBuilder()
                         .addAllRenewed(all.stream().map(ProtoMapper::response).toList())
                         .build());
@@ -125,30 +94,20 @@ public final class AllocationEndpoint extends AllocationServiceGrpc.AllocationSe
 
     @Override
     public void lookupBySubscriber(LookupRequest request, StreamObserver<LookupResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         String pool = orNull(request.getPoolId());
         UnaryCalls.respond(
                 observer,
-                () -> lookups.within(AccessInterceptor.scope())
-                        .bySubscriber(
-                                request.getSubscriberId(),
-                                pool,
-                                ProtoMapper.freshness(request.getConsistency()),
-                                deadline),
+                context -> lookups.bySubscriber(
+                        request.getSubscriberId(), pool, ProtoMapper.freshness(request.getConsistency()), context),
                 ProtoMapper::response);
     }
 
     @Override
     public void lookupByIP(LookupByIPRequest request, StreamObserver<LookupResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> lookups.within(AccessInterceptor.scope())
-                        .byAddress(
-                                request.getIp(),
-                                request.getSpace(),
-                                ProtoMapper.freshness(request.getConsistency()),
-                                deadline),
+                context -> lookups.byAddress(
+                        request.getIp(), request.getSpace(), ProtoMapper.freshness(request.getConsistency()), context),
                 ProtoMapper::response);
     }
 }

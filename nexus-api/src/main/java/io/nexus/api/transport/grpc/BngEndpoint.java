@@ -3,7 +3,6 @@ package io.nexus.api.transport.grpc;
 import io.grpc.stub.StreamObserver;
 import io.nexus.api.mapping.BngMapper;
 import io.nexus.api.mapping.ProtoMapper;
-import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.bng.BngQueryService;
 import io.nexus.api.v1.BngServiceGrpc;
 import io.nexus.api.v1.ListBngsRequest;
@@ -11,7 +10,7 @@ import io.nexus.api.v1.ListBngsResponse;
 
 /** Serves {@code nexus.v1.BngService}, which lists the BNGs that have RADIUS sessions. */
 public final class BngEndpoint extends BngServiceGrpc.BngServiceImplBase {
-    private final Scoped<BngQueryService> bngs;
+    private final BngQueryService bngs;
 
     public BngEndpoint(BngQueryService bngs) {
         this.bngs = bngs;
@@ -19,11 +18,10 @@ public final class BngEndpoint extends BngServiceGrpc.BngServiceImplBase {
 
     @Override
     public void listBngs(ListBngsRequest request, StreamObserver<ListBngsResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> bngs.within(AccessInterceptor.scope())
-                        .list(request.getNameOrAddress(), ProtoMapper.freshness(request.getConsistency()), deadline),
+                context ->
+                        bngs.list(request.getNameOrAddress(), ProtoMapper.freshness(request.getConsistency()), context),
                 BngMapper::response);
     }
 }

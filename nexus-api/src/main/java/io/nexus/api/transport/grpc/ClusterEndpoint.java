@@ -37,16 +37,15 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
 
     @Override
     public void join(JoinRequest request, StreamObserver<JoinResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> membership.join(
+                context -> membership.join(
                         entry(request),
                         request.getToken(),
                         settings(request),
                         request.getReplication(),
                         request.getSupportedFeatureLevel(),
-                        deadline),
+                        context),
                 joined -> JoinResponse.newBuilder()
                         .setClusterId(joined.clusterId())
                         .addAllPeers(joined.peers())
@@ -86,13 +85,12 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
 
     @Override
     public void createJoinToken(CreateJoinTokenRequest request, StreamObserver<CreateJoinTokenResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> membership.createToken(
+                context -> membership.createToken(
                         request.getTtlSeconds(),
                         Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                        deadline),
+                        context),
                 issued -> CreateJoinTokenResponse.newBuilder()
                         .setToken(issued.token())
                         .setExpiresAtMs(issued.expiresMillis())
@@ -101,37 +99,34 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
 
     @Override
     public void drainNode(DrainNodeRequest request, StreamObserver<NodeChange> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> membership.drain(
+                context -> membership.drain(
                         request.getNode(),
                         request.getUndo(),
                         Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                        deadline),
+                        context),
                 ClusterEndpoint::change);
     }
 
     @Override
     public void leaveNode(LeaveNodeRequest request, StreamObserver<NodeChange> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> membership.leave(
+                context -> membership.leave(
                         request.getNode(),
                         request.getUndo(),
                         Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                        deadline),
+                        context),
                 ClusterEndpoint::change);
     }
 
     @Override
     public void removeNode(RemoveNodeRequest request, StreamObserver<NodeChange> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> membership.remove(
-                        request.getNode(), Idempotency.of(request.getRequestId(), request.getRetryAgeMs()), deadline),
+                context -> membership.remove(
+                        request.getNode(), Idempotency.of(request.getRequestId(), request.getRetryAgeMs()), context),
                 ClusterEndpoint::change);
     }
 
@@ -147,7 +142,7 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
     public void status(StatusRequest request, StreamObserver<StatusResponse> observer) {
         UnaryCalls.respond(
                 observer,
-                () -> CompletableFuture.completedFuture(cluster.status(AccessInterceptor.scope())),
+                context -> CompletableFuture.completedFuture(cluster.status(AccessInterceptor.scope())),
                 ClusterMapper::response);
     }
 
@@ -155,7 +150,7 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
     public void getHashring(HashringRequest request, StreamObserver<HashringResponse> observer) {
         UnaryCalls.respond(
                 observer,
-                () -> CompletableFuture.completedFuture(cluster.hashring(AccessInterceptor.scope())),
+                context -> CompletableFuture.completedFuture(cluster.hashring(AccessInterceptor.scope())),
                 ClusterMapper::response);
     }
 }

@@ -32,50 +32,46 @@ public final class CredentialEndpoint extends CredentialServiceGrpc.CredentialSe
 
     @Override
     public void createCredential(CreateCredentialRequest request, StreamObserver<CredentialChange> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> credentials.create(
+                context -> credentials.create(
                         CredentialMapper.credential(request),
                         CredentialMapper.expiry(request),
                         Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                        deadline),
+                        context),
                 this::change);
     }
 
     @Override
     public void expireCredential(ExpireCredentialRequest request, StreamObserver<CredentialChange> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> credentials.expire(
+                context -> credentials.expire(
                         request.getName(),
                         CredentialMapper.expiry(request),
                         request.getForce(),
                         Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                        deadline),
+                        context),
                 this::change);
     }
 
     @Override
     public void revokeCredential(RevokeCredentialRequest request, StreamObserver<CredentialChange> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> credentials.revoke(
+                context -> credentials.revoke(
                         request.getName(),
                         request.getForce(),
                         Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                        deadline),
+                        context),
                 this::change);
     }
 
     @Override
     public void listCredentials(ListCredentialsRequest request, StreamObserver<ListCredentialsResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> credentials.list(ProtoMapper.freshness(request.getConsistency()), deadline),
+                context -> credentials.list(ProtoMapper.freshness(request.getConsistency()), context),
                 listed -> page(listed, offset(request.getPageToken())));
     }
 

@@ -16,6 +16,6 @@ public final class DiagnosticsEndpoint extends DiagnosticsServiceGrpc.Diagnostic
 
     @Override
     public void diagnose(DiagnoseRequest request, StreamObserver<NodeReport> observer) {
-        UnaryCalls.respond(observer, diagnostics::report, report -> report);
+        UnaryCalls.respond(observer, context -> diagnostics.report(), report -> report);
     }
 }

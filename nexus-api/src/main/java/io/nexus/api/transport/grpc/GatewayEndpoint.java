@@ -2,7 +2,6 @@ package io.nexus.api.transport.grpc;
 
 import io.grpc.stub.StreamObserver;
 import io.nexus.api.mapping.QueryMapper;
-import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.v1.GatewayServiceGrpc;
 import io.nexus.api.v1.ReleaseGatewayRequest;
@@ -10,7 +9,7 @@ import io.nexus.api.v1.ReleaseGatewayResponse;
 
 /** Serves {@code nexus.v1.GatewayService}, which releases the allocations of a BNG. */
 public final class GatewayEndpoint extends GatewayServiceGrpc.GatewayServiceImplBase {
-    private final Scoped<BngReleaseService> bngReleases;
+    private final BngReleaseService bngReleases;
 
     public GatewayEndpoint(BngReleaseService bngReleases) {
         this.bngReleases = bngReleases;
@@ -18,17 +17,14 @@ public final class GatewayEndpoint extends GatewayServiceGrpc.GatewayServiceImpl
 
     @Override
     public void releaseGateway(ReleaseGatewayRequest request, StreamObserver<ReleaseGatewayResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> bngReleases
-                        .within(AccessInterceptor.scope())
-                        .release(
-                                request.getGatewayId(),
-                                request.getPoolId(),
-                                request.getRequestId(),
-                                request.getRetryAgeMs(),
-                                deadline),
+                context -> bngReleases.release(
+                        request.getGatewayId(),
+                        request.getPoolId(),
+                        request.getRequestId(),
+                        request.getRetryAgeMs(),
+                        context),
                 QueryMapper::response);
     }
 }

@@ -4,8 +4,7 @@ import io.grpc.stub.StreamObserver;
 import io.nexus.api.mapping.CatalogueMapper;
 import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.service.Idempotency;
-import io.nexus.api.service.access.Scope;
-import io.nexus.api.service.access.Scoped;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.pool.PoolGroupService;
 import io.nexus.api.service.pool.PoolGroupService.GroupView;
 import io.nexus.api.service.pool.PoolService;
@@ -23,8 +22,8 @@ import io.nexus.api.v1.UpdateGroupRequest;
 public final class GroupEndpoint extends GroupServiceGrpc.GroupServiceImplBase {
     private static final int ANY_REVISION = -1;
 
-    private final Scoped<PoolGroupService> groups;
-    private final Scoped<PoolService> pools;
+    private final PoolGroupService groups;
+    private final PoolService pools;
 
     public GroupEndpoint(PoolGroupService groups, PoolService pools) {
         this.groups = groups;
@@ -33,32 +32,27 @@ public final class GroupEndpoint extends GroupServiceGrpc.GroupServiceImplBase {
 
     @Override
     public void createGroup(CreateGroupRequest request, StreamObserver<Group> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> groups.within(AccessInterceptor.scope())
-                        .create(
-                                request.getId(),
-                                request.getPoolsList(),
-                                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                                deadline),
+                context -> groups.create(
+                        request.getId(),
+                        request.getPoolsList(),
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        context),
                 CatalogueMapper::written);
     }
 
     @Override
     public void getGroup(GetGroupRequest request, StreamObserver<Group> observer) {
-        Scope scope = AccessInterceptor.scope(); // the response is built on another thread
+        CallContext caller = AccessInterceptor.context(); // the response is built on another thread
 
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> groups.within(AccessInterceptor.scope())
-                        .get(request.getId(), ProtoMapper.freshness(request.getConsistency()), deadline),
+                context -> groups.get(request.getId(), ProtoMapper.freshness(request.getConsistency()), context),
                 listing -> {
                     GroupView group = listing.groups().get(0);
                     return CatalogueMapper.group(
-                                    group,
-                                    pools.within(scope).localPools(group.entry().pools()))
+                                    group, pools.localPools(group.entry().pools(), caller))
                             .toBuilder()
                             .addAllAsOf(ProtoMapper.asOf(listing.asOf()))
                             .build();
@@ -67,11 +61,9 @@ public final class GroupEndpoint extends GroupServiceGrpc.GroupServiceImplBase {
 
     @Override
     public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> groups.within(AccessInterceptor.scope())
-                        .list(ProtoMapper.freshness(request.getConsistency()), deadline),
+                context -> groups.list(ProtoMapper.freshness(request.getConsistency()), context),
                 listing -> ListGroupsResponse.newBuilder()
                         .addAllGroups(listing.groups().stream()
                                 .map(CatalogueMapper::group)
@@ -82,30 +74,24 @@ public final class GroupEndpoint extends GroupServiceGrpc.GroupServiceImplBase {
 
     @Override
     public void updateGroup(UpdateGroupRequest request, StreamObserver<Group> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         int revision = request.hasIfRevision() ? request.getIfRevision() : ANY_REVISION;
         UnaryCalls.respond(
                 observer,
-                () -> groups.within(AccessInterceptor.scope())
-                        .update(
-                                request.getId(),
-                                request.getPoolsList(),
-                                revision,
-                                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                                deadline),
+                context -> groups.update(
+                        request.getId(),
+                        request.getPoolsList(),
+                        revision,
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        context),
                 CatalogueMapper::written);
     }
 
     @Override
     public void deleteGroup(DeleteGroupRequest request, StreamObserver<DeleteGroupResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> groups.within(AccessInterceptor.scope())
-                        .delete(
-                                request.getId(),
-                                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                                deadline),
+                context -> groups.delete(
+                        request.getId(), Idempotency.of(request.getRequestId(), request.getRetryAgeMs()), context),
                 token -> DeleteGroupResponse.newBuilder()
                         .setToken(token.encode())
                         .build());

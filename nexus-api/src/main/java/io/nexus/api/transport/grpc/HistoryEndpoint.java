@@ -5,7 +5,6 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.mapping.HistoryMapper;
 import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.service.Requests;
-import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.allocation.DryRunService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.v1.ExplainRequest;
@@ -16,8 +15,8 @@ import io.nexus.api.v1.WhoHadResponse;
 
 /** Serves {@code nexus.v1.HistoryService}. */
 public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImplBase {
-    private final Scoped<LookupService> lookups;
-    private final Scoped<DryRunService> dryRuns;
+    private final LookupService lookups;
+    private final DryRunService dryRuns;
 
     public HistoryEndpoint(LookupService lookups, DryRunService dryRuns) {
         this.lookups = lookups;
@@ -26,30 +25,25 @@ public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImpl
 
     @Override
     public void whoHad(WhoHadRequest request, StreamObserver<WhoHadResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> lookups.within(AccessInterceptor.scope())
-                        .history(
-                                new Requests.HistoryRequest(
-                                        request.getIp(), request.getSpace(), request.getFromMs(), request.getToMs()),
-                                ProtoMapper.freshness(request.getConsistency()),
-                                deadline),
+                context -> lookups.history(
+                        new Requests.HistoryRequest(
+                                request.getIp(), request.getSpace(), request.getFromMs(), request.getToMs()),
+                        ProtoMapper.freshness(request.getConsistency()),
+                        context),
                 HistoryMapper::response);
     }
 
     @Override
     public void explain(ExplainRequest request, StreamObserver<ExplainResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> {
+                context -> {
                     if (!request.getPoolId().isEmpty()) {
-                        return dryRuns.within(AccessInterceptor.scope())
-                                .predict(request, deadline)
+                        return dryRuns.predict(request, context)
                                 .thenCombine(
-                                        lookups.within(AccessInterceptor.scope())
-                                                .explainSubscriber(request.getSubscriberId(), deadline),
+                                        lookups.explainSubscriber(request.getSubscriberId(), context),
                                         (predictions, explained) -> explained.withDryRuns(predictions));
                     }
                     if (request.getIp().isEmpty() == request.getSubscriberId().isEmpty()) {
@@ -57,10 +51,8 @@ public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImpl
                                 .exception();
                     }
                     return request.getIp().isEmpty()
-                            ? lookups.within(AccessInterceptor.scope())
-                                    .explainSubscriber(request.getSubscriberId(), deadline)
-                            : lookups.within(AccessInterceptor.scope())
-                                    .explainAddress(request.getIp(), request.getSpace(), deadline);
+                            ? lookups.explainSubscriber(request.getSubscriberId(), context)
+                            : lookups.explainAddress(request.getIp(), request.getSpace(), context);
                 },
                 HistoryMapper::response);
     }

@@ -4,7 +4,6 @@ import io.grpc.stub.StreamObserver;
 import io.nexus.api.mapping.CatalogueMapper;
 import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.service.Idempotency;
-import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.pool.IspService;
 import io.nexus.api.v1.DeleteIspRequest;
 import io.nexus.api.v1.DeleteIspResponse;
@@ -18,7 +17,7 @@ import io.nexus.api.v1.PutIspResponse;
 
 /** Serves {@code nexus.v1.IspService}. */
 public final class IspEndpoint extends IspServiceGrpc.IspServiceImplBase {
-    private final Scoped<IspService> isps;
+    private final IspService isps;
 
     public IspEndpoint(IspService isps) {
         this.isps = isps;
@@ -26,15 +25,13 @@ public final class IspEndpoint extends IspServiceGrpc.IspServiceImplBase {
 
     @Override
     public void putIsp(PutIspRequest request, StreamObserver<PutIspResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> isps.within(AccessInterceptor.scope())
-                        .put(
-                                CatalogueMapper.request(request.getIsp()),
-                                request.hasIfRevision() ? Integer.valueOf(request.getIfRevision()) : null,
-                                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                                deadline),
+                context -> isps.put(
+                        CatalogueMapper.request(request.getIsp()),
+                        request.hasIfRevision() ? Integer.valueOf(request.getIfRevision()) : null,
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        context),
                 written -> PutIspResponse.newBuilder()
                         .setIsp(CatalogueMapper.isp(written.entry()))
                         .setCreated(written.created())
@@ -44,11 +41,9 @@ public final class IspEndpoint extends IspServiceGrpc.IspServiceImplBase {
 
     @Override
     public void getIsp(GetIspRequest request, StreamObserver<GetIspResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> isps.within(AccessInterceptor.scope())
-                        .get(request.getId(), ProtoMapper.freshness(request.getConsistency()), deadline),
+                context -> isps.get(request.getId(), ProtoMapper.freshness(request.getConsistency()), context),
                 read -> GetIspResponse.newBuilder()
                         .setIsp(CatalogueMapper.isp(read.entry()))
                         .setAsOf(ProtoMapper.asOf(read.asOf()))
@@ -58,11 +53,9 @@ public final class IspEndpoint extends IspServiceGrpc.IspServiceImplBase {
 
     @Override
     public void listIsps(ListIspsRequest request, StreamObserver<ListIspsResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> isps.within(AccessInterceptor.scope())
-                        .list(ProtoMapper.freshness(request.getConsistency()), deadline),
+                context -> isps.list(ProtoMapper.freshness(request.getConsistency()), context),
                 listed -> ListIspsResponse.newBuilder()
                         .addAllIsps(listed.entries().stream()
                                 .map(CatalogueMapper::isp)
@@ -74,15 +67,13 @@ public final class IspEndpoint extends IspServiceGrpc.IspServiceImplBase {
 
     @Override
     public void deleteIsp(DeleteIspRequest request, StreamObserver<DeleteIspResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> isps.within(AccessInterceptor.scope())
-                        .delete(
-                                request.getId(),
-                                request.hasIfRevision() ? Integer.valueOf(request.getIfRevision()) : null,
-                                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                                deadline),
+                context -> isps.delete(
+                        request.getId(),
+                        request.hasIfRevision() ? Integer.valueOf(request.getIfRevision()) : null,
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        context),
                 token -> DeleteIspResponse.newBuilder().setToken(token.encode()).build());
     }
 }

@@ -23,14 +23,16 @@ public final class KeyspaceEndpoint extends KeyspaceServiceGrpc.KeyspaceServiceI
     @Override
     public void get(GetKeyRequest request, StreamObserver<GetKeyResponse> observer) {
         UnaryCalls.respond(
-                observer, () -> keyspace.get(request.getKey(), AccessInterceptor.scope()), KeyspaceEndpoint::response);
+                observer,
+                context -> keyspace.get(request.getKey(), AccessInterceptor.scope()),
+                KeyspaceEndpoint::response);
     }
 
     @Override
     public void list(ListKeysRequest request, StreamObserver<ListKeysResponse> observer) {
         UnaryCalls.respond(
                 observer,
-                () -> keyspace.list(
+                context -> keyspace.list(
                         request.getPrefix(), request.getPageSize(), request.getPageToken(), AccessInterceptor.scope()),
                 KeyspaceEndpoint::response);
     }

@@ -4,7 +4,6 @@ import io.grpc.stub.StreamObserver;
 import io.nexus.api.mapping.PoolMapper;
 import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.service.Idempotency;
-import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.PoolReader;
 import io.nexus.api.service.pool.PoolService;
@@ -25,8 +24,8 @@ import io.nexus.api.v1.UpdatePoolRequest;
 
 /** Serves {@code nexus.v1.PoolService}. */
 public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
-    private final Scoped<PoolService> pools;
-    private final Scoped<PoolReader> reader;
+    private final PoolService pools;
+    private final PoolReader reader;
     private final String selfId;
 
     public PoolEndpoint(PoolService pools, LookupService lookups) {
@@ -37,25 +36,21 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
 
     @Override
     public void createPool(CreatePoolRequest request, StreamObserver<Pool> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> pools.within(AccessInterceptor.scope())
-                        .create(
-                                PoolMapper.request(request.getSpec()),
-                                request.getNode(),
-                                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                                deadline),
+                context -> pools.create(
+                        PoolMapper.request(request.getSpec()),
+                        request.getNode(),
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        context),
                 created -> PoolMapper.written(created.pool(), created.token()));
     }
 
     @Override
     public void getPool(GetPoolRequest request, StreamObserver<Pool> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> reader.within(AccessInterceptor.scope())
-                        .get(request.getId(), ProtoMapper.freshness(request.getConsistency()), deadline),
+                context -> reader.get(request.getId(), ProtoMapper.freshness(request.getConsistency()), context),
                 listing -> PoolMapper.pool(listing.pools().get(0)).toBuilder()
                         .addAllAsOf(ProtoMapper.asOf(listing.asOf()))
                         .build());
@@ -63,11 +58,9 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
 
     @Override
     public void listPools(ListPoolsRequest request, StreamObserver<ListPoolsResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> reader.within(AccessInterceptor.scope())
-                        .list(request.getSpace(), ProtoMapper.freshness(request.getConsistency()), deadline),
+                context -> reader.list(request.getSpace(), ProtoMapper.freshness(request.getConsistency()), context),
                 listing -> ListPoolsResponse.newBuilder()
                         .addAllPools(
                                 listing.pools().stream().map(PoolMapper::pool).toList())
@@ -78,64 +71,53 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
 
     @Override
     public void updatePool(UpdatePoolRequest request, StreamObserver<Pool> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> pools.within(AccessInterceptor.scope())
-                        .update(
-                                PoolMapper.request(request),
-                                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                                deadline),
+                context -> pools.update(
+                        PoolMapper.request(request),
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        context),
                 changed -> PoolMapper.written(changed.pool(), changed.token()));
     }
 
     @Override
     public void reserve(ReserveRequest request, StreamObserver<ReserveResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> pools.within(AccessInterceptor.scope())
-                        .reserve(
-                                PoolMapper.request(request),
-                                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                                deadline),
+                context -> pools.reserve(
+                        PoolMapper.request(request),
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        context),
                 reserved -> PoolMapper.changed(reserved.changed(), reserved.token()));
     }
 
     @Override
     public void unreserve(UnreserveRequest request, StreamObserver<ReserveResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> pools.within(AccessInterceptor.scope())
-                        .unreserve(
-                                request.getPoolId(),
-                                request.getIp(),
-                                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                                deadline),
+                context -> pools.unreserve(
+                        request.getPoolId(),
+                        request.getIp(),
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        context),
                 result -> PoolMapper.changed(result.changed(), result.token()));
     }
 
     @Override
     public void listReservations(ListReservationsRequest request, StreamObserver<ListReservationsResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> reader.within(AccessInterceptor.scope())
-                        .reservations(request.getPoolId(), ProtoMapper.freshness(request.getConsistency()), deadline),
+                context -> reader.reservations(
+                        request.getPoolId(), ProtoMapper.freshness(request.getConsistency()), context),
                 listing -> PoolMapper.reservations(listing.reservations(), listing.asOf()));
     }
 
     @Override
     public void deletePool(DeletePoolRequest request, StreamObserver<DeletePoolResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> pools.within(AccessInterceptor.scope())
-                        .delete(
-                                request.getId(),
-                                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                                deadline),
+                context -> pools.delete(
+                        request.getId(), Idempotency.of(request.getRequestId(), request.getRetryAgeMs()), context),
                 token ->
                         DeletePoolResponse.newBuilder().setToken(token.encode()).build());
     }

@@ -7,7 +7,6 @@ import io.nexus.api.error.ProblemException;
 import io.nexus.api.error.Problems;
 import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.mapping.QueryMapper;
-import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.query.AllocationQueryService;
 import io.nexus.api.service.query.AllocationQueryService.Listing;
 import io.nexus.api.service.query.AllocationStream;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * one.
  */
 public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
-    private final Scoped<AllocationQueryService> queries;
+    private final AllocationQueryService queries;
 
     public QueryEndpoint(AllocationQueryService queries) {
         this.queries = queries;
@@ -32,15 +31,13 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
 
     @Override
     public void listAllocations(ListAllocationsRequest request, StreamObserver<ListAllocationsResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> queries.within(AccessInterceptor.scope())
-                        .list(
-                                QueryMapper.filter(request),
-                                new AllocationQueryService.PageRequest(request.getPageSize(), request.getPageToken()),
-                                ProtoMapper.freshness(request.getConsistency()),
-                                deadline),
+                context -> queries.list(
+                        QueryMapper.filter(request),
+                        new AllocationQueryService.PageRequest(request.getPageSize(), request.getPageToken()),
+                        ProtoMapper.freshness(request.getConsistency()),
+                        context),
                 QueryMapper::response);
     }
 
@@ -53,11 +50,11 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
         out.setOnCancelHandler(() -> ifPresent(sender.get(), PageSender::close));
         CompletableFuture<AllocationStream> opened;
         try {
-            opened = queries.within(AccessInterceptor.scope()).stream(
+            opened = queries.stream(
                     QueryMapper.filter(request),
                     request.getPageToken(),
                     ProtoMapper.freshness(request.getConsistency()),
-                    DeadlineInterceptor.deadlineNanos());
+                    AccessInterceptor.context());
         } catch (ProblemException e) {
             opened = CompletableFuture.failedFuture(e);
         }

@@ -147,7 +147,7 @@ public final class RecordEndpoint extends RecordServiceGrpc.RecordServiceImplBas
     public void listConflicts(ListConflictsRequest request, StreamObserver<ListConflictsResponse> observer) {
         UnaryCalls.respond(
                 observer,
-                () -> records.conflicts(Integer.toUnsignedLong(request.getLimit())),
+                context -> records.conflicts(Integer.toUnsignedLong(request.getLimit())),
                 conflicts -> ListConflictsResponse.newBuilder()
                         .addAllConflicts(
                                 conflicts.stream().map(RecordMapper::conflict).toList())
@@ -161,28 +161,22 @@ public final class RecordEndpoint extends RecordServiceGrpc.RecordServiceImplBas
             Message body,
             String ifMatch,
             Function<View, R> message) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> records.within(AccessInterceptor.scope())
-                        .put(kind, id, RecordMapper.fields(kind, body), ifMatch, deadline),
+                context -> records.put(kind, id, RecordMapper.fields(kind, body), ifMatch, context),
                 result -> message.apply(result.view()));
     }
 
     private <R extends Message> void get(
             StreamObserver<R> observer, RecordKind kind, GetRecordRequest request, Function<Read, R> message) {
         UnaryCalls.respond(
-                observer,
-                () -> records.within(AccessInterceptor.scope()).read(kind, request.getId(), request.getAtLeast()),
-                message);
+                observer, context -> records.read(kind, request.getId(), request.getAtLeast(), context), message);
     }
 
     private void delete(StreamObserver<DeleteRecordResponse> observer, RecordKind kind, DeleteRecordRequest request) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> records.within(AccessInterceptor.scope())
-                        .delete(kind, request.getId(), request.getIfMatch(), deadline),
+                context -> records.delete(kind, request.getId(), request.getIfMatch(), context),
                 version -> DeleteRecordResponse.newBuilder()
                         .setVersion(RecordMapper.version(version))
                         .build());
@@ -192,12 +186,12 @@ public final class RecordEndpoint extends RecordServiceGrpc.RecordServiceImplBas
             StreamObserver<R> observer, RecordKind kind, ListRecordsRequest request, Function<Page, R> message) {
         UnaryCalls.respond(
                 observer,
-                () -> records.within(AccessInterceptor.scope())
-                        .list(
-                                kind,
-                                request.getPrefix(),
-                                request.getAfter(),
-                                Integer.toUnsignedLong(request.getLimit())),
+                context -> records.list(
+                        kind,
+                        request.getPrefix(),
+                        request.getAfter(),
+                        Integer.toUnsignedLong(request.getLimit()),
+                        context),
                 message);
     }
 

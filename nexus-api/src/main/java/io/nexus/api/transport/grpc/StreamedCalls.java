@@ -7,8 +7,7 @@ import io.nexus.api.error.GrpcErrors;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
 import io.nexus.api.mapping.ProtoMapper;
-import io.nexus.api.service.access.Scope;
-import io.nexus.api.service.access.Scoped;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.v1.AllocationServiceGrpc;
@@ -21,8 +20,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** Dispatches streamed calls to the services, as {@link AllocationEndpoint} does for unary calls. Thread-safe. */
 final class StreamedCalls {
-    private final Scoped<AllocationService> allocations;
-    private final Scoped<LookupService> lookups;
+    private final AllocationService allocations;
+    private final LookupService lookups;
 
     StreamedCalls(AllocationService allocations, LookupService lookups) {
         this.allocations = allocations;
@@ -42,7 +41,7 @@ final class StreamedCalls {
         Admission admission = stream.next(operation(call));
         CompletableFuture<Reply.Builder> pending;
         try {
-            pending = dispatch(call, admission.scope(), deadlineNanos);
+            pending = dispatch(call, admission.context(deadlineNanos));
         } catch (RuntimeException e) {
             pending = CompletableFuture.failedFuture(e);
         }
@@ -76,40 +75,34 @@ final class StreamedCalls {
         return method.getFullMethodName();
     }
 
-    private CompletableFuture<Reply.Builder> dispatch(Call call, Scope scope, long deadline) {
+    private CompletableFuture<Reply.Builder> dispatch(Call call, CallContext context) {
         return switch (call.getRequestCase()) {
             case ALLOCATE ->
                 allocations
-                        .within(scope)
-                        .allocate(call.getAllocate(), deadline)
+                        .allocate(call.getAllocate(), context)
                         .thenApply(granted -> Reply.newBuilder().setAllocated(ProtoMapper.response(granted)));
             case OFFER ->
                 allocations
-                        .within(scope)
-                        .offer(call.getOffer(), deadline)
+                        .offer(call.getOffer(), context)
                         .thenApply(granted -> Reply.newBuilder().setAllocated(ProtoMapper.response(granted)));
             case CONFIRM ->
                 allocations
-                        .within(scope)
-                        .confirm(call.getConfirm(), deadline)
+                        .confirm(call.getConfirm(), context)
                         .thenApply(renewed -> Reply.newBuilder().setRenewed(ProtoMapper.response(renewed)));
             case RENEW ->
                 allocations
-                        .within(scope)
-                        .renew(call.getRenew(), deadline)
+                        .renew(call.getRenew(), context)
                         .thenApply(renewed -> Reply.newBuilder().setRenewed(ProtoMapper.response(renewed)));
             case RELEASE ->
                 allocations
-                        .within(scope)
-                        .release(call.getRelease(), deadline)
+                        .release(call.getRelease(), context)
                         .thenApply(released -> Reply.newBuilder().setReleased(ProtoMapper.response(released)));
             case DECLINE ->
                 allocations
-                        .within(scope)
-                        .decline(call.getDecline(), deadline)
+                        .decline(call.getDecline(), context)
                         .thenApply(released -> Reply.newBuilder().setReleased(ProtoMapper.response(released)));
-            case LOOKUP_BY_SUBSCRIBER -> bySubscriber(call.getLookupBySubscriber(), scope, deadline);
-            case LOOKUP_BY_IP -> byAddress(call.getLookupByIp(), scope, deadline);
+            case LOOKUP_BY_SUBSCRIBER -> bySubscriber(call.getLookupBySubscriber(), context);
+            case LOOKUP_BY_IP -> byAddress(call.getLookupByIp(), context);
             case REQUEST_NOT_SET ->
                 CompletableFuture.failedFuture(Problem.field(
                                 "request", "The call has no request. Set one of the requests of AllocationService.")
@@ -117,18 +110,16 @@ final class StreamedCalls {
         };
     }
 
-    private CompletableFuture<Reply.Builder> bySubscriber(LookupRequest request, Scope scope, long deadline) {
+    private CompletableFuture<Reply.Builder> bySubscriber(LookupRequest request, CallContext context) {
         String pool = request.getPoolId().isEmpty() ? null : request.getPoolId();
-        return lookups.within(scope)
-                .bySubscriber(
-                        request.getSubscriberId(), pool, ProtoMapper.freshness(request.getConsistency()), deadline)
+        return lookups.bySubscriber(
+                        request.getSubscriberId(), pool, ProtoMapper.freshness(request.getConsistency()), context)
                 .thenApply(found -> Reply.newBuilder().setLookedUp(ProtoMapper.response(found)));
     }
 
-    private CompletableFuture<Reply.Builder> byAddress(LookupByIPRequest request, Scope scope, long deadline) {
-        return lookups.within(scope)
-                .byAddress(
-                        request.getIp(), request.getSpace(), ProtoMapper.freshness(request.getConsistency()), deadline)
+    private CompletableFuture<Reply.Builder> byAddress(LookupByIPRequest request, CallContext context) {
+        return lookups.byAddress(
+                        request.getIp(), request.getSpace(), ProtoMapper.freshness(request.getConsistency()), context)
                 .thenApply(found -> Reply.newBuilder().setLookedUp(ProtoMapper.response(found)));
     }
 

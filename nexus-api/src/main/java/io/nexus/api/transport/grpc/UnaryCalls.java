@@ -5,9 +5,9 @@ import io.grpc.stub.StreamObserver;
 import io.nexus.api.error.GrpcErrors;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.error.Problems;
+import io.nexus.api.service.access.CallContext;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** Completes a unary gRPC call from a future, on the thread that completes the future. */
 final class UnaryCalls {
@@ -19,14 +19,16 @@ final class UnaryCalls {
      * @param call may throw a {@link ProblemException} for invalid input
      */
     static <T, R> void respond(
-            StreamObserver<R> observer, Supplier<CompletableFuture<T>> call, Function<? super T, R> response) {
+            StreamObserver<R> observer,
+            Function<CallContext, CompletableFuture<T>> call,
+            Function<? super T, R> response) {
         if (observer instanceof ServerCallStreamObserver<R> server) {
             // With a cancel handler, gRPC drops the response to a cancelled call and does not throw.
             server.setOnCancelHandler(() -> {});
         }
         CompletableFuture<T> future;
         try {
-            future = call.get();
+            future = call.apply(AccessInterceptor.context());
         } catch (ProblemException e) {
             future = CompletableFuture.failedFuture(e);
         }

@@ -23,7 +23,7 @@ public final class UpgradeEndpoint extends UpgradeServiceGrpc.UpgradeServiceImpl
     public void getUpgradeStatus(GetUpgradeStatusRequest request, StreamObserver<UpgradeStatus> observer) {
         UnaryCalls.respond(
                 observer,
-                upgrades::status,
+                context -> upgrades.status(),
                 status -> UpgradeStatus.newBuilder()
                         .setFeatureLevel(status.featureLevel())
                         .setTargetLevel(FeatureLevel.HIGHEST)
@@ -37,10 +37,9 @@ public final class UpgradeEndpoint extends UpgradeServiceGrpc.UpgradeServiceImpl
 
     @Override
     public void finalizeUpgrade(FinalizeUpgradeRequest request, StreamObserver<FinalizeUpgradeResponse> observer) {
-        long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> upgrades.finalizeUpgrade(deadline),
+                context -> upgrades.finalizeUpgrade(context),
                 changed -> FinalizeUpgradeResponse.newBuilder()
                         .setFeatureLevel(FeatureLevel.HIGHEST)
                         .setChanged(changed)

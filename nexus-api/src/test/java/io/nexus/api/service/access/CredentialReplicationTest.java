@@ -65,7 +65,9 @@ final class CredentialReplicationTest {
                     new PeerReport.Replica(write.incarnation(), write.seq() - (hasApplied ? 0 : 1), true, null, 1);
             return new PeerReport(nodeId, 0, Set.of(), Map.of(), Map.of(META_SEGMENT, replica));
         });
-        assertThat(confirmation.unconfirmedNodes(write, LocalCluster.deadline()).join())
+        assertThat(confirmation
+                        .unconfirmedNodes(write, LocalCluster.deadlineNanos())
+                        .join())
                 .containsExactly("down");
     }
 
@@ -85,7 +87,7 @@ final class CredentialReplicationTest {
 
     private Token submit(Command command) {
         return cluster.router
-                .submit(META_SEGMENT, 1, command, LocalCluster.deadline())
+                .submit(META_SEGMENT, 1, command, LocalCluster.deadlineNanos())
                 .join()
                 .token();
     }

@@ -300,7 +300,7 @@ public final class AllocationServiceTest {
         var spec = PoolRequestValidator.spec(
                 new Requests.NewPool(id, "10.5.0.0/24", 0, "", List.of(), List.of(), "", 0, Map.of()));
         var decided = cluster.router
-                .submit(0, 7, new Command.CreatePool(spec), LocalCluster.deadline())
+                .submit(0, 7, new Command.CreatePool(spec), LocalCluster.deadlineNanos())
                 .join();
         cluster.router.drainSubmitted();
         return ((io.nexus.statemachine.command.Outcome.Accepted) decided.outcome()).pool();

@@ -46,8 +46,8 @@ final class ClaimSweepTest {
         PoolEntry second = nexus.pool("second", "10.0.1.0/29", terms);
         assertThat(first.segment()).as("pools in different segments").isNotEqualTo(second.segment());
         group = nexus.group("g", "first", "second");
-        nexus.allocations.allocate(GroupFixture.ask("a", "g"), 0).join();
-        nexus.allocations.allocate(GroupFixture.ask("b", "g"), 0).join();
+        nexus.allocations.allocate(GroupFixture.ask("a", "g"), nexus.context()).join();
+        nexus.allocations.allocate(GroupFixture.ask("b", "g"), nexus.context()).join();
         assertThat(claims()).isEqualTo(1);
     }
 
@@ -78,7 +78,9 @@ final class ClaimSweepTest {
 
     @Test
     void claim_ofWhatHasEnded_staysWhileItsOwnerMayReturn_andTenMinutesMore() {
-        nexus.allocations.release(GroupFixture.release("b", "g", ""), 0).join();
+        nexus.allocations
+                .release(GroupFixture.release("b", "g", ""), nexus.context())
+                .join();
         look(1);
         look(1 + LATER);
         assertThat(claims()).as("held for its owner").isEqualTo(1);

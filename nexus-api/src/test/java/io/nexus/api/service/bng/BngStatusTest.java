@@ -13,7 +13,10 @@ import io.nexus.api.mapping.BngMapper;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.metrics.PrometheusText;
+import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Requests;
+import io.nexus.api.service.access.CallContextFactory;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.v1.BngPool;
 import io.nexus.api.v1.BngStatus;
@@ -40,8 +43,16 @@ final class BngStatusTest {
     private final LocalCluster cluster = new LocalCluster();
     private final Map<Integer, Map<Bng, BngRow>> rows = new HashMap<>();
     private final Meters meters = new Meters(MetricNames.base());
+    private final PoolDirectory directory = (PoolDirectory) Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {PoolDirectory.class},
+            (proxy, method, args) -> method.getName().equals("bngsIn")
+                    ? List.copyOf(rows.getOrDefault((Integer) args[0], Map.of()).values())
+                    : method.invoke(cluster.directory, args));
+    private final CallContextFactory contexts =
+            new CallContextFactory(directory, LocalCluster.deadline().resolver(), new CommandIds());
     private final BngQueryService service = service(FeatureLevel.LEVEL_2);
-    private final BngMonitor monitor = new BngMonitor(service, meters, () -> true);
+    private final BngMonitor monitor = new BngMonitor(service, directory, meters, () -> true);
     private final Logger logger = (Logger) LoggerFactory.getLogger(BngMonitor.class);
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
@@ -238,16 +249,8 @@ final class BngStatusTest {
     }
 
     private BngQueryService service(int featureLevel) {
-        PoolDirectory directory = (PoolDirectory) Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {PoolDirectory.class},
-                (proxy, method, args) -> method.getName().equals("bngsIn")
-                        ? List.copyOf(
-                                rows.getOrDefault((Integer) args[0], Map.of()).values())
-                        : method.invoke(cluster.directory, args));
         return new BngQueryService(
                 cluster.catalogue.replicaFreshness(),
-                directory,
                 () -> featureLevel,
                 () -> Instant.ofEpochMilli(now()),
                 Runnable::run);
@@ -285,7 +288,8 @@ final class BngStatusTest {
     }
 
     private ListBngsResponse list(String nameOrAddress) {
-        return BngMapper.response(service.list(nameOrAddress, Requests.Freshness.ANY, LocalCluster.deadline())
+        return BngMapper.response(service.list(
+                        nameOrAddress, Requests.Freshness.ANY, contexts.create(Scope.ALL, LocalCluster.deadlineNanos()))
                 .join());
     }
 

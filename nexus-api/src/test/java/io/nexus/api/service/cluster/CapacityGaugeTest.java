@@ -10,7 +10,6 @@ import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.PoolTerms;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 final class CapacityGaugeTest {
@@ -43,7 +42,7 @@ final class CapacityGaugeTest {
 
     private void allocate(String subscriber, String pool) {
         fixture.allocations
-                .allocate(GroupFixture.ask(subscriber, pool), System.nanoTime() + TimeUnit.MINUTES.toNanos(1))
+                .allocate(GroupFixture.ask(subscriber, pool), fixture.context())
                 .join();
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.SteadyCluster;
 import io.nexus.api.local.LocalCluster;
-import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.ClusterPlan;
@@ -27,14 +26,13 @@ class MembershipServiceTest {
                     .join()
                     .token();
             cluster.router
-                    .submit(0, 2, new Command.AdmitNode(second, JoinTokens.hash(token)), LocalCluster.deadline())
+                    .submit(0, 2, new Command.AdmitNode(second, JoinTokens.hash(token)), LocalCluster.deadlineNanos())
                     .join();
             ClusterPlan both = new ClusterPlan(
                     2, one.clusterId(), List.of(first, second), LocalCluster.SEGMENTS, 42, 1, 150, one.seats());
             MembershipService membership = new MembershipService(
                     new SteadyCluster(LocalCluster.NODE, both),
                     cluster.router,
-                    new CommandIds(),
                     3,
                     () -> Instant.ofEpochMilli(cluster.clockMillis.get()),
                     first);

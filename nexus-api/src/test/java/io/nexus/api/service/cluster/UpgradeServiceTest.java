@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.bootstrap.FeatureLevelProbe.Report;
+import io.nexus.api.local.LocalCluster;
 import io.nexus.api.raft.CommandResult;
-import io.nexus.api.service.CommandIds;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Command.RaiseFeatureLevel;
@@ -52,12 +52,11 @@ final class UpgradeServiceTest {
                 proposed.add(command);
                 return CompletableFuture.completedFuture(
                         new CommandResult(Outcome.Accepted.CHANGED, new Token(0, 1, 1)));
-            },
-            new CommandIds());
+            });
 
     @Test
     void finalize_allNodesUpgraded_proposesTheHighestLevel() {
-        assertThat(upgrades.finalizeUpgrade(0).join()).isTrue();
+        assertThat(upgrades.finalizeUpgrade(LocalCluster.deadline()).join()).isTrue();
 
         assertThat(proposed).containsExactly(new RaiseFeatureLevel(FeatureLevel.HIGHEST, List.of("n1", "n2", "n3")));
     }
@@ -67,7 +66,8 @@ final class UpgradeServiceTest {
         old.add("n2");
         down.add("n3");
 
-        assertThatThrownBy(() -> upgrades.finalizeUpgrade(0).join())
+        assertThatThrownBy(
+                        () -> upgrades.finalizeUpgrade(LocalCluster.deadline()).join())
                 .hasMessageContaining("Node n2 supports only feature level 0")
                 .hasMessageContaining("Node n3 does not answer (timeout)");
         assertThat(proposed).isEmpty();
@@ -79,10 +79,11 @@ final class UpgradeServiceTest {
         old.add("n2");
 
         assertThat(UpgradeService.warning(plan)).isPresent();
-        assertThatThrownBy(() -> upgrades.finalizeUpgrade(0).join())
+        assertThatThrownBy(
+                        () -> upgrades.finalizeUpgrade(LocalCluster.deadline()).join())
                 .hasMessageContaining("Node n2 supports only feature level 1");
         old.clear();
-        assertThat(upgrades.finalizeUpgrade(0).join()).isTrue();
+        assertThat(upgrades.finalizeUpgrade(LocalCluster.deadline()).join()).isTrue();
         assertThat(proposed).containsExactly(new RaiseFeatureLevel(FeatureLevel.HIGHEST, List.of("n1", "n2", "n3")));
     }
 
@@ -91,7 +92,7 @@ final class UpgradeServiceTest {
         down.add("n3");
         changes = changes.with("n3", NodeStanding.REMOVED);
 
-        assertThat(upgrades.finalizeUpgrade(0).join()).isTrue();
+        assertThat(upgrades.finalizeUpgrade(LocalCluster.deadline()).join()).isTrue();
     }
 
     @Test
@@ -99,7 +100,7 @@ final class UpgradeServiceTest {
         plan = plan.withFeatureLevel(FeatureLevel.HIGHEST);
         down.add("n3");
 
-        assertThat(upgrades.finalizeUpgrade(0).join()).isFalse();
+        assertThat(upgrades.finalizeUpgrade(LocalCluster.deadline()).join()).isFalse();
         assertThat(upgrades.status().join().blockers()).isEmpty();
         assertThat(proposed).isEmpty();
     }

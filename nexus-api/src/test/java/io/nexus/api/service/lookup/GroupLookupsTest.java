@@ -10,6 +10,8 @@ import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.TestLog;
+import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.access.CallContextFactory;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.read.LookupResult;
@@ -39,7 +41,12 @@ final class GroupLookupsTest extends LookupFixture {
 
     private final PoolResolver groups =
             new PoolResolver(c.directory, c.directory.catalogueDirectory(), this::write, ids, System::nanoTime);
-    private final PoolGroupLookups lookups = new PoolGroupLookups(c.lookups, groups);
+    private final PoolGroupLookups lookups = new PoolGroupLookups(c.lookups);
+
+    @BeforeEach
+    void useResolver() {
+        contexts = new CallContextFactory(c.directory, groups, ids);
+    }
 
     @BeforeEach
     void openSecond() {
@@ -96,8 +103,8 @@ final class GroupLookupsTest extends LookupFixture {
         return meta.enter(young.with(List.of("v4", "second")));
     }
 
-    private CompletableFuture<LookupResult> inYoung(String subscriber, ReadConsistency demand, long deadlineNanos) {
-        return lookups.bySubscriber(subscriber, "young", demand, deadlineNanos);
+    private CompletableFuture<LookupResult> inYoung(String subscriber, ReadConsistency demand, CallContext context) {
+        return lookups.bySubscriber(subscriber, "young", demand, context);
     }
 
     private static List<String> poolsOf(CompletableFuture<LookupResult> answer) {
@@ -160,13 +167,12 @@ final class GroupLookupsTest extends LookupFixture {
 
     @Test
     void everything_isReleasedAndRenewed_alsoInAPoolThatCameToTheGroup() {
-        AllocationService allocations = new AllocationService(new AllocationService.Dependencies(
-                groups,
-                new PoolGroupReader(c.store, c.directory, c.threads),
+        AllocationService allocations = new AllocationService(
+                new PoolGroupReader(c.store, c.threads),
                 this::write,
-                ids,
                 c.lookups,
-                new Meters(MetricNames.base())));
+                new Meters(MetricNames.base()),
+                poolId -> 0);
         Step grown = grown();
         c.copy(one.allocate(V4, "jane"));
         two.allocate(SECOND, "jane");

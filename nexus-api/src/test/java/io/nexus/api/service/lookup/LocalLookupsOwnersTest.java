@@ -112,8 +112,10 @@ class LocalLookupsOwnersTest extends LookupFixture {
     void whatIsKnownHere_isSaidWithoutAnyOwner_alsoThatItIsNothing() {
         c.copy(two.allocate(V6, "alice"));
         lab.owners.clear();
-        assertThat(join(c.lookups.bySubscriberLocal("alice")).allocations()).hasSize(1);
-        assertThat(join(c.lookups.bySubscriberLocal("nobody")).allocations()).isEmpty();
+        assertThat(join(c.lookups.bySubscriberLocal("alice", soon())).allocations())
+                .hasSize(1);
+        assertThat(join(c.lookups.bySubscriberLocal("nobody", soon())).allocations())
+                .isEmpty();
     }
 
     @Test
@@ -188,7 +190,8 @@ class LocalLookupsOwnersTest extends LookupFixture {
         one.allocate(V4, "alice");
         a.asked = 0;
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(290);
-        LookupResult answer = join(c.lookups.bySubscriber("alice", "v4", ReadConsistency.LOCAL, deadline));
+        LookupResult answer =
+                join(c.lookups.bySubscriber("alice", "v4", ReadConsistency.LOCAL, soon().withDeadline(deadline)));
         assertThat(answer.allocations()).hasSize(1);
         assertThat(a.asked).isEqualTo(1);
     }

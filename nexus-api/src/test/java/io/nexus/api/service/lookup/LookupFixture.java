@@ -3,9 +3,13 @@ package io.nexus.api.service.lookup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nexus.api.access.TestAccess;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.TestLog;
+import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.access.CallContextFactory;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.read.LookupResult;
 import io.nexus.crdt.Branches;
 import io.nexus.crdt.Digest;
@@ -39,6 +43,9 @@ public abstract class LookupFixture {
     public final TestLog two = new TestLog(2, b.store, b.listener);
     public final TestLog meta = new TestLog(0, a.store, a.listener);
 
+    /** A test that calls a service replaces this with the directory and resolver of its node. */
+    public CallContextFactory contexts = TestAccess.withoutPools();
+
     @BeforeEach
     void openPools() {
         Step v4 = one.open(V4);
@@ -60,20 +67,19 @@ public abstract class LookupFixture {
     }
 
     /** For what cannot be answered: it is tried until then. */
-    public static long inHalfASecond() {
-        return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(500);
+    public CallContext inHalfASecond() {
+        return contexts.create(Scope.ALL, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(500));
     }
 
-    public static long soon() {
-        return System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+    public CallContext soon() {
+        return contexts.create(Scope.ALL, System.nanoTime() + TimeUnit.SECONDS.toNanos(20));
     }
 
-    static LookupResult bySubscriber(LookupLab.Node node, String subscriber, String pool, ReadConsistency demand) {
+    LookupResult bySubscriber(LookupLab.Node node, String subscriber, String pool, ReadConsistency demand) {
         return join(node.lookups.bySubscriber(subscriber, pool, demand, soon()));
     }
 
-    static LookupResult byAddress(
-            LookupLab.Node node, io.nexus.statemachine.model.Prefix address, ReadConsistency demand) {
+    LookupResult byAddress(LookupLab.Node node, io.nexus.statemachine.model.Prefix address, ReadConsistency demand) {
         return join(node.lookups.byAddress("default", address, demand, soon()));
     }
 

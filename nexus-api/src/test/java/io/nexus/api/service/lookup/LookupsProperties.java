@@ -97,8 +97,8 @@ class LookupsProperties extends LookupFixture {
                 + (one ? pool.spec().id() : "any pool");
         try {
             long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(lab.cannotProve.isEmpty() ? 20_000 : 250);
-            LookupResult answer =
-                    join(c.lookups.bySubscriber(subscriber, one ? pool.spec().id() : null, demand, deadline));
+            LookupResult answer = join(c.lookups.bySubscriber(
+                    subscriber, one ? pool.spec().id() : null, demand, soon().withDeadline(deadline)));
             check(what, one ? List.of(pool) : List.of(V4, V6), pool, subscriber, demand, answer);
             answered++;
         } catch (CompletionException e) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.nexus.api.service.HistoryQuery;
 import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.TestLog;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.history.HistoryResult;
 import io.nexus.crdt.Step;
 import io.nexus.crdt.Token;
@@ -129,13 +130,13 @@ final class PastLookupsTest extends LookupFixture {
         assertThat(a.asked).isZero();
     }
 
-    private CompletableFuture<HistoryResult> ask(long fromMillis, long toMillis, long deadlineNanos) {
-        return ask(fromMillis, toMillis, ReadConsistency.LOCAL, deadlineNanos);
+    private CompletableFuture<HistoryResult> ask(long fromMillis, long toMillis, CallContext context) {
+        return ask(fromMillis, toMillis, ReadConsistency.LOCAL, context);
     }
 
     private CompletableFuture<HistoryResult> ask(
-            long fromMillis, long toMillis, ReadConsistency demand, long deadlineNanos) {
-        return c.lookups.history(new HistoryQuery("default", address, fromMillis, toMillis), demand, deadlineNanos);
+            long fromMillis, long toMillis, ReadConsistency demand, CallContext context) {
+        return c.lookups.history(new HistoryQuery("default", address, fromMillis, toMillis), demand, context);
     }
 
     private static HistoryResult told(CompletableFuture<HistoryResult> answer) {

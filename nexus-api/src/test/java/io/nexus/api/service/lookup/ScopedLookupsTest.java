@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.service.HistoryQuery;
 import io.nexus.api.service.ReadConsistency;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.read.LookupResult;
 import io.nexus.statemachine.model.Allocation;
@@ -17,13 +18,15 @@ final class ScopedLookupsTest extends LookupFixture {
     private static final String DASHES = "02-AA-00-00-00-01";
     private static final String COLONS = "02:aa:00:00:00:01";
 
-    private Lookups limitedTo(String pool) {
+    private CallContext limitedTo(String pool, CallContext unlimited) {
         Limits limits = new Limits(List.of(pool), List.of(), List.of());
-        return c.lookups.within(Scope.of(limits, c.directory, c.directory.catalogueDirectory()));
+        return contexts.create(
+                Scope.of(limits, c.directory, c.directory.catalogueDirectory()), unlimited.deadlineNanos());
     }
 
     private List<String> poolsOf(String subscriber) {
-        LookupResult found = join(limitedTo("v4").bySubscriber(subscriber, null, ReadConsistency.LOCAL, soon()));
+        LookupResult found =
+                join(c.lookups.bySubscriber(subscriber, null, ReadConsistency.LOCAL, limitedTo("v4", soon())));
         return found.allocations().stream().map(Allocation::poolId).toList();
     }
 
@@ -43,9 +46,9 @@ final class ScopedLookupsTest extends LookupFixture {
         a.kill();
 
         assertProblem(
-                limitedTo("v4").bySubscriber("jane", null, ReadConsistency.LOCAL, inHalfASecond()),
+                c.lookups.bySubscriber("jane", null, ReadConsistency.LOCAL, limitedTo("v4", inHalfASecond())),
                 Reason.OWNER_UNREACHABLE);
-        assertThat(limitedTo("v4").bySubscriberCached("jane", List.of("v4", "v6")))
+        assertThat(c.lookups.bySubscriberCached("jane", List.of("v4", "v6"), limitedTo("v4", soon())))
                 .isEmpty();
     }
 
@@ -64,14 +67,15 @@ final class ScopedLookupsTest extends LookupFixture {
         HistoryQuery query = new HistoryQuery("default", one.given().prefix(), 0, Long.MAX_VALUE);
         lab.owners.put(0, "a");
 
-        assertThat(join(limitedTo("v6").byAddress("default", query.address(), ReadConsistency.LOCAL, soon()))
+        assertThat(join(c.lookups.byAddress("default", query.address(), ReadConsistency.LOCAL, limitedTo("v6", soon())))
                         .allocations())
                 .isEmpty();
-        assertThat(join(limitedTo("v6").history(query, ReadConsistency.LOCAL, soon()))
+        assertThat(join(c.lookups.history(query, ReadConsistency.LOCAL, limitedTo("v6", soon())))
                         .entries())
                 .isEmpty();
-        assertThat(join(limitedTo("v6").explain("jane", soon())).units()).isEmpty();
-        assertThat(join(limitedTo("v4").history(query, ReadConsistency.LOCAL, soon()))
+        assertThat(join(c.lookups.explain("jane", limitedTo("v6", soon()))).units())
+                .isEmpty();
+        assertThat(join(c.lookups.history(query, ReadConsistency.LOCAL, limitedTo("v4", soon())))
                         .entries())
                 .hasSize(1);
     }

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.ReadConsistency;
+import io.nexus.api.service.access.CallContextFactory;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.read.LookupResult;
 import io.nexus.statemachine.model.Identity;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Node c leads no segment, and has only the changes that a test copies to it. */
@@ -24,13 +26,18 @@ final class SpellingLookupsTest extends LookupFixture {
     private final PoolResolver groups =
             new PoolResolver(c.directory, c.directory.catalogueDirectory(), noWrites, ids, System::nanoTime);
 
+    @BeforeEach
+    void useResolver() {
+        contexts = new CallContextFactory(c.directory, groups, ids);
+    }
+
     @Test
     void anotherSpellingIsFoundLocallyWithoutALeader() {
         c.copy(one.allocate(V4, DASHES));
         a.kill();
         assertThat(holders(bySubscriber(c, COLONS, null, ReadConsistency.LOCAL)))
                 .containsExactly(DASHES);
-        assertThat(holders(join(c.lookups.bySubscriberLocal(COLONS)))).isEmpty();
+        assertThat(holders(join(c.lookups.bySubscriberLocal(COLONS, soon())))).isEmpty();
     }
 
     @Test
@@ -44,7 +51,7 @@ final class SpellingLookupsTest extends LookupFixture {
     void anExactMatchInOneSegmentHidesAnotherSpellingInAnother() {
         one.allocate(V4, DASHES);
         two.allocate(V6, COLONS);
-        PoolGroupLookups lookups = new PoolGroupLookups(c.lookups, groups);
+        PoolGroupLookups lookups = new PoolGroupLookups(c.lookups);
         for (String id : List.of(DASHES, COLONS)) {
             assertThat(holders(join(lookups.bySubscriber(id, null, LINEARIZABLE, soon()))))
                     .containsExactly(id);
@@ -55,7 +62,7 @@ final class SpellingLookupsTest extends LookupFixture {
     void aWriteDoesNotTrustAnotherSpellingOnALaggingReplica() {
         c.copy(one.allocate(V4, DASHES));
         one.allocate(V4, COLONS);
-        Identity stored = join(new SubscriberResolver(c.lookups, groups).forUpdate(Identity.of(COLONS), "v4", soon()));
+        Identity stored = join(new SubscriberResolver(c.lookups).forUpdate(Identity.of(COLONS), "v4", soon()));
         assertThat(stored.subscriber()).isEqualTo(COLONS);
     }
 
@@ -63,8 +70,7 @@ final class SpellingLookupsTest extends LookupFixture {
     void aWriteUsesTheLocalReplicaWhileNoLeaderAnswers() {
         c.copy(one.allocate(V4, DASHES));
         a.kill();
-        Identity stored =
-                join(new SubscriberResolver(c.lookups, groups).forUpdate(Identity.of(COLONS), "v4", inHalfASecond()));
+        Identity stored = join(new SubscriberResolver(c.lookups).forUpdate(Identity.of(COLONS), "v4", inHalfASecond()));
         assertThat(stored.subscriber()).isEqualTo(DASHES);
     }
 
@@ -73,11 +79,11 @@ final class SpellingLookupsTest extends LookupFixture {
         one.allocate(V4, DASHES);
         lab.cannotProve.add("a");
         Identity given = Identity.of(COLONS);
-        assertThat(join(new SubscriberResolver(a.lookups, groups).forAllocation(given, "v4", "", soon())))
+        assertThat(join(new SubscriberResolver(a.lookups).forAllocation(given, "v4", "", soon())))
                 .isEqualTo(Identity.of(DASHES));
 
         lab.cannotProve.clear();
-        SubscriberResolver follower = new SubscriberResolver(c.lookups, groups);
+        SubscriberResolver follower = new SubscriberResolver(c.lookups);
         assertThat(join(follower.forAllocation(Identity.of("02aa.0000.0001"), "v4", "", soon())))
                 .isEqualTo(Identity.of(DASHES));
     }
@@ -86,7 +92,7 @@ final class SpellingLookupsTest extends LookupFixture {
     void theColonFormIsResolvedFromTheLocalReplica() {
         c.copy(one.allocate(V4, DASHES));
         a.kill();
-        assertThat(join(new SubscriberResolver(c.lookups, groups).forAllocation(Identity.of(COLONS), "v4", "", soon())))
+        assertThat(join(new SubscriberResolver(c.lookups).forAllocation(Identity.of(COLONS), "v4", "", soon())))
                 .isEqualTo(Identity.of(DASHES));
     }
 

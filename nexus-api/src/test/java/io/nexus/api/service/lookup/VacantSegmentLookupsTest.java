@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.TestLog;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.read.LookupResult;
 import io.nexus.api.service.read.ReadPosition;
@@ -59,9 +60,11 @@ final class VacantSegmentLookupsTest extends LookupFixture {
 
     @Test
     void aMissNeedsOnlyTheSegmentsWithPoolsThatCouldMatch() {
-        Lookups limited = c.lookups.within(Scope.of(
-                new Limits(List.of("v4"), List.of(), List.of()), c.directory, c.directory.catalogueDirectory()));
-        assertThat(join(limited.bySubscriber("nobody", null, ReadConsistency.LOCAL, soon()))
+        CallContext limited = contexts.create(
+                Scope.of(
+                        new Limits(List.of("v4"), List.of(), List.of()), c.directory, c.directory.catalogueDirectory()),
+                soon().deadlineNanos());
+        assertThat(join(c.lookups.bySubscriber("nobody", null, ReadConsistency.LOCAL, limited))
                         .allocations())
                 .isEmpty();
         assertThat(byAddress(c, TestLog.prefix("10.9.9.9/32"), ReadConsistency.LOCAL)

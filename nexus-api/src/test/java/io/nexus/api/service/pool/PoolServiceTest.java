@@ -80,7 +80,7 @@ final class PoolServiceTest {
         assertField("dns", body("", List.of(), List.of("resolver.example"), "", 0));
         assertField("space", body("", List.of(), List.of(), "a b", 0));
         assertField("default_ttl_seconds", body("", List.of(), List.of(), "", -1));
-        assertThat(cluster.pools.list("")).isEmpty();
+        assertThat(cluster.pools.list("", LocalCluster.deadline())).isEmpty();
     }
 
     @Test
@@ -167,7 +167,7 @@ final class PoolServiceTest {
     void delete_interrupted_isFinishedByAskingAgain() {
         PoolEntry entry = create(pool("p", "10.0.0.0/24")).join().pool().entry();
         cluster.router
-                .submit(entry.segment(), 5, new Command.SealPool(entry.instance()), LocalCluster.deadline())
+                .submit(entry.segment(), 5, new Command.SealPool(entry.instance()), LocalCluster.deadlineNanos())
                 .join();
         assertThat(cluster.pools
                         .get("p", LocalCluster.deadline())
@@ -249,7 +249,9 @@ final class PoolServiceTest {
         });
         cluster.router.fail(command -> command instanceof GiveUpRemoval, lost);
         long soon = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(200);
-        assertThat(problemOf(cluster.pools.delete("p", soon)).reason()).isEqualTo(Reason.OUTCOME_UNKNOWN);
+        assertThat(problemOf(cluster.pools.delete("p", LocalCluster.deadline().withDeadline(soon)))
+                        .reason())
+                .isEqualTo(Reason.OUTCOME_UNKNOWN);
         assertThat(problemOf(name("acme", "p")).reason()).isEqualTo(Reason.POOL_SEALED);
         cluster.router.fail(command -> false);
         givenUp.orTimeout(60, TimeUnit.SECONDS).join();
@@ -285,7 +287,7 @@ final class PoolServiceTest {
     }
 
     private void decide(int segment, Command command) {
-        cluster.router.submit(segment, 5, command, LocalCluster.deadline()).join();
+        cluster.router.submit(segment, 5, command, LocalCluster.deadlineNanos()).join();
     }
 
     private CompletableFuture<IspService.Written> name(String isp, String pool) {
@@ -302,12 +304,12 @@ final class PoolServiceTest {
         create(pool("p", "10.0.0.0/24")).join();
         var spec = PoolRequestValidator.spec(pool("q", "10.1.0.0/24"));
         var decided = cluster.router
-                .submit(0, 9, new Command.CreatePool(spec), LocalCluster.deadline())
+                .submit(0, 9, new Command.CreatePool(spec), LocalCluster.deadlineNanos())
                 .join();
         PoolEntry entry = ((io.nexus.statemachine.command.Outcome.Accepted) decided.outcome()).pool();
         cluster.pools.delete("q", LocalCluster.deadline()).join();
         var late = cluster.router
-                .submit(entry.segment(), 10, new Command.OpenPool(entry), LocalCluster.deadline())
+                .submit(entry.segment(), 10, new Command.OpenPool(entry), LocalCluster.deadlineNanos())
                 .join();
         assertThat(late.outcome()).isInstanceOf(io.nexus.statemachine.command.Outcome.Rejected.class);
     }
@@ -317,11 +319,11 @@ final class PoolServiceTest {
         create(pool("p", "10.0.0.0/24")).join();
         create(new Requests.NewPool("q", "10.0.0.0/24", 0, "", List.of(), List.of(), "vrf", 0, Map.of()))
                 .join();
-        assertThat(cluster.pools.list("")).hasSize(2);
-        assertThat(cluster.pools.list("vrf"))
+        assertThat(cluster.pools.list("", LocalCluster.deadline())).hasSize(2);
+        assertThat(cluster.pools.list("vrf", LocalCluster.deadline()))
                 .extracting(v -> v.entry().spec().id())
                 .containsExactly("q");
-        assertThat(cluster.pools.list("default"))
+        assertThat(cluster.pools.list("default", LocalCluster.deadline()))
                 .extracting(v -> v.entry().spec().id())
                 .containsExactly("p");
     }

@@ -66,8 +66,8 @@ class RadiusCostTest {
             report("Start", "user" + user, ip).join();
             report("Interim-Update", "user" + user, ip).join();
         }
-        var read = cluster.records.get(RecordKind.SESSION, "user19");
-        var listed = cluster.records.list(RecordKind.SESSION, "", "", 0);
+        var read = cluster.records.get(RecordKind.SESSION, "user19", LocalCluster.deadline());
+        var listed = cluster.records.list(RecordKind.SESSION, "", "", 0, LocalCluster.deadline());
         diskResumes.complete(null);
 
         assertThat(read.join().fields()).containsEntry("state", "active");
@@ -97,9 +97,15 @@ class RadiusCostTest {
         cluster.clockMillis.addAndGet(50);
         diskResumes.complete(null);
 
-        assertThat(cluster.records.get(RecordKind.SESSION, "jane").join().fields())
+        assertThat(cluster.records
+                        .get(RecordKind.SESSION, "jane", LocalCluster.deadline())
+                        .join()
+                        .fields())
                 .containsEntry("state", "stopped");
-        assertThat(cluster.records.get(RecordKind.SESSION, "john").join().fields())
+        assertThat(cluster.records
+                        .get(RecordKind.SESSION, "john", LocalCluster.deadline())
+                        .join()
+                        .fields())
                 .containsEntry("state", "accepted");
     }
 

@@ -65,7 +65,7 @@ class RadiusOutagesTest {
 
     private Object state(String subscriber) {
         return cluster.records
-                .get(RecordKind.SESSION, subscriber)
+                .get(RecordKind.SESSION, subscriber, LocalCluster.deadline())
                 .handle((found, thrown) ->
                         found == null ? "none" : found.fields().get("state"))
                 .join();

@@ -89,7 +89,11 @@ class RadiusReportsTest {
     }
 
     private Object recorded(String field) {
-        return cluster.records.get(RecordKind.SESSION, JANE).join().fields().get(field);
+        return cluster.records
+                .get(RecordKind.SESSION, JANE, LocalCluster.deadline())
+                .join()
+                .fields()
+                .get(field);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Requests.Freshness;
 import io.nexus.api.service.TestLog;
+import io.nexus.api.service.access.CallContextFactory;
 import io.nexus.api.service.directory.CatalogueDirectory;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.lookup.LookupFixture;
@@ -50,14 +51,10 @@ final class DemandedCatalogueTest extends LookupFixture {
                 new CommandResult(ownersWord(((FindIsp) command).id()), new Token(0, 1, 1)));
 
         CatalogueDirectory directory = c.directory.catalogueDirectory();
-        groups = new PoolGroupService(
-                directory,
-                c.directory,
-                ages,
-                new PoolResolver(c.directory, directory, owner, ids, System::nanoTime),
-                owner,
-                ids);
-        isps = new IspService(directory, ages, owner, ids);
+        contexts = new CallContextFactory(
+                c.directory, new PoolResolver(c.directory, directory, owner, ids, System::nanoTime), ids);
+        groups = new PoolGroupService(directory, ages, owner);
+        isps = new IspService(directory, ages, owner);
     }
 
     private Outcome ownersWord(String id) {

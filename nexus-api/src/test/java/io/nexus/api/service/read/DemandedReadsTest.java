@@ -9,6 +9,8 @@ import io.nexus.api.service.HistoryQuery;
 import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.Requests.Freshness;
 import io.nexus.api.service.TestLog;
+import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.access.CallContextFactory;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.lookup.LookupFixture;
@@ -56,17 +58,17 @@ final class DemandedReadsTest extends LookupFixture {
         lab.owners.put(0, "a");
         ReplicaFreshness ages = new ReplicaFreshness(c.store, c, c, c.lookups);
         PoolDirectory directory = counted();
-        lists = new AllocationQueryService(
-                ages, directory, c.directory.catalogueDirectory(), InstantSource.system(), c.threads);
+        lists = new AllocationQueryService(ages, c.directory.catalogueDirectory(), InstantSource.system(), c.threads);
         CommandRouter none = (segment, commandId, command, deadline) -> {
             throw new AssertionError("nothing is written");
         };
         CommandIds ids = new CommandIds();
         PoolResolver poolResolver =
                 new PoolResolver(c.directory, c.directory.catalogueDirectory(), none, ids, System::nanoTime);
+        contexts = new CallContextFactory(directory, poolResolver, ids);
         pools = new PoolReader(
-                new PoolService(directory, poolResolver, none, ids, ages, new SingleReplicaPools(c, 3), c.lookups),
-                new LookupService(c.lookups, poolResolver, c.directory, "c", new Meters()));
+                new PoolService(none, ages, new SingleReplicaPools(c, 3), c.lookups),
+                new LookupService(c.lookups, "c", new Meters()));
     }
 
     @Test
@@ -301,8 +303,8 @@ final class DemandedReadsTest extends LookupFixture {
         });
     }
 
-    private CompletableFuture<Listing> list(AllocationFilter filter, Freshness freshness, long deadlineNanos) {
-        return lists.list(filter, new AllocationQueryService.PageRequest(0, ""), freshness, deadlineNanos);
+    private CompletableFuture<Listing> list(AllocationFilter filter, Freshness freshness, CallContext context) {
+        return lists.list(filter, new AllocationQueryService.PageRequest(0, ""), freshness, context);
     }
 
     private static Freshness atLeast(Token token) {

@@ -68,7 +68,13 @@ final class AuditedCallsTest {
         AccessControl access = new AccessControl(
                 new SecurityConfig(null, SecurityConfig.Authentication.REQUIRE, List.of(), List.of(), 0, null),
                 new AccessControl.Dependencies(
-                        credentials, limits -> Scope.ALL, chain -> true, InstantSource.system(), log, meters));
+                        credentials,
+                        limits -> Scope.ALL,
+                        TestAccess.withoutPools(),
+                        chain -> true,
+                        InstantSource.system(),
+                        log,
+                        meters));
         Duration deadline = Duration.ofSeconds(30);
         server = new GrpcServer(
                 new GrpcServer.Settings(

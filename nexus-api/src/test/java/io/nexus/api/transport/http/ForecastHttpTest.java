@@ -3,6 +3,7 @@ package io.nexus.api.transport.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.directory.PoolForecast;
 import io.nexus.api.service.pool.PoolService.PoolView;
 import io.nexus.api.transport.http.json.ApiV1Json;
@@ -31,7 +32,7 @@ final class ForecastHttpTest {
     }
 
     private JsonNode told(long observedSeconds) {
-        PoolView view = nexus.cluster.pools.list("").get(0);
+        PoolView view = nexus.cluster.pools.list("", LocalCluster.deadline()).get(0);
         PoolForecast forecast = new PoolForecast(12.5, 2.5, observedSeconds, -1);
         return ApiV1Json.pool(new PoolView(
                         view.entry(),

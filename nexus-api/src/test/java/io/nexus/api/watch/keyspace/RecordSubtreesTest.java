@@ -2,6 +2,7 @@ package io.nexus.api.watch.keyspace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.local.LocalCluster;
 import io.nexus.api.local.NoPeers;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.replication.records.RecordMetrics;
@@ -55,8 +56,7 @@ class RecordSubtreesTest {
     }
 
     private void put(RecordKind kind, String id, String field, String value) {
-        service.put(kind, id, Map.of(field, value), "", System.nanoTime() + 10_000_000_000L)
-                .join();
+        service.put(kind, id, Map.of(field, value), "", LocalCluster.deadline()).join();
     }
 
     @Test
@@ -108,8 +108,7 @@ class RecordSubtreesTest {
         put(RecordKind.SUBSCRIBER, "s", "name", "Ann");
         put(RecordKind.DEVICE, "d", "serial", "S1");
         put(RecordKind.SUBSCRIBER, "s", "name", "Bob");
-        service.delete(RecordKind.SUBSCRIBER, "s", "", System.nanoTime() + 10_000_000_000L)
-                .join();
+        service.delete(RecordKind.SUBSCRIBER, "s", "", LocalCluster.deadline()).join();
         Changes changes = (Changes) source.read(start, 10);
         assertThat(changes.changes()).extracting(KeyChange::path).containsOnly(List.of("s", "config"));
         assertThat(changes.changes())
@@ -133,7 +132,7 @@ class RecordSubtreesTest {
         String elsewhere = Objects.requireNonNull(devices.changes()).position();
         put(RecordKind.SUBSCRIBER, "new", "name", "Cat");
         put(RecordKind.DEVICE, "d", "serial", "S1");
-        service.delete(RecordKind.SUBSCRIBER, "gone", "", System.nanoTime() + 10_000_000_000L)
+        service.delete(RecordKind.SUBSCRIBER, "gone", "", LocalCluster.deadline())
                 .join();
         ChangeSource source = Objects.requireNonNull(subscribers.changes());
         try (DifferenceReader rest = ((Differs) source.read(elsewhere, 10)).reader()) {

@@ -5,6 +5,7 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
 import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.Requests;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.lookup.LookupService;
@@ -71,41 +72,41 @@ public final class BaseLevelLogic implements SessionLogic {
     }
 
     @Override
-    public CompletableFuture<LoginTransaction> begin(RadiusPacket packet, Policy policy, long deadlineNanos) {
-        return sessions.begin(packet, deadlineNanos)
-                .thenApply(login -> new BaseLevelLogin(allocations, sessions, login));
+    public CompletableFuture<LoginTransaction> begin(RadiusPacket packet, Policy policy, CallContext context) {
+        return sessions.begin(packet, context).thenApply(login -> new BaseLevelLogin(allocations, sessions, login));
     }
 
     @Override
-    public CompletableFuture<Void> report(RadiusPacket packet, boolean isStop, String space, long deadlineNanos) {
+    public CompletableFuture<Void> report(RadiusPacket packet, boolean isStop, String space, CallContext context) {
         return isStop
-                ? stop(packet.requireSubscriber(), space, deadlineNanos)
-                : renew(packet.requireSubscriber(), space, deadlineNanos);
+                ? stop(packet.requireSubscriber(), space, context)
+                : renew(packet.requireSubscriber(), space, context);
     }
 
     @Override
-    public CompletableFuture<Void> restart(RadiusPacket packet, long deadlineNanos) {
-        return restarts.report(packet, deadlineNanos);
+    public CompletableFuture<Void> restart(RadiusPacket packet, CallContext context) {
+        return restarts.report(packet, context);
     }
 
     /* --------------- Start and Interim-Update --------------- */
 
-    private CompletableFuture<Void> renew(RadiusPacket packet, String space, long deadlineNanos) {
-        return sessions.status(packet).thenCompose(status -> switch (status) {
+    private CompletableFuture<Void> renew(RadiusPacket packet, String space, CallContext context) {
+        return sessions.status(packet, context).thenCompose(status -> switch (status) {
             case LATEST ->
-                lookups.bySubscriberLocal(packet.subscriber())
-                        .thenCompose(views -> allocate(requestsForLatestSession(packet, space, views), deadlineNanos))
-                        .thenCompose(done -> sessions.reported(packet, deadlineNanos));
+                lookups.bySubscriberLocal(packet.subscriber(), context)
+                        .thenCompose(
+                                views -> allocate(requestsForLatestSession(packet, space, views, context), context))
+                        .thenCompose(done -> sessions.reported(packet, context));
             case SUPERSEDED ->
-                readFromLeaders(packet, space, deadlineNanos)
-                        .thenCompose(views -> allocate(renewalsAtBng(packet, views), deadlineNanos));
+                readFromLeaders(packet, space, context)
+                        .thenCompose(views -> allocate(renewalsAtBng(packet, views), context));
             case STOPPED -> CompletableFuture.completedFuture(null);
         });
     }
 
-    private CompletableFuture<Void> allocate(List<AllocateRequest> requests, long deadlineNanos) {
+    private CompletableFuture<Void> allocate(List<AllocateRequest> requests, CallContext context) {
         return CompletableFuture.allOf(requests.stream()
-                .map(request -> allocations.allocate(request, deadlineNanos))
+                .map(request -> allocations.allocate(request, context))
                 .toArray(CompletableFuture[]::new));
     }
 
@@ -140,7 +141,7 @@ public final class BaseLevelLogic implements SessionLogic {
      * allocates reported addresses that it does not hold.
      */
     private List<AllocateRequest> requestsForLatestSession(
-            RadiusPacket packet, String space, List<AllocationView> views) {
+            RadiusPacket packet, String space, List<AllocationView> views, CallContext context) {
         List<AllocateRequest> requests = renewalsAtBng(packet, views);
         List<Prefix> missing = new ArrayList<>(packet.addresses());
         for (AllocationView view : views) {
@@ -152,7 +153,7 @@ public final class BaseLevelLogic implements SessionLogic {
             }
         }
         for (Prefix prefix : missing) {
-            pools.containing(space, prefix)
+            pools.containing(space, prefix, context)
                     .filter(pool -> isAllocatable(pool.spec(), prefix))
                     .ifPresent(pool -> requests.add(request(packet, pool, prefix, RadiusLease.seconds(pool.spec()))));
         }
@@ -216,12 +217,11 @@ public final class BaseLevelLogic implements SessionLogic {
      * Checks only after the lookup whether the session is still the latest. That order is safe because the next login
      * writes its session record before it allocates anything.
      */
-    private CompletableFuture<Void> stop(RadiusPacket packet, String space, long deadlineNanos) {
-        return readFromLeaders(packet, space, deadlineNanos)
-                .thenCompose(views -> sessions.stop(packet, deadlineNanos)
-                        .thenCompose(isLatest -> isLatest
-                                ? release(packet, views, deadlineNanos)
-                                : CompletableFuture.completedFuture(null)));
+    private CompletableFuture<Void> stop(RadiusPacket packet, String space, CallContext context) {
+        return readFromLeaders(packet, space, context)
+                .thenCompose(views -> sessions.stop(packet, context)
+                        .thenCompose(isLatest ->
+                                isLatest ? release(packet, views, context) : CompletableFuture.completedFuture(null)));
     }
 
     /**
@@ -229,14 +229,14 @@ public final class BaseLevelLogic implements SessionLogic {
      * own addresses add the pools of a login that the replica does not show yet.
      */
     private CompletableFuture<List<AllocationView>> readFromLeaders(
-            RadiusPacket packet, String space, long deadlineNanos) {
-        return lookups.bySubscriberLocal(packet.subscriber())
-                .thenCombine(sessions.addresses(packet), (known, used) -> {
+            RadiusPacket packet, String space, CallContext context) {
+        return lookups.bySubscriberLocal(packet.subscriber(), context)
+                .thenCombine(sessions.addresses(packet, context), (known, used) -> {
                     Stream<String> poolsAtBng = known.stream()
                             .filter(view -> isLeasedAtBng(packet, view))
                             .map(view -> view.allocation().poolId());
                     Stream<String> poolsOfAddresses = used.stream()
-                            .flatMap(prefix -> pools.containing(space, prefix).stream())
+                            .flatMap(prefix -> pools.containing(space, prefix, context).stream())
                             .map(pool -> pool.spec().id());
                     return Stream.concat(poolsAtBng, poolsOfAddresses)
                             .distinct()
@@ -247,7 +247,7 @@ public final class BaseLevelLogic implements SessionLogic {
                         pools.replicaFreshness().requireRecentCatalogue();
                     }
                     return Futures.all(poolIds.stream()
-                            .map(id -> lookups.bySubscriber(packet.subscriber(), id, LINEARIZABLE, deadlineNanos))
+                            .map(id -> lookups.bySubscriber(packet.subscriber(), id, LINEARIZABLE, context))
                             .toList());
                 })
                 .thenApply(found -> found.stream()
@@ -255,15 +255,15 @@ public final class BaseLevelLogic implements SessionLogic {
                         .toList());
     }
 
-    private CompletableFuture<Void> release(RadiusPacket packet, List<AllocationView> views, long deadlineNanos) {
+    private CompletableFuture<Void> release(RadiusPacket packet, List<AllocationView> views, CallContext context) {
         return CompletableFuture.allOf(views.stream()
                 .filter(view -> isLeasedAtBng(packet, view))
                 .map(AllocationView::allocation)
-                .map(allocation -> release(allocation, deadlineNanos))
+                .map(allocation -> release(allocation, context))
                 .toArray(CompletableFuture[]::new));
     }
 
-    private CompletableFuture<Void> release(Allocation allocation, long deadlineNanos) {
+    private CompletableFuture<Void> release(Allocation allocation, CallContext context) {
         ReleaseRequest request = ReleaseRequest.newBuilder()
                 .setSubscriberId(allocation.holder().subscriber())
                 .setPoolId(allocation.poolId())
@@ -271,7 +271,7 @@ public final class BaseLevelLogic implements SessionLogic {
                 .setGeneration(allocation.generation())
                 .setGatewayId(allocation.attachment().gateway())
                 .build();
-        return allocations.release(request, deadlineNanos).handle((done, thrown) -> {
+        return allocations.release(request, context).handle((done, thrown) -> {
             Problem problem = thrown == null ? null : Problems.of(thrown);
             if (problem != null && !ALREADY_RELEASED.contains(problem.reason())) {
                 throw problem.exception();

@@ -1,5 +1,6 @@
 package io.nexus.api.service.radius.level0;
 
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.radius.session.GrantedLease;
@@ -15,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 record BaseLevelLogin(AllocationService allocations, BaseLevelSessions sessions, BaseLevelSessions.Login login)
         implements LoginTransaction {
     @Override
-    public CompletableFuture<Granted> allocate(LeaseSource source, long deadlineNanos) {
+    public CompletableFuture<Granted> allocate(LeaseSource source, CallContext context) {
         return allocations.allocate(
-                BaseLevelLogic.request(login.packet(), source.id(), source.ip(), source.leaseSeconds()), deadlineNanos);
+                BaseLevelLogic.request(login.packet(), source.id(), source.ip(), source.leaseSeconds()), context);
     }
 
     @Override
-    public CompletableFuture<?> rollBack(LeaseSource source, @Nullable Granted granted, long deadlineNanos) {
+    public CompletableFuture<?> rollBack(LeaseSource source, @Nullable Granted granted, CallContext context) {
         if (granted == null || !granted.created()) {
             return CompletableFuture.completedFuture(null);
         }
@@ -34,16 +35,16 @@ record BaseLevelLogin(AllocationService allocations, BaseLevelSessions sessions,
                         .setGeneration(lease.generation())
                         .setGatewayId(lease.attachment().gateway())
                         .build(),
-                deadlineNanos);
+                context);
     }
 
     @Override
-    public CompletableFuture<String> commit(List<GrantedLease> granted, long deadlineNanos) {
-        return sessions.accepted(login, granted, deadlineNanos).thenApply(recorded -> "");
+    public CompletableFuture<String> commit(List<GrantedLease> granted, CallContext context) {
+        return sessions.accepted(login, granted, context).thenApply(recorded -> "");
     }
 
     @Override
-    public CompletableFuture<?> abort(long deadlineNanos) {
-        return sessions.rejected(login, deadlineNanos);
+    public CompletableFuture<?> abort(CallContext context) {
+        return sessions.rejected(login, context);
     }
 }

@@ -1,5 +1,6 @@
 package io.nexus.api.service.radius.level0;
 
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import java.time.InstantSource;
@@ -46,7 +47,7 @@ final class BaseLevelRestarts {
     private record PendingRestart(long restartedMillis, long reportedMillis) {}
 
     /** Releases the leases that the BNG's subscribers had before the restart and have not renewed since. */
-    CompletableFuture<Void> report(RadiusPacket packet, long deadlineNanos) {
+    CompletableFuture<Void> report(RadiusPacket packet, CallContext context) {
         long now = clock.millis();
         long delaySeconds = Math.min(packet.integer("Acct-Delay-Time"), now / MILLIS_PER_SECOND);
         long reported = packet.receivedMillis(now) - delaySeconds * MILLIS_PER_SECOND;
@@ -54,7 +55,7 @@ final class BaseLevelRestarts {
         boolean isJustNow = now - earliest < MILLIS_PER_SECOND;
         long restarted = Math.max(1, isJustNow ? earliest : earliest - SLACK_MILLIS);
         return bngReleases
-                .releaseIdle(packet.bngId(), restarted, deadlineNanos)
+                .releaseIdle(packet.bngId(), restarted, context)
                 .thenAccept(released -> clearPending(packet.bngId()));
     }
 

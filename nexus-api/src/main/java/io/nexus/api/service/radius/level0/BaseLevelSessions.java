@@ -7,6 +7,7 @@ import static io.nexus.api.service.radius.session.RadiusSessions.isStopped;
 import static io.nexus.api.service.radius.session.RadiusSessions.logFailure;
 
 import io.nexus.api.error.Problems;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.session.GrantedLease;
 import io.nexus.api.service.radius.session.RadiusSessions;
@@ -57,46 +58,46 @@ public final class BaseLevelSessions {
      * Records a login before anything is allocated. From then on the previous session is superseded, and its Stop
      * releases nothing.
      */
-    CompletableFuture<Login> begin(RadiusPacket packet, long deadlineNanos) {
-        return records.get(RecordKind.SESSION, packet.subscriber())
+    CompletableFuture<Login> begin(RadiusPacket packet, CallContext context) {
+        return records.get(RecordKind.SESSION, packet.subscriber(), context)
                 .handle((found, thrown) -> found == null ? Map.<String, Object>of() : found.fields())
-                .thenCompose(previous -> put(packet, "accepted", "", shared.nowSeconds(), "", deadlineNanos)
+                .thenCompose(previous -> put(packet, "accepted", "", shared.nowSeconds(), "", context)
                         .thenApply(version -> new Login(packet, previous, version)));
     }
 
     /** Adds the allocated address to the record of an accepted login. */
-    CompletableFuture<Void> accepted(Login login, List<GrantedLease> granted, long deadlineNanos) {
+    CompletableFuture<Void> accepted(Login login, List<GrantedLease> granted, CallContext context) {
         if (login.version.isEmpty() || granted.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
         String ip = granted.get(0).view().allocation().prefix().address();
-        return put(login.packet, "accepted", ip, shared.nowSeconds(), login.version, deadlineNanos)
+        return put(login.packet, "accepted", ip, shared.nowSeconds(), login.version, context)
                 .thenAccept(version -> {});
     }
 
     /** Restores the previous session record after a rejected login, unless a newer login has replaced the record. */
-    CompletableFuture<Void> rejected(Login login, long deadlineNanos) {
+    CompletableFuture<Void> rejected(Login login, CallContext context) {
         String subscriber = login.packet.subscriber();
         if (login.version.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
         return ignoreFailure(
                 login.previous.isEmpty()
-                        ? records.delete(RecordKind.SESSION, subscriber, login.version, deadlineNanos)
-                        : records.put(RecordKind.SESSION, subscriber, login.previous, login.version, deadlineNanos));
+                        ? records.delete(RecordKind.SESSION, subscriber, login.version, context)
+                        : records.put(RecordKind.SESSION, subscriber, login.previous, login.version, context));
     }
 
     /** Records that the BNG has reported the session as active. */
-    CompletableFuture<Void> reported(RadiusPacket packet, long deadlineNanos) {
-        return put(packet, "active", ip(packet), shared.startSeconds(packet), "", deadlineNanos)
+    CompletableFuture<Void> reported(RadiusPacket packet, CallContext context) {
+        return put(packet, "active", ip(packet), shared.startSeconds(packet), "", context)
                 .thenAccept(version -> {});
     }
 
     /** Returns the subscriber's addresses from the packet or, if it has none, from the session record. */
-    CompletableFuture<List<Prefix>> addresses(RadiusPacket packet) {
+    CompletableFuture<List<Prefix>> addresses(RadiusPacket packet, CallContext context) {
         List<Prefix> reported = packet.addresses();
         return reported.isEmpty()
-                ? shared.readRecord(packet)
+                ? shared.readRecord(packet, context)
                         .thenApply(found -> found.map(BaseLevelSessions::address).stream()
                                 .filter(Parsed::isOk)
                                 .map(Parsed::get)
@@ -110,8 +111,8 @@ public final class BaseLevelSessions {
 
     /** Like {@link #write}, but returns an empty version instead of failing. */
     private CompletableFuture<String> put(
-            RadiusPacket packet, String state, String ip, long startedSeconds, String ifMatch, long deadlineNanos) {
-        return write(packet, state, ip, startedSeconds, ifMatch, deadlineNanos).handle((version, thrown) -> {
+            RadiusPacket packet, String state, String ip, long startedSeconds, String ifMatch, CallContext context) {
+        return write(packet, state, ip, startedSeconds, ifMatch, context).handle((version, thrown) -> {
             logFailure(thrown);
             return version == null ? "" : version;
         });
@@ -119,9 +120,9 @@ public final class BaseLevelSessions {
 
     /** Writes the session record and returns its new version. */
     private CompletableFuture<String> write(
-            RadiusPacket packet, String state, String ip, long startedSeconds, String ifMatch, long deadlineNanos) {
+            RadiusPacket packet, String state, String ip, long startedSeconds, String ifMatch, CallContext context) {
         Map<String, Object> fields = shared.fields(packet, packet.circuit(), packet.mac(), state, ip, startedSeconds);
-        return records.put(RecordKind.SESSION, packet.subscriber(), fields, ifMatch, deadlineNanos)
+        return records.put(RecordKind.SESSION, packet.subscriber(), fields, ifMatch, context)
                 .thenApply(written -> written.view().version().text());
     }
 
@@ -131,21 +132,21 @@ public final class BaseLevelSessions {
      *
      * @return false if the subscriber has started a newer session
      */
-    public CompletableFuture<Boolean> stop(RadiusPacket stop, long deadlineNanos) {
-        return stop(stop, STOP_ATTEMPTS, deadlineNanos);
+    public CompletableFuture<Boolean> stop(RadiusPacket stop, CallContext context) {
+        return stop(stop, STOP_ATTEMPTS, context);
     }
 
-    private CompletableFuture<Boolean> stop(RadiusPacket stop, int attempts, long deadlineNanos) {
-        return records.get(RecordKind.SESSION, stop.subscriber())
+    private CompletableFuture<Boolean> stop(RadiusPacket stop, int attempts, CallContext context) {
+        return records.get(RecordKind.SESSION, stop.subscriber(), context)
                 .handle((found, thrown) -> {
                     if (found != null) {
                         return isSuperseded(found.fields(), stop)
                                 ? CompletableFuture.completedFuture(false)
-                                : writeStopped(stop, found.version().text(), attempts, deadlineNanos);
+                                : writeStopped(stop, found.version().text(), attempts, context);
                     }
                     return switch (Problems.of(thrown).reason()) {
-                        case NO_SUCH_RECORD -> writeStopped(stop, RecordService.NONE, attempts, deadlineNanos);
-                        case NODE_STARTING -> writeStopped(stop, "", attempts, deadlineNanos);
+                        case NO_SUCH_RECORD -> writeStopped(stop, RecordService.NONE, attempts, context);
+                        case NODE_STARTING -> writeStopped(stop, "", attempts, context);
                         default -> CompletableFuture.<Boolean>failedFuture(thrown); // the BNG retransmits the Stop
                     };
                 })
@@ -158,10 +159,10 @@ public final class BaseLevelSessions {
      * @param previous the version of the record to replace
      */
     private CompletableFuture<Boolean> writeStopped(
-            RadiusPacket stop, String previous, int attempts, long deadlineNanos) {
-        return write(stop, RadiusSessions.STOPPED, ip(stop), shared.startSeconds(stop), previous, deadlineNanos)
+            RadiusPacket stop, String previous, int attempts, CallContext context) {
+        return write(stop, RadiusSessions.STOPPED, ip(stop), shared.startSeconds(stop), previous, context)
                 .thenApply(version -> {
-                    shared.deleteLater(stop.subscriber(), version, deadlineNanos);
+                    shared.deleteLater(stop.subscriber(), version, context);
                     return true;
                 })
                 .exceptionallyCompose(thrown -> {
@@ -170,9 +171,7 @@ public final class BaseLevelSessions {
                         return CompletableFuture.completedFuture(true);
                     }
                     // The subscriber may just have logged in again, and the address then belongs to the new session.
-                    return attempts > 1
-                            ? stop(stop, attempts - 1, deadlineNanos)
-                            : CompletableFuture.failedFuture(thrown);
+                    return attempts > 1 ? stop(stop, attempts - 1, context) : CompletableFuture.failedFuture(thrown);
                 });
     }
 
@@ -187,8 +186,8 @@ public final class BaseLevelSessions {
      * Classifies the session of a Start or Interim-Update. A different session id alone does not make it superseded,
      * because this may be the first report of the latest session.
      */
-    CompletableFuture<SessionStatus> status(RadiusPacket report) {
-        return shared.readRecord(report)
+    CompletableFuture<SessionStatus> status(RadiusPacket report, CallContext context) {
+        return shared.readRecord(report, context)
                 .thenApply(found -> found.map(stored -> status(stored, report)).orElse(SessionStatus.LATEST));
     }
 

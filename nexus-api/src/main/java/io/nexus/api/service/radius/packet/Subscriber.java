@@ -1,6 +1,7 @@
 package io.nexus.api.service.radius.packet;
 
 import io.nexus.api.common.concurrent.Futures;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.read.StoredUnit;
 import io.nexus.statemachine.model.Ids;
@@ -23,9 +24,11 @@ public record Subscriber(String id, List<StoredUnit> units, boolean isCrowded) {
      * Finds the most exact spelling of the name that has a lease, or else one that has a right to return to a unit.
      * Falls back to the spelling under which new names are stored.
      */
-    public static CompletableFuture<Subscriber> find(LineLeaseService leases, String name, LineKeys keys) {
-        List<CompletableFuture<Subscriber>> spellings =
-                Ids.spellings(name).stream().map(id -> read(leases, id, keys)).toList();
+    public static CompletableFuture<Subscriber> find(
+            LineLeaseService leases, String name, LineKeys keys, CallContext context) {
+        List<CompletableFuture<Subscriber>> spellings = Ids.spellings(name).stream()
+                .map(id -> read(leases, id, keys, context))
+                .toList();
         return Futures.all(spellings)
                 .thenApply(found -> found.stream()
                         .filter(subscriber -> subscriber.isCrowded || !subscriber.units.isEmpty())
@@ -36,8 +39,10 @@ public record Subscriber(String id, List<StoredUnit> units, boolean isCrowded) {
     }
 
     /** Reads the rows of exactly this spelling. */
-    public static CompletableFuture<Subscriber> read(LineLeaseService leases, String id, LineKeys keys) {
-        return leases.unitsOf(id, keys).thenApply(found -> new Subscriber(id, found.units(), found.isPartial()));
+    public static CompletableFuture<Subscriber> read(
+            LineLeaseService leases, String id, LineKeys keys, CallContext context) {
+        return leases.unitsOf(id, keys, context)
+                .thenApply(found -> new Subscriber(id, found.units(), found.isPartial()));
     }
 
     public List<StoredUnit> leases() {

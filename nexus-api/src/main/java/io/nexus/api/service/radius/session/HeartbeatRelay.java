@@ -1,5 +1,6 @@
 package io.nexus.api.service.radius.session;
 
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.model.Bng;
@@ -28,7 +29,8 @@ public final class HeartbeatRelay {
     private final Map<Origin, Long> checkedAtMillis = new ConcurrentHashMap<>();
 
     /** @param instance the pool in which the report was on time */
-    public void relay(LineLeaseService leases, int instance, Bng bng, Heartbeat heartbeat, long nowMillis) {
+    public void relay(
+            LineLeaseService leases, int instance, Bng bng, Heartbeat heartbeat, long nowMillis, CallContext context) {
         Origin origin = new Origin(instance, bng);
         if (Math.abs(nowMillis - checkedAtMillis.getOrDefault(origin, 0L)) < BngRow.PRECISION_MILLIS) {
             return;
@@ -37,18 +39,23 @@ public final class HeartbeatRelay {
             checkedAtMillis.clear();
         }
         checkedAtMillis.put(origin, nowMillis);
-        Map<Integer, BngRow> rows = leases.directory().poolsOf(bng);
-        send(leases, instance, rows, heartbeat, nowMillis);
+        Map<Integer, BngRow> rows = context.directory().poolsOf(bng);
+        send(leases, instance, rows, heartbeat, nowMillis, context);
         BngRow own = rows.get(instance);
         if (own != null && own.alias() != null) {
-            send(leases, instance, leases.directory().poolsOf(own.alias()), heartbeat, nowMillis);
+            send(leases, instance, context.directory().poolsOf(own.alias()), heartbeat, nowMillis, context);
         }
     }
 
     private static void send(
-            LineLeaseService leases, int instance, Map<Integer, BngRow> rows, Heartbeat heartbeat, long nowMillis) {
+            LineLeaseService leases,
+            int instance,
+            Map<Integer, BngRow> rows,
+            Heartbeat heartbeat,
+            long nowMillis,
+            CallContext context) {
         rows.forEach((other, row) -> {
-            PoolEntry pool = leases.directory().byInstance(other);
+            PoolEntry pool = context.directory().byInstance(other);
             long unheardMillis = nowMillis - heartbeat.ageMillis() - row.heard().untilMillis();
             if (other != instance
                     && pool != null
@@ -58,7 +65,7 @@ public final class HeartbeatRelay {
                 var unused = leases.submit(
                         pool.spec().id(),
                         found -> new ExpiryCommand.RelayHeartbeat(other, row.bng(), heartbeat),
-                        System.nanoTime() + TIMEOUT_NANOS);
+                        context.withDeadline(System.nanoTime() + TIMEOUT_NANOS));
             }
         });
     }

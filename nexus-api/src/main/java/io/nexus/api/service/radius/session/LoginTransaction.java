@@ -1,6 +1,7 @@
 package io.nexus.api.service.radius.session;
 
 import io.nexus.api.error.Problem;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -8,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Allocates the leases of one login, which may be in different Raft groups, and rolls them back if the login fails. */
 public interface LoginTransaction {
-    CompletableFuture<Granted> allocate(LeaseSource source, long deadlineNanos);
+    CompletableFuture<Granted> allocate(LeaseSource source, CallContext context);
 
     /** Undoes {@link #allocate}. {@code granted} is null if its outcome is unknown or a rejection. */
-    CompletableFuture<?> rollBack(LeaseSource source, @Nullable Granted granted, long deadlineNanos);
+    CompletableFuture<?> rollBack(LeaseSource source, @Nullable Granted granted, CallContext context);
 
     /** Records the accepted login. Returns the value of its Class attribute, or an empty string. */
-    CompletableFuture<String> commit(List<GrantedLease> granted, long deadlineNanos);
+    CompletableFuture<String> commit(List<GrantedLease> granted, CallContext context);
 
     /** True if a failure of {@link #allocate} that is worth a retry may still leave a partial login. */
     default boolean permitsPartialLogin(Problem failure) {
@@ -22,7 +23,7 @@ public interface LoginTransaction {
     }
 
     /** Called after the leases of a rejected login have been rolled back. */
-    default CompletableFuture<?> abort(long deadlineNanos) {
+    default CompletableFuture<?> abort(CallContext context) {
         return CompletableFuture.completedFuture(null);
     }
 }

@@ -1,8 +1,7 @@
 package io.nexus.api.service.radius.session;
 
 import io.nexus.api.error.Problems;
-import io.nexus.api.service.access.Scope;
-import io.nexus.api.service.access.Scoped;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.radius.packet.PacketIdentity;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.session.StoppedSessions.Stopped;
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * from a current one, and the record can only make Nexus keep a lease longer. Logins and reports therefore do not wait for the
  * disk; only a Stop does, because no later packet would correct its record. A record that cannot be written is skipped. Thread-safe, never blocks.
  */
-public final class RadiusSessions implements Scoped<RadiusSessions> {
+public final class RadiusSessions {
     public static final String STOPPED = "stopped";
 
     private static final Logger LOG = LoggerFactory.getLogger(RadiusSessions.class);
@@ -40,28 +39,11 @@ public final class RadiusSessions implements Scoped<RadiusSessions> {
     private final StoppedSessions stopped;
     private final HeartbeatRelay heartbeats;
 
-    /** False for a limited caller. All tenants share the record of a user name, so it neither reads nor writes any. */
-    private final boolean usesRecords;
-
     public RadiusSessions(RecordService records, InstantSource clock) {
         this.records = records;
         this.clock = clock;
         this.stopped = new StoppedSessions();
         this.heartbeats = new HeartbeatRelay();
-        this.usesRecords = true;
-    }
-
-    private RadiusSessions(RadiusSessions base, Scope scope) {
-        this.records = base.records;
-        this.clock = base.clock;
-        this.stopped = base.stopped;
-        this.heartbeats = base.heartbeats;
-        this.usesRecords = scope.isUnlimited();
-    }
-
-    @Override
-    public RadiusSessions within(Scope scope) {
-        return scope.isUnlimited() ? this : new RadiusSessions(this, scope);
     }
 
     public RecordService records() {
@@ -89,40 +71,36 @@ public final class RadiusSessions implements Scoped<RadiusSessions> {
 
     /** Records a login whose leases the Raft log tracks. */
     public CompletableFuture<Void> loggedIn(
-            RadiusPacket packet, PacketIdentity identity, List<GrantedLease> granted, long deadlineNanos) {
+            RadiusPacket packet, PacketIdentity identity, List<GrantedLease> granted, CallContext context) {
         String ip = granted.isEmpty()
                 ? ""
                 : granted.get(0).view().allocation().prefix().address();
-        return putBehind(packet, fields(packet, identity, "accepted", ip, nowSeconds()), deadlineNanos);
+        return putBehind(packet, fields(packet, identity, "accepted", ip, nowSeconds()), context);
     }
 
     /** Records the end of a line's last session. */
-    public CompletableFuture<Void> loggedOut(RadiusPacket stop, PacketIdentity identity, long deadlineNanos) {
-        if (!usesRecords) {
+    public CompletableFuture<Void> loggedOut(RadiusPacket stop, PacketIdentity identity, CallContext context) {
+        if (!usesRecords(context)) {
             return CompletableFuture.completedFuture(null);
         }
         Map<String, Object> fields = fields(stop, identity, STOPPED, ip(stop), startSeconds(stop));
-        return ignoreFailure(records.putDeferred(RecordKind.SESSION, stop.subscriber(), fields, deadlineNanos)
-                .thenAccept(version -> deleteLater(stop.subscriber(), version.text(), deadlineNanos)));
+        return ignoreFailure(records.putDeferred(RecordKind.SESSION, stop.subscriber(), fields, context)
+                .thenAccept(version -> deleteLater(stop.subscriber(), version.text(), context)));
     }
 
-    private CompletableFuture<Void> putBehind(RadiusPacket packet, Map<String, Object> fields, long deadlineNanos) {
-        return usesRecords
+    private CompletableFuture<Void> putBehind(RadiusPacket packet, Map<String, Object> fields, CallContext context) {
+        return usesRecords(context)
                 ? ignoreFailure(records.putBehind(
-                        RecordKind.SESSION,
-                        packet.subscriber(),
-                        fields,
-                        newer -> isLaterStage(newer, fields),
-                        deadlineNanos))
+                        RecordKind.SESSION, packet.subscriber(), fields, newer -> isLaterStage(newer, fields), context))
                 : CompletableFuture.completedFuture(null);
     }
 
     /** True if the subscriber's record shows a live session with another id. Also true if the caller cannot use records, which is the result that never ends a lease early. */
-    public CompletableFuture<Boolean> showsOtherSession(RadiusPacket report) {
-        if (!usesRecords) {
+    public CompletableFuture<Boolean> showsOtherSession(RadiusPacket report, CallContext context) {
+        if (!usesRecords(context)) {
             return CompletableFuture.completedFuture(true);
         }
-        return readRecord(report)
+        return readRecord(report, context)
                 .thenApply(found -> found.filter(stored -> !isStopped(stored))
                         .filter(stored -> bothHaveSessionIds(stored, report)
                                 ? !report.text("Acct-Session-Id").equals(stored.get("session_id"))
@@ -132,18 +110,18 @@ public final class RadiusSessions implements Scoped<RadiusSessions> {
 
     /** Records an active session whose leases the Raft log tracks. A record that shows the session's live parent stays as it is. */
     public CompletableFuture<Void> reportedUnlessParentIsShown(
-            RadiusPacket packet, PacketIdentity identity, long deadlineNanos) {
+            RadiusPacket packet, PacketIdentity identity, CallContext context) {
         Map<String, Object> fields = fields(packet, identity, "active", ip(packet), startSeconds(packet));
         String parent = packet.parentSessionId();
         if (parent.isEmpty()) {
-            return putBehind(packet, fields, deadlineNanos);
+            return putBehind(packet, fields, context);
         }
-        return readRecord(packet)
+        return readRecord(packet, context)
                 .thenCompose(found ->
                         found.filter(stored -> !isStopped(stored) && parent.equals(stored.get("session_id")))
                                         .isPresent()
                                 ? CompletableFuture.completedFuture(null)
-                                : putBehind(packet, fields, deadlineNanos));
+                                : putBehind(packet, fields, context));
     }
 
     /** Returns whether the stored record shows the same session as the written one, but started or stopped since. */
@@ -159,11 +137,12 @@ public final class RadiusSessions implements Scoped<RadiusSessions> {
     }
 
     /** Returns the session record, or nothing if it is missing or cannot be read. */
-    public CompletableFuture<Optional<Map<String, Object>>> readRecord(RadiusPacket packet) {
-        if (!usesRecords) {
+    public CompletableFuture<Optional<Map<String, Object>>> readRecord(RadiusPacket packet, CallContext context) {
+        if (!usesRecords(context)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return records.fields(RecordKind.SESSION, packet.subscriber()).exceptionally(thrown -> Optional.empty());
+        return records.fields(RecordKind.SESSION, packet.subscriber(), context)
+                .exceptionally(thrown -> Optional.empty());
     }
 
     private Map<String, Object> fields(
@@ -189,9 +168,9 @@ public final class RadiusSessions implements Scoped<RadiusSessions> {
     }
 
     /** Notes that the record of this version shows a Stop, and deletes such records that are no longer needed. */
-    public void deleteLater(String subscriber, String version, long deadlineNanos) {
+    public void deleteLater(String subscriber, String version, CallContext context) {
         for (Stopped old : stopped.add(new Stopped(subscriber, version, clock.millis()))) {
-            ignoreFailure(records.delete(RecordKind.SESSION, old.subscriber(), old.version(), deadlineNanos));
+            ignoreFailure(records.delete(RecordKind.SESSION, old.subscriber(), old.version(), context));
         }
     }
 
@@ -220,5 +199,10 @@ public final class RadiusSessions implements Scoped<RadiusSessions> {
         if (thrown != null) {
             LOG.atDebug().addKeyValue("reason", Problems.of(thrown).reason()).log("Could not update a session record");
         }
+    }
+
+    /** False for a limited caller. All tenants share the record of a user name, so it neither reads nor writes any. */
+    private static boolean usesRecords(CallContext context) {
+        return context.scope().isUnlimited();
     }
 }

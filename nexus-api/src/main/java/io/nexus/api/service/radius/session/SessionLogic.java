@@ -1,5 +1,6 @@
 package io.nexus.api.service.radius.session;
 
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -13,11 +14,11 @@ public interface SessionLogic {
      */
     record Policy(List<LeaseSource> sources, long leaseSecondsMin, boolean rejectsSecondLine) {}
 
-    CompletableFuture<LoginTransaction> begin(RadiusPacket packet, Policy policy, long deadlineNanos);
+    CompletableFuture<LoginTransaction> begin(RadiusPacket packet, Policy policy, CallContext context);
 
     /** Handles a Start, Interim-Update or Stop, whose addresses lie in the given address space. */
-    CompletableFuture<Void> report(RadiusPacket packet, boolean isStop, String space, long deadlineNanos);
+    CompletableFuture<Void> report(RadiusPacket packet, boolean isStop, String space, CallContext context);
 
     /** Handles an Accounting-On or Accounting-Off. */
-    CompletableFuture<Void> restart(RadiusPacket packet, long deadlineNanos);
+    CompletableFuture<Void> restart(RadiusPacket packet, CallContext context);
 }

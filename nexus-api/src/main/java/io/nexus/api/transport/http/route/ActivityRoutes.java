@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nexus.api.metrics.LatencyTimeline;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.Timeline;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.pool.PoolService;
 
@@ -25,11 +26,12 @@ public final class ActivityRoutes {
     }
 
     public void register(Routes routes) {
-        routes.get("/api/v1/activity", exchange -> exchange.json(200, activity(exchange.scope())));
+        routes.get("/api/v1/activity", exchange -> exchange.json(200, activity(exchange.context())));
     }
 
     /** The time series count the requests of all pools, so they are empty for a limited caller. */
-    private ObjectNode activity(Scope scope) {
+    private ObjectNode activity(CallContext context) {
+        Scope scope = context.scope();
         ObjectNode json = JsonNodeFactory.instance.objectNode().put("slot_seconds", Timeline.SLOT_SECONDS);
         ArrayNode allocationRates = json.putArray("begun_per_second");
 
@@ -37,7 +39,7 @@ public final class ActivityRoutes {
         ArrayNode p50 = json.putArray("answer_p50_ms");
         ArrayNode p99 = json.putArray("answer_p99_ms");
         if (scope.isUnlimited()) {
-            for (double perSecond : pools.allocationsPerSecond()) {
+            for (double perSecond : pools.allocationsPerSecond(context)) {
                 allocationRates.add(perSecond);
             }
             for (LatencyTimeline.Slot slot : meters.allocateLatency().slots()) {
@@ -47,7 +49,7 @@ public final class ActivityRoutes {
             }
         }
         ArrayNode busiestPools = json.putArray("pools");
-        pools.busiest(Integer.MAX_VALUE).stream()
+        pools.busiest(Integer.MAX_VALUE, context).stream()
                 .filter(pool -> scope.allowsTarget(pool.id()))
                 .limit(POOLS_MAX)
                 .forEach(pool -> busiestPools

@@ -3,6 +3,7 @@ package io.nexus.api.transport.http.route;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.StatusTable;
 import io.nexus.api.service.Requests;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.statemachine.model.Reason;
@@ -29,14 +30,14 @@ record AllocateConflicts(LookupService lookups) {
             Reason.SUBSCRIBER_LIMIT);
 
     /** Never fails. If the lookup fails, the status is 422, which no client takes for a success. */
-    CompletableFuture<Integer> status(AllocateRequest request, Problem problem, long deadlineNanos) {
+    CompletableFuture<Integer> status(AllocateRequest request, Problem problem, CallContext context) {
         int usualStatus = StatusTable.row(problem.reason()).http();
         if (!AMBIGUOUS_CONFLICTS.contains(problem.reason())) {
             return CompletableFuture.completedFuture(usualStatus);
         }
         long now = System.nanoTime();
-        long lookupDeadlineNanos = now + Math.min(deadlineNanos - now, LOOKUP_TIMEOUT_NANOS);
-        return lookups.bySubscriber(request.getSubscriberId(), null, Requests.Freshness.ANY, lookupDeadlineNanos)
+        CallContext step = context.withDeadline(now + Math.min(context.deadlineNanos() - now, LOOKUP_TIMEOUT_NANOS));
+        return lookups.bySubscriber(request.getSubscriberId(), null, Requests.Freshness.ANY, step)
                 .thenApply(found -> found.allocations().stream()
                         .anyMatch(view -> !view.allocation().poolId().equals(request.getPoolId())))
                 .exceptionally(unknown -> true)

@@ -10,7 +10,7 @@ import io.nexus.api.mapping.PoolMapper;
 import io.nexus.api.mapping.ProtoJson;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Requests;
-import io.nexus.api.service.access.Scoped;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.cluster.ClusterService;
 import io.nexus.api.service.cluster.ClusterService.NodeStatus;
@@ -47,10 +47,11 @@ public final class ApiV1Routes {
             "expiring_within_seconds",
             "within");
 
-    private final Scoped<AllocationService> allocations;
-    private final Scoped<LookupService> lookups;
-    private final Scoped<PoolService> pools;
-    private final Scoped<PoolReader> poolReader;
+    private final AllocationService allocations;
+    private final LookupService lookups;
+    private final PoolService pools;
+    private final PoolReader poolReader;
+    private final AllocateConflicts conflicts;
     private final ClusterService cluster;
     private final QueryRoutes queries;
     private final Function<PoolEntry, @Nullable String> leaders;
@@ -66,6 +67,7 @@ public final class ApiV1Routes {
         this.lookups = lookups;
         this.pools = pools;
         this.poolReader = new PoolReader(pools, lookups);
+        this.conflicts = new AllocateConflicts(lookups);
         this.cluster = cluster;
         this.leaders = pools::leader;
     }
@@ -96,7 +98,7 @@ public final class ApiV1Routes {
     private void listPools(Exchange exchange) {
         String space = exchange.queryOrEmpty("space");
         exchange.respond(
-                poolReader.within(exchange.scope()).list(space, exchange.freshness(), exchange.deadlineNanos()),
+                poolReader.list(space, exchange.freshness(), exchange.context()),
                 result -> exchange.json(200, ApiV1Json.pools(result.pools()).setAll(exchange.asOf(result.asOf()))));
     }
 
@@ -106,50 +108,38 @@ public final class ApiV1Routes {
         String node = body.text("node");
         Idempotency idempotency = exchange.idempotency(body);
         body.rejectUnknownFields(ApiV1Json.READ_ONLY_POOL_FIELDS);
-        exchange.respond(
-                pools.within(exchange.scope()).create(request, node, idempotency, exchange.deadlineNanos()),
-                created -> {
-                    exchange.token(created.token());
-                    exchange.json(created.created() ? 201 : 200, ApiV1Json.pool(created.pool()));
-                });
+        exchange.respond(pools.create(request, node, idempotency, exchange.context()), created -> {
+            exchange.token(created.token());
+            exchange.json(created.created() ? 201 : 200, ApiV1Json.pool(created.pool()));
+        });
     }
 
     private void updatePool(Exchange exchange) {
         JsonFields body = exchange.body();
         Requests.PoolChange change = RequestParser.poolUpdate(exchange.path("id"), body);
-        exchange.respond(
-                pools.within(exchange.scope()).update(change, exchange.idempotency(body), exchange.deadlineNanos()),
-                changed -> {
-                    exchange.token(changed.token());
-                    exchange.json(200, ApiV1Json.pool(changed.pool()));
-                });
+        exchange.respond(pools.update(change, exchange.idempotency(body), exchange.context()), changed -> {
+            exchange.token(changed.token());
+            exchange.json(200, ApiV1Json.pool(changed.pool()));
+        });
     }
 
     private void getPool(Exchange exchange) {
         exchange.respond(
-                poolReader
-                        .within(exchange.scope())
-                        .get(exchange.path("id"), exchange.freshness(), exchange.deadlineNanos()),
+                poolReader.get(exchange.path("id"), exchange.freshness(), exchange.context()),
                 result ->
                         exchange.json(200, ApiV1Json.pool(result.pools().get(0)).setAll(exchange.asOf(result.asOf()))));
     }
 
     private void deletePool(Exchange exchange) {
-        exchange.respond(
-                pools.within(exchange.scope())
-                        .delete(exchange.path("id"), exchange.idempotency(), exchange.deadlineNanos()),
-                token -> {
-                    exchange.token(token);
-                    exchange.empty(204);
-                });
+        exchange.respond(pools.delete(exchange.path("id"), exchange.idempotency(), exchange.context()), token -> {
+            exchange.token(token);
+            exchange.empty(204);
+        });
     }
 
     private void listReservations(Exchange exchange) {
         exchange.respond(
-                poolReader
-                        .within(exchange.scope())
-                        .reservations(exchange.path("id"), exchange.freshness(), exchange.deadlineNanos()),
-                result -> {
+                poolReader.reservations(exchange.path("id"), exchange.freshness(), exchange.context()), result -> {
                     ObjectNode unused = exchange.asOf(result.asOf());
                     exchange.json(200, ProtoJson.of(PoolMapper.reservations(result.reservations(), result.asOf())));
                 });
@@ -158,24 +148,15 @@ public final class ApiV1Routes {
     private void reserve(Exchange exchange) {
         JsonFields body = exchange.body();
         Requests.Reserve request = RequestParser.reserve(exchange.path("id"), body);
-        exchange.respond(
-                pools.within(exchange.scope()).reserve(request, exchange.idempotency(body), exchange.deadlineNanos()),
-                reserved -> {
-                    exchange.token(reserved.token());
-                    exchange.json(
-                            reserved.changed() ? 201 : 200,
-                            ProtoJson.of(PoolMapper.reservation(reserved.reservation())));
-                });
+        exchange.respond(pools.reserve(request, exchange.idempotency(body), exchange.context()), reserved -> {
+            exchange.token(reserved.token());
+            exchange.json(reserved.changed() ? 201 : 200, ProtoJson.of(PoolMapper.reservation(reserved.reservation())));
+        });
     }
 
     private void unreserve(Exchange exchange) {
         exchange.respond(
-                pools.within(exchange.scope())
-                        .unreserve(
-                                exchange.path("id"),
-                                exchange.path("ip"),
-                                exchange.idempotency(),
-                                exchange.deadlineNanos()),
+                pools.unreserve(exchange.path("id"), exchange.path("ip"), exchange.idempotency(), exchange.context()),
                 done -> {
                     exchange.token(done.token());
                     exchange.empty(204);
@@ -186,15 +167,14 @@ public final class ApiV1Routes {
 
     private void allocate(Exchange exchange) {
         AllocateRequest request = RequestParser.allocate(exchange, exchange.body(), "ttl", "prefix");
-        long deadline = exchange.deadlineNanos();
+        CallContext context = exchange.context();
         CompletableFuture<Runnable> response = allocations
-                .within(exchange.scope())
-                .allocate(request, deadline)
+                .allocate(request, context)
                 .<Runnable>thenApply(granted -> () -> sendAllocation(exchange, granted))
                 .exceptionallyCompose(thrown -> {
                     Problem problem = Problems.of(thrown);
-                    return new AllocateConflicts(lookups.within(exchange.scope()))
-                            .status(request, problem, deadline)
+                    return conflicts
+                            .status(request, problem, context)
                             .thenApply(status -> () -> exchange.fail(status, problem));
                 });
         exchange.respond(response, Runnable::run);
@@ -207,14 +187,12 @@ public final class ApiV1Routes {
 
     private void offer(Exchange exchange) {
         AllocateRequest request = RequestParser.allocate(exchange, exchange.body(), "ttl", "prefix");
-        exchange.respond(
-                allocations.within(exchange.scope()).offer(request, exchange.deadlineNanos()),
-                granted -> sendAllocation(exchange, granted));
+        exchange.respond(allocations.offer(request, exchange.context()), granted -> sendAllocation(exchange, granted));
     }
 
     private void confirm(Exchange exchange) {
         ConfirmRequest request = RequestParser.confirm(exchange, exchange.path("subscriber"), exchange.body(), "ttl");
-        exchange.respond(allocations.within(exchange.scope()).confirm(request, exchange.deadlineNanos()), confirmed -> {
+        exchange.respond(allocations.confirm(request, exchange.context()), confirmed -> {
             exchange.token(confirmed.token());
             exchange.json(200, ApiV1Json.allocation(confirmed.view(), leaders));
         });
@@ -222,7 +200,7 @@ public final class ApiV1Routes {
 
     private void decline(Exchange exchange) {
         ReleaseRequest request = RequestParser.release(exchange, exchange.path("subscriber"), exchange.body());
-        exchange.respond(allocations.within(exchange.scope()).decline(request, exchange.deadlineNanos()), declined -> {
+        exchange.respond(allocations.decline(request, exchange.context()), declined -> {
             exchange.token(declined.token());
             exchange.empty(204);
         });
@@ -238,20 +216,18 @@ public final class ApiV1Routes {
         exchange.respond(
                 started != null
                         ? started
-                        : lookups.within(exchange.scope())
-                                .bySubscriber(
-                                        exchange.path("subscriber"),
-                                        exchange.query("pool_id"),
-                                        exchange.freshness(),
-                                        exchange.deadlineNanos()),
+                        : lookups.bySubscriber(
+                                exchange.path("subscriber"),
+                                exchange.query("pool_id"),
+                                exchange.freshness(),
+                                exchange.context()),
                 found -> sendLookupResult(exchange, found, all));
     }
 
     private void getByAddress(Exchange exchange) {
         String space = exchange.queryOrEmpty("space");
         exchange.respond(
-                lookups.within(exchange.scope())
-                        .byAddress(exchange.path("ip"), space, exchange.freshness(), exchange.deadlineNanos()),
+                lookups.byAddress(exchange.path("ip"), space, exchange.freshness(), exchange.context()),
                 found -> sendLookupResult(exchange, found, false));
     }
 
@@ -272,17 +248,15 @@ public final class ApiV1Routes {
     private void releaseAllocation(Exchange exchange) {
         exchange.rejectParametersExcept("pool_id", "request_id", "generation", "gateway_id", "duid", "iaid", "all");
         ReleaseRequest singleRelease = RequestParser.release(exchange);
-        long deadline = exchange.deadlineNanos();
+        CallContext context = exchange.context();
         exchange.respond(
                 singleRelease != null
-                        ? allocations.within(exchange.scope()).release(singleRelease, deadline)
-                        : allocations
-                                .within(exchange.scope())
-                                .releaseAll(
-                                        exchange.path("subscriber"),
-                                        exchange.query("pool_id"),
-                                        exchange.idempotency(),
-                                        deadline),
+                        ? allocations.release(singleRelease, context)
+                        : allocations.releaseAll(
+                                exchange.path("subscriber"),
+                                exchange.query("pool_id"),
+                                exchange.idempotency(),
+                                context),
                 released -> {
                     exchange.token(released.token());
                     exchange.empty(204);
@@ -294,14 +268,12 @@ public final class ApiV1Routes {
         JsonFields body = exchange.optionalBody();
         long ttl = body.integer("ttl");
         exchange.respond(
-                allocations
-                        .within(exchange.scope())
-                        .renewAll(
-                                exchange.path("subscriber"),
-                                exchange.query("pool_id"),
-                                ttl,
-                                exchange.idempotency(body),
-                                exchange.deadlineNanos()),
+                allocations.renewAll(
+                        exchange.path("subscriber"),
+                        exchange.query("pool_id"),
+                        ttl,
+                        exchange.idempotency(body),
+                        exchange.context()),
                 renewed -> {
                     if (renewed.isEmpty()) {
                         exchange.fail(Problem.of(

@@ -2,12 +2,11 @@ package io.nexus.api.transport.http.route;
 
 import io.nexus.api.mapping.BngMapper;
 import io.nexus.api.mapping.ProtoJson;
-import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.bng.BngQueryService;
 
 /** Serves the list of the BNGs that have RADIUS sessions. */
 public final class BngRoutes {
-    private final Scoped<BngQueryService> bngs;
+    private final BngQueryService bngs;
 
     public BngRoutes(BngQueryService bngs) {
         this.bngs = bngs;
@@ -19,8 +18,7 @@ public final class BngRoutes {
 
     private void list(Exchange exchange) {
         exchange.respond(
-                bngs.within(exchange.scope())
-                        .list(exchange.queryOrEmpty("name_or_address"), exchange.freshness(), exchange.deadlineNanos()),
+                bngs.list(exchange.queryOrEmpty("name_or_address"), exchange.freshness(), exchange.context()),
                 listing -> {
                     exchange.asOf(listing.asOf());
                     exchange.json(200, ProtoJson.of(BngMapper.response(listing)));

@@ -8,7 +8,6 @@ import io.nexus.api.mapping.CatalogueJson;
 import io.nexus.api.mapping.CatalogueMapper;
 import io.nexus.api.mapping.ProtoJson;
 import io.nexus.api.service.Idempotency;
-import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.IspService;
 import io.nexus.api.service.pool.PoolGroupService;
@@ -32,8 +31,8 @@ public final class CatalogueRoutes {
 
     private static final Set<String> READ_ONLY_ISP_FIELDS = Set.of("id", "revision", "as_of");
 
-    private final Scoped<PoolGroupService> groups;
-    private final Scoped<IspService> isps;
+    private final PoolGroupService groups;
+    private final IspService isps;
 
     public CatalogueRoutes(CatalogueServices services) {
         this.groups = services.groups();
@@ -55,13 +54,12 @@ public final class CatalogueRoutes {
     /* --------------- pool groups --------------- */
 
     private void listGroups(Exchange exchange) {
-        exchange.respond(
-                groups.within(exchange.scope()).list(exchange.freshness(), exchange.deadlineNanos()), result -> {
-                    ObjectNode json = JsonNodeFactory.instance.objectNode();
-                    ArrayNode list = json.putArray("groups");
-                    result.groups().forEach(group -> list.add(CatalogueJson.group(group)));
-                    exchange.json(200, json.put("count", list.size()).setAll(exchange.asOf(result.asOf())));
-                });
+        exchange.respond(groups.list(exchange.freshness(), exchange.context()), result -> {
+            ObjectNode json = JsonNodeFactory.instance.objectNode();
+            ArrayNode list = json.putArray("groups");
+            result.groups().forEach(group -> list.add(CatalogueJson.group(group)));
+            exchange.json(200, json.put("count", list.size()).setAll(exchange.asOf(result.asOf())));
+        });
     }
 
     private void createGroup(Exchange exchange) {
@@ -71,19 +69,16 @@ public final class CatalogueRoutes {
         Idempotency idempotency = exchange.idempotency(body);
         body.rejectUnknownFields(READ_ONLY_GROUP_FIELDS);
         exchange.respond(
-                groups.within(exchange.scope()).create(id, pools, idempotency, exchange.deadlineNanos()),
+                groups.create(id, pools, idempotency, exchange.context()),
                 created -> sendGroup(exchange, created.changed() ? 201 : 200, created));
     }
 
     private void getGroup(Exchange exchange) {
-        exchange.respond(
-                groups.within(exchange.scope())
-                        .get(exchange.path("id"), exchange.freshness(), exchange.deadlineNanos()),
-                result -> {
-                    GroupView group = result.groups().get(0);
-                    exchange.etag(group.entry().revision());
-                    exchange.json(200, CatalogueJson.group(group).setAll(exchange.asOf(result.asOf())));
-                });
+        exchange.respond(groups.get(exchange.path("id"), exchange.freshness(), exchange.context()), result -> {
+            GroupView group = result.groups().get(0);
+            exchange.etag(group.entry().revision());
+            exchange.json(200, CatalogueJson.group(group).setAll(exchange.asOf(result.asOf())));
+        });
     }
 
     private void putGroup(Exchange exchange) {
@@ -97,13 +92,12 @@ public final class CatalogueRoutes {
         Idempotency idempotency = exchange.idempotency(body);
         body.rejectUnknownFields(READ_ONLY_GROUP_FIELDS);
         exchange.respond(
-                groups.within(exchange.scope())
-                        .update(
-                                exchange.path("id"),
-                                pools,
-                                revision == null ? ANY_REVISION : revision,
-                                idempotency,
-                                exchange.deadlineNanos()),
+                groups.update(
+                        exchange.path("id"),
+                        pools,
+                        revision == null ? ANY_REVISION : revision,
+                        idempotency,
+                        exchange.context()),
                 changed -> sendGroup(exchange, 200, changed));
     }
 
@@ -114,13 +108,10 @@ public final class CatalogueRoutes {
                             "is not supported here, because deleting a pool group does not check its revision")
                     .exception();
         }
-        exchange.respond(
-                groups.within(exchange.scope())
-                        .delete(exchange.path("id"), exchange.idempotency(), exchange.deadlineNanos()),
-                token -> {
-                    exchange.token(token);
-                    exchange.empty(204);
-                });
+        exchange.respond(groups.delete(exchange.path("id"), exchange.idempotency(), exchange.context()), token -> {
+            exchange.token(token);
+            exchange.empty(204);
+        });
     }
 
     private static void sendGroup(Exchange exchange, int status, PoolGroupService.Written written) {
@@ -132,7 +123,7 @@ public final class CatalogueRoutes {
     /* --------------- ISPs --------------- */
 
     private void listIsps(Exchange exchange) {
-        exchange.respond(isps.within(exchange.scope()).list(exchange.freshness(), exchange.deadlineNanos()), listed -> {
+        exchange.respond(isps.list(exchange.freshness(), exchange.context()), listed -> {
             ObjectNode json = JsonNodeFactory.instance.objectNode();
             ArrayNode list = json.putArray("isps");
             listed.entries().forEach(isp -> list.add(ProtoJson.of(CatalogueMapper.isp(isp))));
@@ -141,13 +132,11 @@ public final class CatalogueRoutes {
     }
 
     private void getIsp(Exchange exchange) {
-        exchange.respond(
-                isps.within(exchange.scope()).get(exchange.path("id"), exchange.freshness(), exchange.deadlineNanos()),
-                read -> {
-                    ObjectNode json = ispWithEtag(exchange, read.entry());
-                    json.setAll(exchange.asOf(List.of(read.asOf())));
-                    exchange.json(200, json);
-                });
+        exchange.respond(isps.get(exchange.path("id"), exchange.freshness(), exchange.context()), read -> {
+            ObjectNode json = ispWithEtag(exchange, read.entry());
+            json.setAll(exchange.asOf(List.of(read.asOf())));
+            exchange.json(200, json);
+        });
     }
 
     private void putIsp(Exchange exchange) {
@@ -163,23 +152,16 @@ public final class CatalogueRoutes {
                 body.text("partial_login"));
         Idempotency idempotency = exchange.idempotency(body);
         body.rejectUnknownFields(READ_ONLY_ISP_FIELDS);
-        exchange.respond(
-                isps.within(exchange.scope())
-                        .put(request, expectedRevision(exchange), idempotency, exchange.deadlineNanos()),
-                written -> {
-                    exchange.token(written.token());
-                    exchange.json(written.created() ? 201 : 200, ispWithEtag(exchange, written.entry()));
-                });
+        exchange.respond(isps.put(request, expectedRevision(exchange), idempotency, exchange.context()), written -> {
+            exchange.token(written.token());
+            exchange.json(written.created() ? 201 : 200, ispWithEtag(exchange, written.entry()));
+        });
     }
 
     private void deleteIsp(Exchange exchange) {
         exchange.respond(
-                isps.within(exchange.scope())
-                        .delete(
-                                exchange.path("id"),
-                                expectedRevision(exchange),
-                                exchange.idempotency(),
-                                exchange.deadlineNanos()),
+                isps.delete(
+                        exchange.path("id"), expectedRevision(exchange), exchange.idempotency(), exchange.context()),
                 token -> {
                     exchange.token(token);
                     exchange.empty(204);

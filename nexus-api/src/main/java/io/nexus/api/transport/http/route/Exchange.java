@@ -12,6 +12,7 @@ import io.nexus.api.error.Problems;
 import io.nexus.api.error.StatusTable;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Requests;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.lookup.LookupService.LookupView;
 import io.nexus.api.service.read.ReadPosition;
@@ -78,8 +79,9 @@ public final class Exchange {
         this.fieldNames = fieldNames;
     }
 
-    long deadlineNanos() {
-        return deadlineNanos;
+    /** Creates the context for a call of a service. */
+    CallContext context() {
+        return admission.context(deadlineNanos);
     }
 
     /** Returns the pools that the caller may see and change. */

@@ -10,7 +10,6 @@ import io.nexus.api.mapping.HistoryMapper;
 import io.nexus.api.mapping.HistoryTable;
 import io.nexus.api.mapping.ProtoJson;
 import io.nexus.api.service.Requests;
-import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.allocation.DryRunService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.v1.ExplainRequest;
@@ -43,8 +42,8 @@ public final class HistoryRoutes {
             "max_staleness_ms",
             "owner");
 
-    private final Scoped<LookupService> lookups;
-    private final Scoped<DryRunService> dryRuns;
+    private final LookupService lookups;
+    private final DryRunService dryRuns;
 
     public HistoryRoutes(LookupService lookups, DryRunService dryRuns) {
         this.lookups = lookups;
@@ -72,19 +71,17 @@ public final class HistoryRoutes {
         }
         exchange.respond(
                 !subscriber.isEmpty()
-                        ? lookups.within(exchange.scope()).explainSubscriber(subscriber, exchange.deadlineNanos())
-                        : lookups.within(exchange.scope()).explainAddress(ip, space, exchange.deadlineNanos()),
+                        ? lookups.explainSubscriber(subscriber, exchange.context())
+                        : lookups.explainAddress(ip, space, exchange.context()),
                 explained -> exchange.json(200, ProtoJson.of(HistoryMapper.response(explained))));
     }
 
     private void dryRun(Exchange exchange) {
         ExplainRequest request = RequestParser.dryRun(exchange);
         exchange.respond(
-                dryRuns.within(exchange.scope())
-                        .predict(request, exchange.deadlineNanos())
+                dryRuns.predict(request, exchange.context())
                         .thenCombine(
-                                lookups.within(exchange.scope())
-                                        .explainSubscriber(request.getSubscriberId(), exchange.deadlineNanos()),
+                                lookups.explainSubscriber(request.getSubscriberId(), exchange.context()),
                                 (dryRun, explained) -> explained.withDryRuns(dryRun)),
                 explained -> exchange.json(200, ProtoJson.of(HistoryMapper.response(explained))));
     }
@@ -103,23 +100,18 @@ public final class HistoryRoutes {
         long fromMillis = at != null ? at : from != null ? from : 0;
         long toMillis = at != null ? fromMillis + 1 : to != null ? to : Long.MAX_VALUE;
         Requests.HistoryRequest query = new Requests.HistoryRequest(exchange.path("ip"), space, fromMillis, toMillis);
-        exchange.respond(
-                lookups.within(exchange.scope()).history(query, exchange.freshness(), exchange.deadlineNanos()),
-                found -> {
-                    WhoHadResponse history = HistoryMapper.response(found);
-                    exchange.asOf(found.asOf());
-                    if (csv) {
-                        HistoryTable table =
-                                reservations ? HistoryTable.reservations(history) : HistoryTable.holders(history);
-                        exchange.header("X-Nexus-Truncated", Boolean.toString(history.getTruncated()));
-                        exchange.text(
-                                200,
-                                AllocationCsv.CONTENT_TYPE,
-                                table.lines().collect(Collectors.joining("\r\n", "", "\r\n")));
-                    } else {
-                        exchange.json(200, json(history));
-                    }
-                });
+        exchange.respond(lookups.history(query, exchange.freshness(), exchange.context()), found -> {
+            WhoHadResponse history = HistoryMapper.response(found);
+            exchange.asOf(found.asOf());
+            if (csv) {
+                HistoryTable table = reservations ? HistoryTable.reservations(history) : HistoryTable.holders(history);
+                exchange.header("X-Nexus-Truncated", Boolean.toString(history.getTruncated()));
+                exchange.text(
+                        200, AllocationCsv.CONTENT_TYPE, table.lines().collect(Collectors.joining("\r\n", "", "\r\n")));
+            } else {
+                exchange.json(200, json(history));
+            }
+        });
     }
 
     private static @Nullable Long time(Exchange exchange, String name) {

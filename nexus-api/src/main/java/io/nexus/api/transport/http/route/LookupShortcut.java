@@ -7,7 +7,6 @@ import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.LastValueCache;
 import io.nexus.api.service.Requests.Freshness;
-import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.lookup.LookupService.LookupView;
 import io.nexus.api.service.pool.PoolService;
@@ -45,7 +44,7 @@ public final class LookupShortcut extends Handler.Wrapper {
     /** Caches the encoded position, which lookups within the same millisecond share. */
     private final LastValueCache<List<ReadPosition>, String> positions = new LastValueCache<>(ReadPosition::position);
 
-    private final Scoped<LookupService> lookups;
+    private final LookupService lookups;
     private final PoolService pools;
     private final HttpAccess access;
     private final Duration timeout;
@@ -71,8 +70,8 @@ public final class LookupShortcut extends Handler.Wrapper {
             return super.handle(request, response, callback);
         }
         long startNanos = System.nanoTime();
-        CompletableFuture<LookupView> lookup = lookups.within(admission.scope())
-                .bySubscriber(subscriber, null, ANY_FRESHNESS, startNanos + timeout.toNanos());
+        CompletableFuture<LookupView> lookup = lookups.bySubscriber(
+                subscriber, null, ANY_FRESHNESS, admission.context(startNanos + timeout.toNanos()));
         boolean isImmediate = lookup.isDone() && !lookup.isCompletedExceptionally();
         if (!isImmediate || lookup.join().allocations().isEmpty()) {
             request.setAttribute(LOOKUP_ATTRIBUTE, lookup);

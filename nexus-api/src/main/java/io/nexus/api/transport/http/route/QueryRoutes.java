@@ -10,7 +10,6 @@ import io.nexus.api.mapping.ProtoJson;
 import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.mapping.QueryMapper;
 import io.nexus.api.service.AllocationView;
-import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.query.AllocationFilter;
@@ -41,8 +40,8 @@ public final class QueryRoutes {
     private static final Logger LOG = LoggerFactory.getLogger(QueryRoutes.class);
     private static final Map<String, String> FIELD_NAMES = Map.of("expiring_within_seconds", "within");
 
-    private final Scoped<AllocationQueryService> queries;
-    private final Scoped<BngReleaseService> bngReleases;
+    private final AllocationQueryService queries;
+    private final BngReleaseService bngReleases;
     private final PoolService pools;
 
     public QueryRoutes(AllocationQueryService queries, BngReleaseService bngReleases, PoolService pools) {
@@ -93,13 +92,12 @@ public final class QueryRoutes {
         } else {
             long size = exchange.integer("page_size");
             exchange.respond(
-                    queries.within(exchange.scope())
-                            .list(
-                                    filter,
-                                    new AllocationQueryService.PageRequest(
-                                            (int) Math.max(-1, Math.min(size, Integer.MAX_VALUE)), pageToken),
-                                    exchange.freshness(),
-                                    exchange.deadlineNanos()),
+                    queries.list(
+                            filter,
+                            new AllocationQueryService.PageRequest(
+                                    (int) Math.max(-1, Math.min(size, Integer.MAX_VALUE)), pageToken),
+                            exchange.freshness(),
+                            exchange.context()),
                     listing -> {
                         exchange.asOf(listing.asOf());
                         exchange.json(200, page(listing));
@@ -135,8 +133,7 @@ public final class QueryRoutes {
 
     private AllocationStream openStream(Exchange exchange, AllocationFilter filter, String pageToken) {
         try {
-            return queries.within(exchange.scope()).stream(
-                            filter, pageToken, exchange.freshness(), exchange.deadlineNanos())
+            return queries.stream(filter, pageToken, exchange.freshness(), exchange.context())
                     .join();
         } catch (CompletionException e) {
             throw Problems.of(e).exception();
@@ -178,14 +175,8 @@ public final class QueryRoutes {
         String requestId = body.nonEmptyText("request_id");
         body.rejectUnknownFields(Set.of());
         exchange.respond(
-                bngReleases
-                        .within(exchange.scope())
-                        .release(
-                                exchange.path("gateway"),
-                                poolId,
-                                requestId,
-                                exchange.retryAgeMillis(),
-                                exchange.deadlineNanos()),
+                bngReleases.release(
+                        exchange.path("gateway"), poolId, requestId, exchange.retryAgeMillis(), exchange.context()),
                 released -> exchange.json(200, ProtoJson.of(QueryMapper.response(released))));
     }
 }

@@ -1,7 +1,6 @@
 package io.nexus.api.transport.http.route;
 
 import io.nexus.api.error.Problem;
-import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.radius.LoginOptions;
 import io.nexus.api.service.radius.RadiusAccess;
 import io.nexus.api.service.radius.RadiusAccounting;
@@ -24,8 +23,8 @@ public final class RadiusRoutes {
     public static final String ACCESS_PATH = "/api/v1/radius/access";
     public static final String ACCOUNTING_PATH = "/api/v1/radius/accounting";
 
-    private final Scoped<RadiusAccess> access;
-    private final Scoped<RadiusAccounting> accounting;
+    private final RadiusAccess access;
+    private final RadiusAccounting accounting;
 
     public RadiusRoutes(RadiusAccess access, RadiusAccounting accounting) {
         this.access = access;
@@ -57,15 +56,13 @@ public final class RadiusRoutes {
                 choice(exchange, "second_line", "reject", "allow"),
                 choice(exchange, "partial_login", "admit", "reject"));
         boolean isFreeRadius = !exchange.requestHeaders(SECTION_HEADER).isEmpty();
-        exchange.respond(
-                access.within(exchange.scope()).accept(packet(exchange, 0), options, exchange.deadlineNanos()),
-                attributes -> {
-                    if (attributes.isEmpty() && options.acceptsUnmanaged()) {
-                        exchange.empty(204);
-                    } else {
-                        exchange.json(200, RadiusJson.reply(attributes, isFreeRadius));
-                    }
-                });
+        exchange.respond(access.accept(packet(exchange, 0), options, exchange.context()), attributes -> {
+            if (attributes.isEmpty() && options.acceptsUnmanaged()) {
+                exchange.empty(204);
+            } else {
+                exchange.json(200, RadiusJson.reply(attributes, isFreeRadius));
+            }
+        });
     }
 
     /** True for the first value, false for the second, null if the parameter is absent or empty. */
@@ -83,9 +80,7 @@ public final class RadiusRoutes {
     private void accounting(Exchange exchange) {
         RadiusPacket packet = packet(exchange, exchange.integer("received_at"));
         exchange.respond(
-                accounting
-                        .within(exchange.scope())
-                        .report(packet, exchange.queryOrEmpty("space"), exchange.deadlineNanos()),
+                accounting.report(packet, exchange.queryOrEmpty("space"), exchange.context()),
                 done -> exchange.empty(204));
     }
 

@@ -46,8 +46,11 @@ public final class RecordRoutes {
 
     private void get(Exchange exchange, RecordKind kind) {
         exchange.respond(
-                records.within(exchange.scope())
-                        .read(kind, exchange.path("id"), Exchange.versionOf(exchange.queryOrEmpty("at_least"))),
+                records.read(
+                        kind,
+                        exchange.path("id"),
+                        Exchange.versionOf(exchange.queryOrEmpty("at_least")),
+                        exchange.context()),
                 read -> {
                     ObjectNode asOf = exchange.asOf(List.of(read.asOf()));
                     View view = read.view();
@@ -67,9 +70,7 @@ public final class RecordRoutes {
             body.rejectUnknownFields(RecordJson.READ_ONLY_FIELDS);
         }
         exchange.respond(
-                records.within(exchange.scope())
-                        .put(kind, exchange.path("id"), fields, expectedVersion(exchange), exchange.deadlineNanos()),
-                done -> {
+                records.put(kind, exchange.path("id"), fields, expectedVersion(exchange), exchange.context()), done -> {
                     exchange.etag(done.view().version().text());
                     exchange.json(done.created() ? 201 : 200, RecordJson.of(done.view()));
                 });
@@ -77,9 +78,7 @@ public final class RecordRoutes {
 
     private void delete(Exchange exchange, RecordKind kind) {
         exchange.respond(
-                records.within(exchange.scope())
-                        .delete(kind, exchange.path("id"), expectedVersion(exchange), exchange.deadlineNanos()),
-                version -> {
+                records.delete(kind, exchange.path("id"), expectedVersion(exchange), exchange.context()), version -> {
                     exchange.etag(version.text());
                     exchange.empty(204);
                 });
@@ -87,12 +86,12 @@ public final class RecordRoutes {
 
     private void list(Exchange exchange, RecordKind kind, String name) {
         exchange.respond(
-                records.within(exchange.scope())
-                        .list(
-                                kind,
-                                exchange.queryOrEmpty("prefix"),
-                                exchange.queryOrEmpty("after"),
-                                exchange.integer("limit")),
+                records.list(
+                        kind,
+                        exchange.queryOrEmpty("prefix"),
+                        exchange.queryOrEmpty("after"),
+                        exchange.integer("limit"),
+                        exchange.context()),
                 page -> {
                     ObjectNode json = JsonNodeFactory.instance.objectNode();
                     ArrayNode list = json.putArray(name);

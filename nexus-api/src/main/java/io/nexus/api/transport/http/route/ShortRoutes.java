@@ -3,7 +3,6 @@ package io.nexus.api.transport.http.route;
 import io.nexus.api.error.Problem;
 import io.nexus.api.mapping.ProtoJson;
 import io.nexus.api.mapping.ProtoMapper;
-import io.nexus.api.service.access.Scoped;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.lookup.LookupService.LookupView;
@@ -19,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
  * names.
  */
 public final class ShortRoutes {
-    private final Scoped<AllocationService> allocations;
-    private final Scoped<LookupService> lookups;
+    private final AllocationService allocations;
+    private final LookupService lookups;
 
     public ShortRoutes(AllocationService allocations, LookupService lookups) {
         this.allocations = allocations;
@@ -39,7 +38,7 @@ public final class ShortRoutes {
 
     private void allocate(Exchange exchange) {
         AllocateRequest request = RequestParser.allocate(exchange, exchange.body(), "ttl_seconds", "prefix_length");
-        exchange.respond(allocations.within(exchange.scope()).allocate(request, exchange.deadlineNanos()), granted -> {
+        exchange.respond(allocations.allocate(request, exchange.context()), granted -> {
             exchange.token(granted.token());
             exchange.json(200, ProtoJson.of(ProtoMapper.response(granted)));
         });
@@ -47,7 +46,7 @@ public final class ShortRoutes {
 
     private void offer(Exchange exchange) {
         AllocateRequest request = RequestParser.allocate(exchange, exchange.body(), "ttl_seconds", "prefix_length");
-        exchange.respond(allocations.within(exchange.scope()).offer(request, exchange.deadlineNanos()), granted -> {
+        exchange.respond(allocations.offer(request, exchange.context()), granted -> {
             exchange.token(granted.token());
             exchange.json(200, ProtoJson.of(ProtoMapper.response(granted)));
         });
@@ -56,7 +55,7 @@ public final class ShortRoutes {
     private void confirm(Exchange exchange) {
         JsonFields body = exchange.body();
         ConfirmRequest request = RequestParser.confirm(exchange, body.text("subscriber_id"), body, "ttl_seconds");
-        exchange.respond(allocations.within(exchange.scope()).confirm(request, exchange.deadlineNanos()), confirmed -> {
+        exchange.respond(allocations.confirm(request, exchange.context()), confirmed -> {
             exchange.token(confirmed.token());
             exchange.json(200, ProtoJson.of(ProtoMapper.response(confirmed)));
         });
@@ -65,7 +64,7 @@ public final class ShortRoutes {
     private void decline(Exchange exchange) {
         JsonFields body = exchange.body();
         ReleaseRequest request = RequestParser.release(exchange, body.text("subscriber_id"), body);
-        exchange.respond(allocations.within(exchange.scope()).decline(request, exchange.deadlineNanos()), declined -> {
+        exchange.respond(allocations.decline(request, exchange.context()), declined -> {
             exchange.token(declined.token());
             exchange.json(200, ProtoJson.of(ProtoMapper.response(declined)));
         });
@@ -74,7 +73,7 @@ public final class ShortRoutes {
     private void release(Exchange exchange) {
         JsonFields body = exchange.body();
         ReleaseRequest request = RequestParser.release(exchange, body.text("subscriber_id"), body);
-        exchange.respond(allocations.within(exchange.scope()).release(request, exchange.deadlineNanos()), released -> {
+        exchange.respond(allocations.release(request, exchange.context()), released -> {
             exchange.token(released.token());
             exchange.json(200, ProtoJson.of(ProtoMapper.response(released)));
         });
@@ -94,7 +93,7 @@ public final class ShortRoutes {
                 .setCircuitId(body.text("circuit_id"))
                 .setRetryAgeMs(exchange.retryAgeMillis())
                 .build();
-        exchange.respond(allocations.within(exchange.scope()).renew(request, exchange.deadlineNanos()), renewed -> {
+        exchange.respond(allocations.renew(request, exchange.context()), renewed -> {
             exchange.token(renewed.token());
             exchange.json(200, ProtoJson.of(ProtoMapper.response(renewed)));
         });
@@ -109,10 +108,8 @@ public final class ShortRoutes {
         }
         String space = exchange.queryOrEmpty("space");
         CompletableFuture<LookupView> result = !subscriber.isEmpty()
-                ? lookups.within(exchange.scope())
-                        .bySubscriber(
-                                subscriber, exchange.query("pool_id"), exchange.freshness(), exchange.deadlineNanos())
-                : lookups.within(exchange.scope()).byAddress(ip, space, exchange.freshness(), exchange.deadlineNanos());
+                ? lookups.bySubscriber(subscriber, exchange.query("pool_id"), exchange.freshness(), exchange.context())
+                : lookups.byAddress(ip, space, exchange.freshness(), exchange.context());
         exchange.respond(result, found -> {
             exchange.asOf(found.asOf());
             exchange.json(200, ProtoJson.of(ProtoMapper.response(found)));

@@ -4,7 +4,7 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.HistoryQuery;
 import io.nexus.api.service.ReadConsistency;
-import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.history.HistoryResult;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.lookup.Lookups;
@@ -39,11 +39,6 @@ final class LaggingLookups implements Lookups {
         this.leaders = leaders;
     }
 
-    @Override
-    public Lookups within(Scope scope) {
-        return new LaggingLookups(run, replica.within(scope), leaders.within(scope), outages);
-    }
-
     private CompletableFuture<LookupResult> look(
             ReadConsistency demand, Function<Lookups, CompletableFuture<LookupResult>> lookup) {
         if (demand.equals(ReadConsistency.LOCAL)) {
@@ -64,55 +59,56 @@ final class LaggingLookups implements Lookups {
 
     @Override
     public CompletableFuture<LookupResult> bySubscriber(
-            String subscriber, String poolId, ReadConsistency demand, long deadline) {
-        return look(demand, from -> from.bySubscriber(subscriber, poolId, demand, deadline));
+            String subscriber, String poolId, ReadConsistency demand, CallContext context) {
+        return look(demand, from -> from.bySubscriber(subscriber, poolId, demand, context));
     }
 
     @Override
     public CompletableFuture<LookupResult> byAddress(
-            String space, Prefix address, ReadConsistency demand, long deadline) {
-        return look(demand, from -> from.byAddress(space, address, demand, deadline));
+            String space, Prefix address, ReadConsistency demand, CallContext context) {
+        return look(demand, from -> from.byAddress(space, address, demand, context));
     }
 
     @Override
-    public Optional<LookupResult> bySubscriberCached(String subscriber, List<String> poolIds) {
-        return replica.bySubscriberCached(subscriber, poolIds);
+    public Optional<LookupResult> bySubscriberCached(String subscriber, List<String> poolIds, CallContext context) {
+        return replica.bySubscriberCached(subscriber, poolIds, context);
     }
 
     @Override
-    public CompletableFuture<String> spellingInUse(String subscriber, List<String> poolIds) {
-        return replica.spellingInUse(subscriber, poolIds);
+    public CompletableFuture<String> spellingInUse(String subscriber, List<String> poolIds, CallContext context) {
+        return replica.spellingInUse(subscriber, poolIds, context);
     }
 
     @Override
-    public CompletableFuture<LookupResult> bySubscriberLocal(String subscriber) {
-        return replica.bySubscriberLocal(subscriber);
+    public CompletableFuture<LookupResult> bySubscriberLocal(String subscriber, CallContext context) {
+        return replica.bySubscriberLocal(subscriber, context);
     }
 
     @Override
-    public CompletableFuture<HistoryResult> history(HistoryQuery question, ReadConsistency demand, long deadline) {
-        return leaders.history(question, demand, deadline);
+    public CompletableFuture<HistoryResult> history(
+            HistoryQuery question, ReadConsistency demand, CallContext context) {
+        return leaders.history(question, demand, context);
     }
 
     @Override
     public CompletableFuture<Map<Integer, Long>> awaitConsistency(
-            ReadConsistency demand, Supplier<Set<Integer>> segments, long deadline) {
+            ReadConsistency demand, Supplier<Set<Integer>> segments, long deadlineNanos) {
         throw new UnsupportedOperationException("the simulated replica cannot catch up on demand");
     }
 
     @Override
-    public CompletableFuture<Explanation> explain(String space, Prefix address, long deadline) {
-        return leaders.explain(space, address, deadline);
+    public CompletableFuture<Explanation> explain(String space, Prefix address, CallContext context) {
+        return leaders.explain(space, address, context);
     }
 
     @Override
-    public CompletableFuture<Explanation> explain(String subscriber, long deadline) {
-        return leaders.explain(subscriber, deadline);
+    public CompletableFuture<Explanation> explain(String subscriber, CallContext context) {
+        return leaders.explain(subscriber, context);
     }
 
     @Override
-    public CompletableFuture<List<UnitReader.Reservation>> reservations(PoolEntry pool) {
-        return leaders.reservations(pool);
+    public CompletableFuture<List<UnitReader.Reservation>> reservations(PoolEntry pool, CallContext context) {
+        return leaders.reservations(pool, context);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.nexus.api.service.radius.simulation;
 
 import io.nexus.api.error.Problems;
-import io.nexus.api.local.LocalCluster;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.pool.IspService;
 import io.nexus.api.service.radius.LoginOptions;
 import io.nexus.api.service.radius.RadiusAccess;
@@ -36,12 +36,14 @@ final class RadiusEndpoint {
     private static final LoginOptions DEFAULT_OPTIONS = new LoginOptions(List.of(), "", false, true, null, null);
 
     private final Isp isp;
+    private final SimulatedNode node;
     private final RadiusAccess access;
     private final RadiusAccounting accounting;
 
     RadiusEndpoint(EventLoop loop, SimulatedNode node, Isp isp) {
         this.isp = isp;
         InstantSource clock = () -> Instant.ofEpochMilli(loop.now());
+        this.node = node;
         RadiusSessions sessions = new RadiusSessions(node.records, clock);
         RadiusLevels levels =
                 new RadiusLevels(node.allocations, node.lookups, node.pools, node.gateways, sessions, clock);
@@ -59,7 +61,7 @@ final class RadiusEndpoint {
                 Map.of(),
                 isp.rejectsSecondLine() ? "reject" : "allow",
                 isp.admitsPartially() ? "admit" : "reject");
-        return node.catalogue.isps().put(request, null, LocalCluster.deadline());
+        return node.catalogue.isps().put(request, null, node.context());
     }
 
     /** @param receivedMillis when FreeRADIUS received the packet */
@@ -88,7 +90,7 @@ final class RadiusEndpoint {
         } else if (packet.isAccessRequest()) {
             attributes.keySet().retainAll(RELEASED_LOGIN_ATTRIBUTES);
         }
-        long deadline = System.nanoTime() + TimeUnit.HOURS.toNanos(1);
+        CallContext deadline = node.context().withDeadline(System.nanoTime() + TimeUnit.HOURS.toNanos(1));
         if (packet.isAccessRequest()) {
             return access.accept(new RadiusPacket(attributes, "", "", 0), DEFAULT_OPTIONS, deadline);
         }

@@ -63,7 +63,7 @@ final class SimulatedCluster implements AutoCloseable {
         }
         leaders.steps(step -> nodes.forEach(node -> node.replicate(step)));
         Command bootstrap = new Command.FoundCluster(LocalCluster.plan().withFeatureLevel(featureLevel));
-        await(leaders.submit(0, 1, bootstrap, LocalCluster.deadline()));
+        await(leaders.submit(0, 1, bootstrap, LocalCluster.deadlineNanos()));
         expireLeases();
         if (run.model().isExtended()) {
             tick();
@@ -119,7 +119,7 @@ final class SimulatedCluster implements AutoCloseable {
     private void tick() {
         for (int segment = 1; segment <= LocalCluster.SEGMENTS; segment++) {
             if (!outages.stops(segment, null)) {
-                leaders.submit(segment, 0, new Command.Tick(), LocalCluster.deadline())
+                leaders.submit(segment, 0, new Command.Tick(), LocalCluster.deadlineNanos())
                         .join();
             }
         }

@@ -10,6 +10,9 @@ import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.access.CallContextFactory;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.directory.PoolResolver;
@@ -26,6 +29,7 @@ import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.crdt.Step;
 import io.nexus.statemachine.storage.InMemoryNodeStore;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -37,6 +41,7 @@ import java.util.function.LongSupplier;
 /** One Nexus node: its own instances of the real services, over its own replica of the leaders' rows. */
 final class SimulatedNode {
     final AllocationService allocations;
+    private final CallContextFactory contexts;
     final LookupService lookups;
     final PoolService pools;
     final CatalogueServices catalogue;
@@ -67,16 +72,22 @@ final class SimulatedNode {
         SteadyCluster view = new SteadyCluster(LocalCluster.NODE, LocalCluster.plan());
         CommandIds ids = new CommandIds((number + 1L) << 48);
         PoolResolver poolResolver = new PoolResolver(directory, directory.catalogueDirectory(), router, ids, nanoClock);
+        contexts = new CallContextFactory(directory, poolResolver, ids);
         ReplicaFreshness ages = new ReplicaFreshness(replica, view, new RemoteLeaders(), lagging);
-        allocations = new AllocationService(new AllocationService.Dependencies(
-                poolResolver, new PoolGroupReader(replica, directory, Runnable::run), router, ids, lagging, meters));
-        lookups = new LookupService(lagging, poolResolver, directory, LocalCluster.NODE, new Meters());
-        pools = new PoolService(directory, poolResolver, router, ids, ages, new SingleReplicaPools(view, 3), lagging);
+        allocations = new AllocationService(
+                new PoolGroupReader(replica, Runnable::run), router, lagging, meters, poolId -> 0);
+        lookups = new LookupService(lagging, LocalCluster.NODE, new Meters());
+        pools = new PoolService(router, ages, new SingleReplicaPools(view, 3), lagging);
         catalogue = new CatalogueServices(
-                new PoolGroupService(directory.catalogueDirectory(), directory, ages, poolResolver, router, ids),
-                new IspService(directory.catalogueDirectory(), ages, router, ids),
+                new PoolGroupService(directory.catalogueDirectory(), ages, router),
+                new IspService(directory.catalogueDirectory(), ages, router),
                 ages);
-        gateways = new BngReleaseService(directory, poolResolver, router, ids);
+        gateways = new BngReleaseService(router, InstantSource.system());
+    }
+
+    /** Returns the context of an unlimited call. */
+    CallContext context() {
+        return contexts.create(Scope.ALL, LocalCluster.deadlineNanos());
     }
 
     boolean isBehind() {

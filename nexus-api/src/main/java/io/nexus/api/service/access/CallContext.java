@@ -1,0 +1,71 @@
+package io.nexus.api.service.access;
+
+import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.service.directory.PoolResolver;
+import io.nexus.statemachine.model.GroupEntry;
+import io.nexus.statemachine.model.PoolEntry;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * What a service knows about the call that it serves: the deadline, and the pools that the caller may see and change.
+ *
+ * <p>Every request shares the same services, and a service reaches pools only through this object. For example, if a
+ * credential is limited to pool {@code homes}, then {@code directory().byId("offices")} returns null, and
+ * {@code resolvePool("pool_id", "offices")} fails with PERMISSION_DENIED.
+ *
+ * <p>A context belongs to one call, because a limited caller's resolver remembers the pool groups that it has permitted.
+ * {@link CallContextFactory} creates contexts. Thread-safe; never blocks.
+ */
+public final class CallContext {
+    private final Caller caller;
+    private final long deadlineNanos;
+
+    /** A scope, and the components that it restricts. All unlimited calls share one instance. */
+    record Caller(Scope scope, PoolDirectory directory, PoolResolver resolver, CommandIds ids) {}
+
+    CallContext(Caller caller, long deadlineNanos) {
+        this.caller = caller;
+        this.deadlineNanos = deadlineNanos;
+    }
+
+    /** Returns the {@link System#nanoTime} value at which the call times out. */
+    public long deadlineNanos() {
+        return deadlineNanos;
+    }
+
+    /** Returns the same caller's context for a step with its own deadline, such as a rollback. */
+    public CallContext withDeadline(long stepDeadlineNanos) {
+        return new CallContext(caller, stepDeadlineNanos);
+    }
+
+    public Scope scope() {
+        return caller.scope;
+    }
+
+    /** Returns a directory in which the pools outside the scope do not exist. */
+    public PoolDirectory directory() {
+        return caller.directory;
+    }
+
+    /** Returns a resolver that refuses the ids outside the scope. */
+    public PoolResolver resolver() {
+        return caller.resolver;
+    }
+
+    /** Returns command ids that only callers with the same limits share. */
+    public CommandIds ids() {
+        return caller.ids;
+    }
+
+    /** Calls {@link PoolResolver#resolvePool} with this deadline. */
+    public CompletableFuture<PoolEntry> resolvePool(String field, String poolId) {
+        return caller.resolver.resolvePool(field, poolId, deadlineNanos);
+    }
+
+    /** Calls {@link PoolResolver#resolveGroup} with this deadline. */
+    public CompletableFuture<Optional<GroupEntry>> resolveGroup(String id) {
+        return caller.resolver.resolveGroup(id, deadlineNanos);
+    }
+}

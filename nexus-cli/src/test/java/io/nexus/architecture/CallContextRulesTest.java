@@ -1,0 +1,76 @@
+package io.nexus.architecture;
+
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaConstructorCall;
+import com.tngtech.archunit.core.domain.JavaMethodCall;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+import io.nexus.api.access.AccessControl;
+import io.nexus.api.admin.backup.RestoreEndpoint;
+import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.access.CallContextFactory;
+import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.service.directory.PoolResolver;
+import io.nexus.api.service.pool.ShrinkMonitor;
+
+/** Keeps a request from reaching pools by any way other than the {@link CallContext} that access control gives it. */
+@AnalyzeClasses(packages = "io.nexus.api", importOptions = ImportOption.DoNotIncludeTests.class)
+class CallContextRulesTest {
+    private static final DescribedPredicate<JavaClass> SERVICES = DescribedPredicate.describe(
+            "have a method that takes a CallContext",
+            type -> type.getMethods().stream()
+                    .flatMap(method -> method.getRawParameterTypes().stream())
+                    .anyMatch(parameter -> parameter.isEquivalentTo(CallContext.class)));
+
+    private static final DescribedPredicate<JavaClass> RESTRICTED_BY_SCOPE = JavaClass.Predicates.assignableTo(
+                    PoolResolver.class)
+            .or(JavaClass.Predicates.assignableTo(PoolDirectory.class))
+            .or(JavaClass.Predicates.assignableTo(CommandIds.class));
+
+    /** The last two classes are the node's internal tasks. */
+    private static final DescribedPredicate<JavaClass> CREATE_CONTEXTS = belongToAnyOf(
+            CallContextFactory.class,
+            CallContext.class,
+            AccessControl.class,
+            ShrinkMonitor.class,
+            RestoreEndpoint.class);
+
+    @ArchTest
+    static final ArchRule servicesHoldNothingUnrestricted =
+            noFields().that().areDeclaredInClassesThat(SERVICES).should().haveRawType(RESTRICTED_BY_SCOPE);
+
+    @ArchTest
+    static final ArchRule onlyContextsHoldAResolver = noFields()
+            .that()
+            .areDeclaredInClassesThat(DescribedPredicate.not(belongToAnyOf(CallContext.class)))
+            .should()
+            .haveRawType(JavaClass.Predicates.assignableTo(PoolResolver.class));
+
+    @ArchTest
+    static final ArchRule onlyAccessControlAndInternalTasksCreateContexts = noClasses()
+            .that(DescribedPredicate.not(CREATE_CONTEXTS))
+            .should()
+            .callMethodWhere(DescribedPredicate.describe(
+                    "it creates a context",
+                    (JavaMethodCall call) -> call.getTargetOwner().isEquivalentTo(CallContextFactory.class)))
+            .orShould()
+            .callConstructorWhere(DescribedPredicate.describe(
+                    "it creates a context",
+                    (JavaConstructorCall call) -> call.getTargetOwner().isEquivalentTo(CallContext.class)));
+
+    @ArchTest
+    static final ArchRule onlyTheWiringPassesTheFactoryOn = noClasses()
+            .that(DescribedPredicate.not(CREATE_CONTEXTS.or(resideInAnyPackage("io.nexus.api.node.."))))
+            .should()
+            .dependOnClassesThat()
+            .belongToAnyOf(CallContextFactory.class);
+}
