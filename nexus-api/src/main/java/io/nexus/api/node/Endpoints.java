@@ -48,7 +48,7 @@ final class Endpoints implements AutoCloseable {
     private final GrpcServer grpc;
     private final HttpServer http;
 
-    Endpoints(NodeBase base, StartupGate gate, Services services, Readiness readiness, AccessControl access) {
+    Endpoints(NodeBase base, Services services, Readiness readiness, AccessControl access) {
         this.base = base;
         this.services = services;
         GrpcServer.Settings settings = base.setup().grpc(base.tls());
@@ -57,7 +57,8 @@ final class Endpoints implements AutoCloseable {
                 services.lookups,
                 new StreamEndpoint.Limits(settings.defaultDeadline(), settings.maxDeadline()),
                 base.meters());
-        backups = new BackupEndpoint(base.store(), services.readView, gate.intact(), base.records());
+        backups =
+                new BackupEndpoint(base.store(), services.readView, base.gate().intact(), base.records());
         clusterEndpoint = ServerInterceptors.intercept(
                 new ClusterEndpoint(services.cluster, services.members),
                 new NamespaceCheck(base.setup().config().clset().namespace()));
@@ -65,7 +66,7 @@ final class Endpoints implements AutoCloseable {
         grpc = new GrpcServer(settings, grpcEndpoints(), access, base.meters());
         grpc.reportServing(readiness::servesLookups);
         grpc.reportReadiness(readiness::ready, readiness::writable);
-        http = new HttpServer(base.setup().http(base.tls()), httpServices(gate), access, base.meters());
+        http = new HttpServer(base.setup().http(base.tls()), httpServices(), access, base.meters());
     }
 
     private List<BindableService> grpcEndpoints() {
@@ -96,7 +97,7 @@ final class Endpoints implements AutoCloseable {
                 base.audits());
     }
 
-    private HttpServer.Services httpServices(StartupGate gate) {
+    private HttpServer.Services httpServices() {
         return new HttpServer.Services(
                 services.allocations,
                 services.lookups,
@@ -110,7 +111,7 @@ final class Endpoints implements AutoCloseable {
                 base.watches(),
                 services.catalogue,
                 new Verifications(base.audits()),
-                gate.clock());
+                base.gate().clock());
     }
 
     /** Returns the Join call alone, for the peer port. A new node uses it if the gRPC port has another CA. */

@@ -3,61 +3,30 @@ package io.nexus.api.node;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.access.AccessControl;
-import io.nexus.api.access.AuditLog;
 import io.nexus.api.admin.recovery.IncarnationReconciler;
-import io.nexus.api.admin.recovery.RecoveryEndpoint;
-import io.nexus.api.admin.recovery.replay.RecoveryFiles;
-import io.nexus.api.admin.verify.AuditEndpoint;
 import io.nexus.api.admin.verify.AuditMetrics;
-import io.nexus.api.cluster.ClusterThreads;
 import io.nexus.api.cluster.bootstrap.BootstrapService;
 import io.nexus.api.cluster.bootstrap.JoinRefusedException;
 import io.nexus.api.cluster.bootstrap.PeerServer;
-import io.nexus.api.cluster.identity.DataDirectory;
 import io.nexus.api.cluster.identity.DataDirectoryException;
-import io.nexus.api.cluster.identity.DiskMarks;
-import io.nexus.api.cluster.identity.JoinInstructionFile;
-import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.cluster.placement.PlacementMetrics;
 import io.nexus.api.common.concurrent.ShutdownSequence;
 import io.nexus.api.common.concurrent.Threads;
-import io.nexus.api.config.HostPort;
 import io.nexus.api.config.NodeConfig;
 import io.nexus.api.consensus.FatalHandler;
-import io.nexus.api.metrics.DiskMetrics;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.metrics.ProcessMetrics;
 import io.nexus.api.peer.tls.PeerTls;
-import io.nexus.api.peer.tls.RefusalLog;
-import io.nexus.api.raft.log.PersistedTerms;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
 import io.nexus.api.raft.transport.EpollCheck;
-import io.nexus.api.raft.transport.RaftPort;
 import io.nexus.api.replication.FeedMetrics;
 import io.nexus.api.replication.records.RecordMetrics;
-import io.nexus.api.replication.records.RecordScrubber;
-import io.nexus.api.replication.records.Records;
-import io.nexus.api.service.CommandIds;
-import io.nexus.api.service.access.CallContextFactory;
-import io.nexus.api.service.access.CredentialDirectory;
 import io.nexus.api.service.access.NewReplicaCredentials;
 import io.nexus.api.service.access.Scope;
-import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.directory.StorePoolDirectory;
-import io.nexus.api.service.read.UnusedSegmentView;
 import io.nexus.api.tls.NodeTls;
-import io.nexus.api.tls.TlsSettings;
-import io.nexus.api.watch.WatchHub;
-import io.nexus.api.watch.Watches;
-import io.nexus.api.watch.keyspace.RecordSubtrees;
-import io.nexus.api.watch.keyspace.Subtree;
 import io.nexus.statemachine.model.ClusterPlan;
-import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.rows.NexusIndexRule;
-import io.nexus.statemachine.storage.NodeStore;
-import io.nexus.statemachine.storage.RocksNodeStore;
-import io.nexus.statemachine.storage.RocksRecordStore;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
@@ -65,7 +34,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -74,10 +42,18 @@ import org.slf4j.LoggerFactory;
 /**
  * A Nexus node. It constructs and starts all components of the server, and closes them in reverse order.
  *
- * <p>Startup opens the identity and the stores, then the peer port and the client endpoints, which respond with
- * NODE_STARTING for now. The node then bootstraps or joins a cluster in the background. Once it has the topology, it
- * starts its Raft groups, heartbeats and the feed. Shutdown drains the endpoints, transfers leadership, closes the Raft
- * groups, and closes the store last.
+ * <p>Startup has four phases:
+ *
+ * <ol>
+ *   <li>Storage: {@link NodeBaseFactory} opens the certificates, the identity and the stores.
+ *   <li>Security: access control reads its credentials from the store.
+ *   <li>Servers: the peer port opens, then the {@link Endpoints} of the {@link Services}. Requests that need a cluster
+ *       fail with NODE_STARTING for now.
+ *   <li>Cluster: the node bootstraps or joins a cluster in the background. Once it has the topology,
+ *       {@link RunningNode} starts the Raft groups, heartbeats and the feed, and opens the {@link StartupGate}.
+ * </ol>
+ *
+ * <p>Shutdown drains the endpoints, transfers leadership, closes the Raft groups, and closes the store last.
  *
  * <p>{@link #start} and {@link #close} block, and neither may be called concurrently. Failures after the start go to
  * the {@link FatalHandler}.
@@ -97,11 +73,8 @@ public final class NexusNode implements AutoCloseable {
     /** The components that {@link #start} has opened, except the endpoints, which must close first. */
     private final ShutdownSequence components = new ShutdownSequence();
 
+    private volatile @Nullable NodeBase base;
     private volatile @Nullable NodeReadiness readiness;
-    private volatile @Nullable ClusterThreads clusterThreads;
-    private volatile @Nullable NodeTls tls;
-    private volatile Supplier<List<String>> peerTlsWarnings = List::of;
-    private volatile @Nullable RecordScrubber recordScrubber;
     private volatile @Nullable Endpoints endpoints;
     private volatile @Nullable RunningNode running;
     private volatile boolean listening;
@@ -141,75 +114,22 @@ public final class NexusNode implements AutoCloseable {
     public void start() throws IOException {
         ProcessMetrics.register(meters);
         EpollCheck.warnOnce();
-        TlsSettings tlsSettings = setup.config().security().tls();
-        tls = tlsSettings == null ? null : components.register(NodeTls.open(tlsSettings, meters));
-        OwnCertificateCheck.requireFit(setup.config(), setup.machineName());
-        DataDirectory directory = setup.directory();
-        NodeIdentity identity = components.register(directory.open(setup.immutableSettings(), setup.addresses()));
-        DiskMetrics.register(meters, directory.root());
-        HostPort raft = setup.raftListen();
-        RaftPort.requireFree(raft.isWildcard() ? "0.0.0.0" : raft.host(), raft.port());
-        NodeStore store = components.register(RocksNodeStore.open(
-                directory.store(),
-                new NexusIndexRule(),
-                setup.storeOptions(),
-                failure -> fatal.fatal("The store could not be synced to disk.", failure)));
-        AuditLog auditLog = components.register(AuditLog.open(
-                setup.config().security().auditLog(), setup.addresses().name(), InstantSource.system(), meters));
-        PeerTls peerTls = openPeerTls(identity, store, auditLog);
-        StorePoolDirectory pools = new StorePoolDirectory(store, setup.maxSegments());
-        pools.start();
-        int expectedSegments = setup.expectedSegments(identity.plan());
-        StartupGate gate = new StartupGate(
-                setup.self(identity.nodeId()),
-                expectedSegments,
-                setup.immutableSettings().virtualNodes());
-        Records records =
-                components.register(openRecords(directory, identity, gate.clockWithFallback(InstantSource.system())));
-        recordScrubber = components.register(new RecordScrubber(
-                records,
-                new RecordMetrics(meters),
-                setup.config().clset().scrubInterval(),
-                failure -> fatal.fatal("The record store failed during a scrub.", failure)));
-        recordScrubber.start();
-        ClusterThreads threads = components.register(new ClusterThreads());
-        clusterThreads = threads;
-        DiskMarks marks = DiskMarks.open(directory.marks(), identity.nodeId());
-        BootstrapService bootstrap =
-                components.register(new BootstrapService(identity, setup.bootstrapConfig(), threads, marks, peerTls));
-        bootstrap.joinIfInstructed(setup.config().hashring().replication(), new JoinInstructionFile(directory.root()));
-        bootstrap.checkForRollback(() -> PersistedTerms.read(directory.raft()));
-        bootstrap.mustStop().thenAccept(this::failStartup);
-        WatchHub changes = new WatchHub(expectedSegments + 1, store, pools, setup.watchWindowBytes());
-        changes.start();
-        List<Subtree> recordSubtrees = RecordSubtrees.of(records);
-        Watches watches = components.register(new Watches(
-                new Watches.Sources(changes, new UnusedSegmentView(gate.cluster(), pools), recordSubtrees),
-                setup.maxWatchers(),
-                meters));
-        AuditEndpoint audits = components.register(new AuditEndpoint());
-        CommandIds ids = new CommandIds();
-        PoolResolver resolver =
-                new PoolResolver(pools, pools.catalogueDirectory(), gate.router(), ids, System::nanoTime);
-        NodeBase base = new NodeBase(
-                setup,
-                identity,
-                store,
-                pools,
-                ids,
-                new CallContextFactory(pools, resolver, ids),
-                new CredentialDirectory(store),
-                records,
-                changes,
-                recordSubtrees,
-                watches,
-                audits,
-                bootstrap,
-                threads,
-                meters,
-                components.register(new RecoveryEndpoint(new RecoveryFiles(directory.recovery()))),
-                tls,
-                peerTls);
+        NodeBase opened = new NodeBaseFactory(setup, meters, fatal, components).open();
+        base = opened;
+        AccessControl access = newAccessControl(opened);
+        NodeReadiness ready = new NodeReadiness(opened, this::problems, () -> warnings(opened, access));
+        readiness = ready;
+        PeerServer peerServer = startServers(opened, access, ready);
+        opened.bootstrap().start();
+        var unused = opened.bootstrap()
+                .committed()
+                .whenCompleteAsync(
+                        (topology, failure) -> startInCluster(opened, peerServer, topology, failure), startupExecutor);
+    }
+
+    private AccessControl newAccessControl(NodeBase base) {
+        StartupGate gate = base.gate();
+        StorePoolDirectory pools = base.pools();
         AccessControl access = new AccessControl(
                 setup.config().security(),
                 new AccessControl.Dependencies(
@@ -219,33 +139,27 @@ public final class NexusNode implements AutoCloseable {
                         base.contexts(),
                         chain -> base.tls() != null && base.tls().isStillTrusted(chain, false),
                         gate.clockWithFallback(InstantSource.system()),
-                        auditLog,
+                        base.auditLog(),
                         meters));
-        access.shutOffBy(new FormerMemberRefusal(bootstrap.formerMembership()));
+        access.shutOffBy(new FormerMemberRefusal(base.bootstrap().formerMembership()));
         SecurityWarnings.of(setup.config(), access)
                 .forEach(warning -> LOG.atWarn().log("Insecure configuration: {}", warning));
-        NodeReadiness ready = new NodeReadiness(
-                gate,
-                bootstrap.formerMembership(),
-                records.freshness()::complete,
-                bootstrap::reasons,
-                this::problems,
-                () -> Stream.of(
-                                warnings().stream(),
-                                SecurityWarnings.of(setup.config(), access).stream(),
-                                auditLog.warning().stream())
-                        .flatMap(texts -> texts)
-                        .toList());
-        readiness = ready;
+        return access;
+    }
+
+    /** Opens the peer port and then the client ports, and returns the server of the peer port. */
+    private PeerServer startServers(NodeBase base, AccessControl access, NodeReadiness ready) throws IOException {
+        BootstrapService bootstrap = base.bootstrap();
         PeerServer peerServer = components.register(new PeerServer(
                 setup.peerListen(),
-                identity,
+                base.identity(),
                 List.of(bootstrap.service(), bootstrap.addressService()),
                 peerCalls,
                 bootstrap.authorizer()));
         peerServer.start();
-        Endpoints servers = new Endpoints(base, gate, new Services(base, gate, ready, version), ready, access);
+        Endpoints servers = new Endpoints(base, new Services(base, ready, version), ready, access);
         endpoints = servers;
+        PeerTls peerTls = base.peerTls();
         if (peerTls != null) {
             peerServer.add(servers.joinService(peerTls, access));
         }
@@ -253,48 +167,17 @@ public final class NexusNode implements AutoCloseable {
         JvmResources.log(setup.storeMemory());
         listening = true;
         LOG.atInfo()
-                .addKeyValue("node", identity.nodeId())
-                .addKeyValue("data", directory.root())
+                .addKeyValue("node", base.identity().nodeId())
+                .addKeyValue("data", setup.directory().root())
                 .addKeyValue("grpc", setup.addresses().grpcAddr())
                 .addKeyValue("http", setup.addresses().httpAddr())
                 .log("Listening");
-        bootstrap.start();
-        bootstrap
-                .committed()
-                .whenCompleteAsync(
-                        (topology, failure) -> startInCluster(base, gate, peerServer, topology, failure),
-                        startupExecutor);
+        return peerServer;
     }
 
     /** Loads changed TLS files without waiting for the next poll. */
     void reloadTls() {
-        Objects.requireNonNull(tls).reload();
-    }
-
-    /** Returns null if this node has no certificate. */
-    private @Nullable PeerTls openPeerTls(NodeIdentity identity, NodeStore store, AuditLog auditLog) {
-        NodeTls certificates = tls;
-        if (certificates == null) {
-            return null;
-        }
-        NodeEntry self = setup.self(identity.nodeId());
-        RefusalLog refusals = new RefusalLog(meters, PeerTlsSetup.auditTo(auditLog), System::nanoTime);
-        PeerTls peerTls = PeerTlsSetup.open(certificates, refusals, identity, store, self);
-        peerTlsWarnings = () -> PeerTlsSetup.warnings(peerTls, self);
-        return peerTls;
-    }
-
-    private Records openRecords(DataDirectory directory, NodeIdentity identity, InstantSource time) {
-        return new Records(new Records.Setup(
-                RocksRecordStore.open(
-                        directory.records(),
-                        setup.recordStoreOptions(),
-                        failure -> fatal.fatal("The record store could not be synced to disk.", failure)),
-                identity.nodeId(),
-                setup.records(),
-                new RecordMetrics(meters),
-                time,
-                failure -> fatal.fatal("The record store failed.", failure)));
+        Objects.requireNonNull(Objects.requireNonNull(base).tls()).reload();
     }
 
     /** Returns whether this node is ready to serve all requests, as {@code /ready} reports it. */
@@ -317,24 +200,20 @@ public final class NexusNode implements AutoCloseable {
      */
     public CompletableFuture<Void> probe() {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        ClusterThreads threads = clusterThreads;
-        if (threads == null || !threads.cluster().run(() -> done.complete(null))) {
+        NodeBase opened = base;
+        if (opened == null || !opened.threads().cluster().run(() -> done.complete(null))) {
             done.complete(null);
         }
         return done;
     }
 
     private void startInCluster(
-            NodeBase base,
-            StartupGate gate,
-            PeerServer peerServer,
-            @Nullable ClusterPlan topology,
-            @Nullable Throwable failure) {
+            NodeBase base, PeerServer peerServer, @Nullable ClusterPlan topology, @Nullable Throwable failure) {
         if (closing) {
             return;
         }
         if (failure instanceof DataDirectoryException) {
-            failStartup(failure);
+            fatal.fatal(String.valueOf(failure.getMessage()), failure);
             return;
         }
         if (failure instanceof JoinRefusedException) {
@@ -351,27 +230,28 @@ public final class NexusNode implements AutoCloseable {
         try {
             RunningNode node = new RunningNode(base, topology, fatal);
             running = node;
-            node.start(gate, peerServer);
+            node.start(peerServer);
         } catch (IOException | RuntimeException e) {
             fatal.fatal("The node could not start its Raft groups.", e);
         }
     }
 
-    private void failStartup(Throwable cause) {
-        fatal.fatal(String.valueOf(cause.getMessage()), cause);
-    }
-
-    private List<String> warnings() {
+    private List<String> warnings(NodeBase base, AccessControl access) {
         RunningNode node = running;
-        RecordScrubber scrubber = recordScrubber;
-        NodeTls certificates = tls;
         Endpoints servers = endpoints;
+        NodeTls tls = base.tls();
+        PeerTls peerTls = base.peerTls();
         return Stream.<List<String>>of(
                         node == null ? List.of() : node.warnings(),
-                        scrubber == null ? List.of() : scrubber.warnings(),
-                        certificates == null ? List.of() : certificates.warnings(),
+                        base.recordScrubber().warnings(),
+                        tls == null ? List.of() : tls.warnings(),
                         servers == null ? List.of() : servers.warnings(),
-                        peerTlsWarnings.get())
+                        peerTls == null
+                                ? List.of()
+                                : PeerTlsSetup.warnings(
+                                        peerTls, setup.self(base.identity().nodeId())),
+                        SecurityWarnings.of(setup.config(), access),
+                        base.auditLog().warning().stream().toList())
                 .flatMap(List::stream)
                 .toList();
     }

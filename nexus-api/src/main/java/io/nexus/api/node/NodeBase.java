@@ -1,5 +1,6 @@
 package io.nexus.api.node;
 
+import io.nexus.api.access.AuditLog;
 import io.nexus.api.admin.recovery.RecoveryEndpoint;
 import io.nexus.api.admin.verify.AuditEndpoint;
 import io.nexus.api.cluster.ClusterThreads;
@@ -7,6 +8,7 @@ import io.nexus.api.cluster.bootstrap.BootstrapService;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.peer.tls.PeerTls;
+import io.nexus.api.replication.records.RecordScrubber;
 import io.nexus.api.replication.records.Records;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.access.CallContextFactory;
@@ -30,12 +32,14 @@ import org.jspecify.annotations.Nullable;
 record NodeBase(
         NodeSetup setup,
         NodeIdentity identity,
+        StartupGate gate,
         NodeStore store,
         StorePoolDirectory pools,
         CommandIds ids,
         CallContextFactory contexts,
         CredentialDirectory credentials,
         Records records,
+        RecordScrubber recordScrubber,
         WatchHub changes,
         List<Subtree> extraSubtrees,
         Watches watches,
@@ -44,5 +48,6 @@ record NodeBase(
         ClusterThreads threads,
         Meters meters,
         RecoveryEndpoint recovery,
+        AuditLog auditLog,
         @Nullable NodeTls tls,
         @Nullable PeerTls peerTls) {}

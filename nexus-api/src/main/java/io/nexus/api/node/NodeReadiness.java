@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -31,11 +30,10 @@ final class NodeReadiness implements Readiness {
     /** Longer than an election, so that a failover takes no healthy node out of service. */
     private static final Duration CONTACT_LIMIT = Duration.ofSeconds(5);
 
+    private final NodeBase base;
     private final StartupGate gate;
     private final ClusterView cluster;
     private final RaftGroupView groups;
-    private final BooleanSupplier recordsCaughtUp;
-    private final Supplier<List<String>> bootstrapReasons;
     private final Supplier<List<String>> membershipProblems;
     private final Supplier<List<String>> warnings;
     private final FormerMembership formerMembership;
@@ -45,23 +43,14 @@ final class NodeReadiness implements Readiness {
     /**
      * Creates the check.
      *
-     * @param recordsCaughtUp returns false until the records of the other nodes have arrived
-     * @param bootstrapReasons supplies the reasons why the node has not joined a cluster yet
      * @param membershipProblems supplies the problems of a node that has joined
      */
-    NodeReadiness(
-            StartupGate gate,
-            FormerMembership formerMembership,
-            BooleanSupplier recordsCaughtUp,
-            Supplier<List<String>> bootstrapReasons,
-            Supplier<List<String>> membershipProblems,
-            Supplier<List<String>> warnings) {
-        this.gate = gate;
-        this.formerMembership = formerMembership;
+    NodeReadiness(NodeBase base, Supplier<List<String>> membershipProblems, Supplier<List<String>> warnings) {
+        this.base = base;
+        this.gate = base.gate();
+        this.formerMembership = base.bootstrap().formerMembership();
         this.cluster = gate.cluster();
         this.groups = gate.groups();
-        this.recordsCaughtUp = recordsCaughtUp;
-        this.bootstrapReasons = bootstrapReasons;
         this.membershipProblems = membershipProblems;
         this.warnings = warnings;
     }
@@ -121,7 +110,7 @@ final class NodeReadiness implements Readiness {
             return List.of(removal);
         }
         if (!gate.isOpen()) {
-            List<String> waiting = bootstrapReasons.get();
+            List<String> waiting = base.bootstrap().reasons();
             return waiting.isEmpty() ? List.of("this node is starting its Raft groups") : waiting;
         }
         List<String> reasons = new ArrayList<>(membershipProblems.get());
@@ -133,7 +122,7 @@ final class NodeReadiness implements Readiness {
         if (!missing.isEmpty()) {
             reasons.add("segments " + missing + " have not caught up with their leaders yet (0 is the meta group)");
         }
-        if (!recordsCaughtUp.getAsBoolean()) {
+        if (!base.records().freshness().complete()) {
             reasons.add("records (subscribers, sessions, devices) of other nodes have not arrived yet");
         }
         for (int segment = 0; segment < cluster.plan().groupCount(); segment++) {

@@ -50,6 +50,7 @@ import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.NodeStanding;
 import io.nexus.statemachine.rows.NexusIndexRule;
+import io.nexus.statemachine.storage.NodeStore;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.InstantSource;
@@ -70,6 +71,9 @@ final class RunningNode implements AutoCloseable {
     private static final int LEADERSHIP_CHECK_THREADS = 2;
 
     private final NodeBase base;
+    private final NodeSetup setup;
+    private final NodeStore store;
+    private final String self;
     private final String clusterId;
     private final FatalHandler fatal;
     private final TopologyTracker topology;
@@ -84,6 +88,7 @@ final class RunningNode implements AutoCloseable {
     private final FeedEndpoint feedEndpoint;
     private final RaftSubsystem raft;
     private final MembershipSubsystem membership;
+    private final ClusterView view;
     private final FeedClient feed;
     private final RepairDispatcher repairs;
     private final SegmentPuller puller;
@@ -100,31 +105,56 @@ final class RunningNode implements AutoCloseable {
 
     RunningNode(NodeBase base, ClusterPlan initialTopology, FatalHandler fatal) {
         this.base = base;
-        this.clusterId = initialTopology.clusterId();
         this.fatal = fatal;
-        String self = base.identity().nodeId();
+        setup = base.setup();
+        store = base.store();
+        self = base.identity().nodeId();
+        clusterId = initialTopology.clusterId();
         topology = new TopologyTracker(
-                base.identity(),
-                base.store().segment(META_SEGMENT),
-                base.threads().diskExecutor());
-        incarnations = new Incarnations(
-                base.store().segment(META_SEGMENT), base.recovery().files());
+                base.identity(), store.segment(META_SEGMENT), base.threads().diskExecutor());
+        incarnations =
+                new Incarnations(store.segment(META_SEGMENT), base.recovery().files());
         channels = new PeerChannels(self, topology, base.peerTls());
-        clock = new ClockGuard(
-                InstantSource.system(), System::nanoTime, base.setup().clock());
-        leaseClock =
-                new LeaseClock(clock, System::nanoTime, base.setup().clock().max(), this::latestAppliedTimestamp);
+        clock = new ClockGuard(InstantSource.system(), System::nanoTime, setup.clock());
+        leaseClock = new LeaseClock(clock, System::nanoTime, setup.clock().max(), this::latestAppliedTimestamp);
+
+        // The listeners of applied changes must exist before the Raft groups and the feed client, which call them.
         feedMetrics = new FeedMetrics(base.meters());
-        hub = new FeedHub(initialTopology.segmentCount() + 1, base.store(), feedMetrics);
+        hub = new FeedHub(initialTopology.segmentCount() + 1, store, feedMetrics);
         base.changes().divideWindow(initialTopology.segmentCount() + 1);
-        PositionWaiters waiters = new PositionWaiters(base.store(), base.setup().maxSegments());
+        PositionWaiters waiters = new PositionWaiters(store, setup.maxSegments());
         repairs = new RepairDispatcher(new RepairDispatcher.Dependencies(
                 this::raft,
                 this::feed,
                 hub,
                 feedMetrics,
-                segment -> puller().isThere(segment, base.store().segment(segment))));
-        listeners = FeedListener.all(List.of(
+                segment -> puller().isThere(segment, store.segment(segment))));
+        listeners = newListeners(waiters);
+        feedEndpoint = new FeedEndpoint(hub, () -> clusterId, setup.fanOut());
+
+        raft = new RaftSubsystem(raftSetup(), raftDependencies(), setup.raftLimits());
+        raft.groups().diskStalls().watch(base.bootstrap().marks()::syncsInProgress);
+        LocalState state = new LocalState(self, raft.groups(), store, repairs, System::nanoTime);
+        WriterHandoff handoff = new WriterHandoff(raft.groups(), this::feed, this::incarnationReconciler, repairs);
+        membership = newMembership(state, handoff);
+        view = membership.view();
+        recovery = newRecoveryContext(handoff);
+        incarnationReconciler = new IncarnationReconciler(recovery);
+        rebalancer = newRebalancer(state);
+
+        PeerProgress progress = PeerProgress.from(membership.reports());
+        feed = newFeedClient(progress);
+        recordEndpoint = new RecordSyncEndpoint(base.records(), setup.records());
+        recordSync = newRecordSync();
+        puller = new SegmentPuller(channels, raft.groups(), view, progress, listeners, feedMetrics);
+        auditor = newAuditor();
+        scrubber = newScrubber(progress);
+        hub.setCorruptionListener(repairs);
+        lookups = newLookups(waiters);
+    }
+
+    private FeedListener newListeners(PositionWaiters waiters) {
+        return FeedListener.all(List.of(
                 hub,
                 base.pools(),
                 base.credentials(),
@@ -133,87 +163,92 @@ final class RunningNode implements AutoCloseable {
                 base.changes(),
                 repairs,
                 new OrphanRecorder(self, base.recovery().files())));
-        feedEndpoint = new FeedEndpoint(hub, () -> clusterId, base.setup().fanOut());
-        raft = new RaftSubsystem(
-                raftSetup(self), raftDependencies(), base.setup().raftLimits());
-        raft.groups().diskStalls().watch(base.bootstrap().marks()::syncsInProgress);
-        LocalState state = new LocalState(self, raft.groups(), base.store(), repairs, System::nanoTime);
-        WriterHandoff writerHandoff =
-                new WriterHandoff(raft.groups(), this::feed, this::incarnationReconciler, repairs);
-        membership = new MembershipSubsystem(
+    }
+
+    private MembershipSubsystem newMembership(LocalState state, WriterHandoff handoff) {
+        return new MembershipSubsystem(
                 new MembershipSubsystem.ClusterComponents(
                         base.identity(), topology, channels, base.bootstrap(), base.threads()),
                 state,
                 new MembershipSubsystem.Dependencies(
-                        writerHandoff, raft.router(), raft.groups()::learnLeader, leadershipCheckExecutor, leaseClock),
-                base.setup().heartbeats());
-        recovery = new RecoveryContext(
+                        handoff, raft.router(), raft.groups()::learnLeader, leadershipCheckExecutor, leaseClock),
+                setup.heartbeats());
+    }
+
+    private RecoveryContext newRecoveryContext(WriterHandoff handoff) {
+        return new RecoveryContext(
                 self,
                 topology,
                 channels,
-                base.store(),
+                store,
                 raft.groups(),
                 new RecoveryGroupAccess(raft.groups()),
-                writerHandoff,
+                handoff,
                 raft.router(),
                 membership.reports(),
                 repairs,
                 incarnations,
                 base.recovery().files(),
-                base.setup().directory().raft(),
+                setup.directory().raft(),
                 segment -> Genesis.position(clusterId, segment),
                 listeners);
-        incarnationReconciler = new IncarnationReconciler(recovery);
-        ClusterView view = membership.view();
-        rebalancer = new Rebalancer(
+    }
+
+    private Rebalancer newRebalancer(LocalState state) {
+        PlacementMetrics metrics = new PlacementMetrics(base.meters());
+        return new Rebalancer(
                 new Rebalancer.Dependencies(
                         state,
                         view,
                         membership.reports(),
                         raft.router(),
                         new CommandIds()::next,
-                        new PlacementMetrics(base.meters()),
+                        metrics,
                         base.pools()::isUnused),
-                base.setup().placement());
-        PeerProgress progress = PeerProgress.from(membership.reports());
-        feed = new FeedClient(new FeedClient.Dependencies(
+                setup.placement());
+    }
+
+    private FeedClient newFeedClient(PeerProgress progress) {
+        return new FeedClient(new FeedClient.Dependencies(
                 channels,
                 raft.groups(),
                 view,
                 progress,
-                base.store(),
+                store,
                 listeners,
                 feedMetrics,
                 segment -> Genesis.position(clusterId, segment),
                 failure -> fatal.fatal("The store failed while updating a read replica.", failure)));
-        recordEndpoint = new RecordSyncEndpoint(base.records(), base.setup().records());
-        recordSync = new RecordSync(
-                base.records(),
-                channels,
-                () -> view.stalenessMillis(META_SEGMENT),
-                new RecordMetrics(base.meters()),
-                base.setup().records());
-        puller = new SegmentPuller(channels, raft.groups(), view, progress, listeners, feedMetrics);
-        auditor = new Auditor(new Auditor.Dependencies(
-                base.store(),
-                new NexusIndexRule(),
-                raft::inspect,
-                raft::stopReplica,
-                hub::reportCorruption,
-                new AuditMetrics(base.meters())));
-        scrubber = new Scrubber(new Scrubber.Dependencies(
+    }
+
+    private RecordSync newRecordSync() {
+        RecordMetrics metrics = new RecordMetrics(base.meters());
+        return new RecordSync(
+                base.records(), channels, () -> view.stalenessMillis(META_SEGMENT), metrics, setup.records());
+    }
+
+    private Auditor newAuditor() {
+        AuditMetrics metrics = new AuditMetrics(base.meters());
+        return new Auditor(new Auditor.Dependencies(
+                store, new NexusIndexRule(), raft::inspect, raft::stopReplica, hub::reportCorruption, metrics));
+    }
+
+    private Scrubber newScrubber(PeerProgress progress) {
+        return new Scrubber(new Scrubber.Dependencies(
                 auditor,
                 hub,
                 progress,
                 view,
                 raft.groups(),
                 feedMetrics,
-                base.setup().config().clset().scrubInterval(),
+                setup.config().clset().scrubInterval(),
                 failure -> fatal.fatal("The store failed during a scrub.", failure)));
-        hub.setCorruptionListener(repairs);
-        lookups = new LocalLookups(
+    }
+
+    private LocalLookups newLookups(PositionWaiters waiters) {
+        return new LocalLookups(
                 new ReadSources(
-                        base.store(),
+                        store,
                         base.pools(),
                         waiters,
                         view,
@@ -225,16 +260,43 @@ final class RunningNode implements AutoCloseable {
                 lookupThreads);
     }
 
-    /**
-     * Starts the Raft groups that are on disk, then follows the feed of all other segments, and only then opens the
-     * services to peers and clients.
-     */
-    void start(StartupGate gate, PeerServer peerServer) throws IOException {
+    /** Starts the replicas, and only then opens the services to peers and clients. */
+    void start(PeerServer peerServer) throws IOException {
+        registerMetrics();
+        startReplicas();
+        openToPeers(peerServer);
+        scrubber.start();
+        base.watches().start(repairs);
+        base.gate()
+                .open(new StartupGate.Components(
+                        view,
+                        raft.groups(),
+                        raft.router(),
+                        lookups,
+                        feed,
+                        repairs,
+                        leaseClock,
+                        channels,
+                        membership.reports()));
+        var unused = membership.start().whenComplete((done, failure) -> {
+            if (failure != null) {
+                fatal.fatal("The node could not create its Raft groups.", failure);
+            } else {
+                rebalancer.start();
+            }
+        });
+    }
+
+    private void registerMetrics() {
         base.meters().gauge(MetricNames.CLOCK_OFFSET, () -> clock.offsetMillis() / 1e3);
         base.meters().gauge(MetricNames.CLOCK_CORRECTED, () -> clock.corrected() ? 1 : 0);
         base.meters().gauge(MetricNames.LEASE_CLOCK_LAG, () -> leaseClock.lagMillis() / 1e3);
         base.meters().gauge(MetricNames.FEATURE_LEVEL, () -> topology.current().featureLevel());
         base.meters().gauge(MetricNames.FEATURE_LEVEL_SUPPORTED, () -> FeatureLevel.HIGHEST);
+    }
+
+    /** Starts the Raft groups that are on disk, then follows the feed of all other segments. */
+    private void startReplicas() throws IOException {
         membership.openToPeers();
         hub.start();
         feedEndpoint.start();
@@ -251,44 +313,21 @@ final class RunningNode implements AutoCloseable {
                 feed.follow(segment).join();
             }
         }
+    }
+
+    private void openToPeers(PeerServer peerServer) {
         peerServer.add(raft.forwardEndpoint());
         peerServer.add(raft.failoverEndpoint());
         peerServer.add(feedEndpoint);
         peerServer.add(recordEndpoint);
         recordSync.start(base.identity().isForming());
         peerServer.add(new LeaderReadEndpoint(
-                base.store(),
-                base.pools(),
-                raft.groups(),
-                membership.leadershipCheck(),
-                () -> clusterId,
-                lookupThreads));
+                store, base.pools(), raft.groups(), membership.leadershipCheck(), () -> clusterId, lookupThreads));
         peerServer.add(RecoveryEndpoint.forPeers(recovery));
         base.recovery().open(recovery);
         incarnationReconciler.start(base.meters());
         peerServer.add(base.audits());
-        base.audits()
-                .open(new ClusterAudit(
-                        new ClusterAudit.Dependencies(auditor, base.store(), hub, membership.view(), channels)));
-        scrubber.start();
-        base.watches().start(repairs);
-        gate.open(new StartupGate.Components(
-                membership.view(),
-                raft.groups(),
-                raft.router(),
-                lookups,
-                feed,
-                repairs,
-                leaseClock,
-                channels,
-                membership.reports()));
-        membership.start().whenComplete((done, failure) -> {
-            if (failure != null) {
-                fatal.fatal("The node could not create its Raft groups.", failure);
-            } else {
-                rebalancer.start();
-            }
-        });
+        base.audits().open(new ClusterAudit(new ClusterAudit.Dependencies(auditor, store, hub, view, channels)));
     }
 
     private RaftSubsystem raft() {
@@ -353,12 +392,12 @@ final class RunningNode implements AutoCloseable {
                 channels);
     }
 
-    private RaftSetup raftSetup(String self) {
-        HostPort listen = base.setup().raftListen();
+    private RaftSetup raftSetup() {
+        HostPort listen = setup.raftListen();
         return new RaftSetup(
                 self,
                 UUID.fromString(clusterId),
-                base.setup().directory().raft(),
+                setup.directory().raft(),
                 listen.isWildcard() ? "0.0.0.0" : listen.host(),
                 listen.port(),
                 Map.of(),
@@ -368,7 +407,7 @@ final class RunningNode implements AutoCloseable {
 
     private RaftSubsystem.Dependencies raftDependencies() {
         return new RaftSubsystem.Dependencies(
-                new EngineFactory(base.store(), clusterId, this::puller),
+                new EngineFactory(store, clusterId, this::puller),
                 listeners,
                 channels,
                 topology::current,
@@ -384,7 +423,7 @@ final class RunningNode implements AutoCloseable {
         return topology.current()
                 .groups()
                 .mapToLong(segment -> {
-                    Position position = base.store().segment(segment).position();
+                    Position position = store.segment(segment).position();
                     return position == null ? 0 : position.clockMillis();
                 })
                 .max()

@@ -97,9 +97,9 @@ final class Services implements AutoCloseable {
     final CatalogueRestorer catalogueRestorer;
     final RecordRestorer recordRestorer;
 
-    Services(NodeBase base, StartupGate gate, Readiness readiness, String version) {
+    Services(NodeBase base, Readiness readiness, String version) {
         this.base = base;
-        this.gate = gate;
+        gate = base.gate();
         self = base.identity().nodeId();
         clock = gate.clockWithFallback(InstantSource.system());
         CommandRouter router = gate.router();

@@ -1,0 +1,178 @@
+package io.nexus.api.node;
+
+import io.nexus.api.access.AuditLog;
+import io.nexus.api.admin.recovery.RecoveryEndpoint;
+import io.nexus.api.admin.recovery.replay.RecoveryFiles;
+import io.nexus.api.admin.verify.AuditEndpoint;
+import io.nexus.api.cluster.ClusterThreads;
+import io.nexus.api.cluster.bootstrap.BootstrapService;
+import io.nexus.api.cluster.identity.DataDirectory;
+import io.nexus.api.cluster.identity.DiskMarks;
+import io.nexus.api.cluster.identity.JoinInstructionFile;
+import io.nexus.api.cluster.identity.NodeIdentity;
+import io.nexus.api.common.concurrent.ShutdownSequence;
+import io.nexus.api.config.HostPort;
+import io.nexus.api.consensus.FatalHandler;
+import io.nexus.api.metrics.DiskMetrics;
+import io.nexus.api.metrics.Meters;
+import io.nexus.api.peer.tls.PeerTls;
+import io.nexus.api.peer.tls.RefusalLog;
+import io.nexus.api.raft.log.PersistedTerms;
+import io.nexus.api.raft.transport.RaftPort;
+import io.nexus.api.replication.records.RecordMetrics;
+import io.nexus.api.replication.records.RecordScrubber;
+import io.nexus.api.replication.records.Records;
+import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.access.CallContextFactory;
+import io.nexus.api.service.access.CredentialDirectory;
+import io.nexus.api.service.directory.PoolResolver;
+import io.nexus.api.service.directory.StorePoolDirectory;
+import io.nexus.api.service.read.UnusedSegmentView;
+import io.nexus.api.tls.NodeTls;
+import io.nexus.api.tls.TlsSettings;
+import io.nexus.api.watch.WatchHub;
+import io.nexus.api.watch.Watches;
+import io.nexus.api.watch.keyspace.RecordSubtrees;
+import io.nexus.api.watch.keyspace.Subtree;
+import io.nexus.statemachine.model.NodeEntry;
+import io.nexus.statemachine.rows.NexusIndexRule;
+import io.nexus.statemachine.storage.NodeStore;
+import io.nexus.statemachine.storage.RocksNodeStore;
+import io.nexus.statemachine.storage.RocksRecordStore;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens the components of a {@link NodeBase}. It registers each one for shutdown as soon as it is open, so the order of
+ * the calls here is the reverse of the shutdown order, and a failed start closes what it has opened.
+ */
+final class NodeBaseFactory {
+    private final NodeSetup setup;
+    private final DataDirectory directory;
+    private final Meters meters;
+    private final FatalHandler fatal;
+    private final ShutdownSequence components;
+
+    NodeBaseFactory(NodeSetup setup, Meters meters, FatalHandler fatal, ShutdownSequence components) {
+        this.setup = setup;
+        this.directory = setup.directory();
+        this.meters = meters;
+        this.fatal = fatal;
+        this.components = components;
+    }
+
+    /** Opens all components. {@link NexusNode#start} lists the exceptions. */
+    NodeBase open() throws IOException {
+        NodeTls tls = openCertificates();
+        NodeIdentity identity = components.register(directory.open(setup.immutableSettings(), setup.addresses()));
+        NodeEntry self = setup.self(identity.nodeId());
+        NodeStore store = openStore();
+        AuditLog auditLog = components.register(AuditLog.open(
+                setup.config().security().auditLog(), setup.addresses().name(), InstantSource.system(), meters));
+        PeerTls peerTls = tls == null ? null : PeerTlsSetup.open(tls, refusalLog(auditLog), identity, store, self);
+
+        StorePoolDirectory pools = new StorePoolDirectory(store, setup.maxSegments());
+        pools.start();
+        int segments = setup.expectedSegments(identity.plan());
+        StartupGate gate =
+                new StartupGate(self, segments, setup.immutableSettings().virtualNodes());
+        Records records = openRecords(identity, gate.clockWithFallback(InstantSource.system()));
+        RecordScrubber recordScrubber = startScrubber(records);
+
+        ClusterThreads threads = components.register(new ClusterThreads());
+        BootstrapService bootstrap = openBootstrap(identity, threads, peerTls);
+
+        WatchHub changes = new WatchHub(segments + 1, store, pools, setup.watchWindowBytes());
+        changes.start();
+        List<Subtree> recordSubtrees = RecordSubtrees.of(records);
+        Watches watches = components.register(new Watches(
+                new Watches.Sources(changes, new UnusedSegmentView(gate.cluster(), pools), recordSubtrees),
+                setup.maxWatchers(),
+                meters));
+        AuditEndpoint audits = components.register(new AuditEndpoint());
+        RecoveryEndpoint recovery = components.register(new RecoveryEndpoint(new RecoveryFiles(directory.recovery())));
+        CommandIds ids = new CommandIds();
+        PoolResolver resolver =
+                new PoolResolver(pools, pools.catalogueDirectory(), gate.router(), ids, System::nanoTime);
+        return new NodeBase(
+                setup,
+                identity,
+                gate,
+                store,
+                pools,
+                ids,
+                new CallContextFactory(pools, resolver, ids),
+                new CredentialDirectory(store),
+                records,
+                recordScrubber,
+                changes,
+                recordSubtrees,
+                watches,
+                audits,
+                bootstrap,
+                threads,
+                meters,
+                recovery,
+                auditLog,
+                tls,
+                peerTls);
+    }
+
+    /** Returns null if this node has no certificate. */
+    private @Nullable NodeTls openCertificates() {
+        TlsSettings settings = setup.config().security().tls();
+        NodeTls tls = settings == null ? null : components.register(NodeTls.open(settings, meters));
+        OwnCertificateCheck.requireFit(setup.config(), setup.machineName());
+        return tls;
+    }
+
+    private NodeStore openStore() throws IOException {
+        DiskMetrics.register(meters, directory.root());
+        HostPort raft = setup.raftListen();
+        RaftPort.requireFree(raft.isWildcard() ? "0.0.0.0" : raft.host(), raft.port());
+        return components.register(RocksNodeStore.open(
+                directory.store(),
+                new NexusIndexRule(),
+                setup.storeOptions(),
+                failure -> fatal.fatal("The store could not be synced to disk.", failure)));
+    }
+
+    private RefusalLog refusalLog(AuditLog auditLog) {
+        return new RefusalLog(meters, PeerTlsSetup.auditTo(auditLog), System::nanoTime);
+    }
+
+    private Records openRecords(NodeIdentity identity, InstantSource time) {
+        return components.register(new Records(new Records.Setup(
+                RocksRecordStore.open(
+                        directory.records(),
+                        setup.recordStoreOptions(),
+                        failure -> fatal.fatal("The record store could not be synced to disk.", failure)),
+                identity.nodeId(),
+                setup.records(),
+                new RecordMetrics(meters),
+                time,
+                failure -> fatal.fatal("The record store failed.", failure))));
+    }
+
+    private RecordScrubber startScrubber(Records records) {
+        RecordScrubber scrubber = components.register(new RecordScrubber(
+                records,
+                new RecordMetrics(meters),
+                setup.config().clset().scrubInterval(),
+                failure -> fatal.fatal("The record store failed during a scrub.", failure)));
+        scrubber.start();
+        return scrubber;
+    }
+
+    private BootstrapService openBootstrap(NodeIdentity identity, ClusterThreads threads, @Nullable PeerTls peerTls) {
+        DiskMarks marks = DiskMarks.open(directory.marks(), identity.nodeId());
+        BootstrapService bootstrap =
+                components.register(new BootstrapService(identity, setup.bootstrapConfig(), threads, marks, peerTls));
+        bootstrap.joinIfInstructed(setup.config().hashring().replication(), new JoinInstructionFile(directory.root()));
+        bootstrap.checkForRollback(() -> PersistedTerms.read(directory.raft()));
+        var unused = bootstrap.mustStop().thenAccept(cause -> fatal.fatal(String.valueOf(cause.getMessage()), cause));
+        return bootstrap;
+    }
+}
