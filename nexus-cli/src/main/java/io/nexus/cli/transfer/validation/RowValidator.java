@@ -24,17 +24,17 @@ import java.util.Set;
  * cells. The rows of a journal wait until {@link #finish}, because a later row may replace them.
  */
 final class RowValidator implements RowSink {
-    private static final Outcome ENDED = new Outcome.Omitted(Omission.ENDED);
-    private static final Outcome FREE = new Outcome.Omitted(Omission.FREE);
-    private static final Outcome WITHHELD = new Outcome.Omitted(Omission.WITHHELD);
+    private static final RowOutcome ENDED = new RowOutcome.Omitted(Omission.ENDED);
+    private static final RowOutcome FREE = new RowOutcome.Omitted(Omission.FREE);
+    private static final RowOutcome WITHHELD = new RowOutcome.Omitted(Omission.WITHHELD);
 
     private final ImportFile.Settings settings;
     private final boolean isGeneric;
     private final long nowSeconds;
-    private final PoolResolver resolver;
+    private final RowPoolChooser resolver;
     private final ValidRows valid;
     private final SourceSummary summary;
-    private Map<Prefix, Outcome> journal = new LinkedHashMap<>();
+    private Map<Prefix, RowOutcome> journal = new LinkedHashMap<>();
     private SourceLayout layout = new SourceLayout("", Map.of(), List.of(), Set.of());
     private int pendingProblems;
 
@@ -53,7 +53,7 @@ final class RowValidator implements RowSink {
         this.settings = settings;
         this.isGeneric = isGeneric;
         this.nowSeconds = nowSeconds;
-        this.resolver = new PoolResolver(pools, settings);
+        this.resolver = new RowPoolChooser(pools, settings);
         this.valid = valid;
         this.summary = summary;
     }
@@ -99,7 +99,7 @@ final class RowValidator implements RowSink {
         }
     }
 
-    private Outcome outcome(SourceRow row, StatedAddress address) {
+    private RowOutcome outcome(SourceRow row, StatedAddress address) {
         try {
             boolean isReservation = row.kind() == RowKind.RESERVATION || (settings.isReservations() && !isGeneric);
             LeaseEnd end = LeaseEnd.parse(isReservation && isGeneric ? Map.of() : row.cells(), settings, nowSeconds);
@@ -108,20 +108,20 @@ final class RowValidator implements RowSink {
             }
             KnownPool pool = resolver.resolve(row, address.first(), has(Trait.FOREIGN_POOL_NAMES));
             if (pool == null) {
-                return new Outcome.Uncovered(resolver.uncovered(row, address, end.isTimed()));
+                return new RowOutcome.Uncovered(resolver.uncovered(row, address, end.isTimed()));
             }
             Prefix unit = pool.unit(address);
             if (isReservation) {
-                return new Outcome.Reserved(RowParser.reservation(row, pool, unit, !isGeneric));
+                return new RowOutcome.Reserved(RowParser.reservation(row, pool, unit, !isGeneric));
             }
             ImportRow allocation = RowParser.allocation(row, pool, unit, end);
             if (pool.withholds(unit)) { // A holder from before the exclusion may still have it.
                 allocation.markConflict(
                         "NOT_ALLOCATABLE", "the address is a network, broadcast, default gateway or excluded address");
             }
-            return new Outcome.Allocated(allocation, end.isAboveLimit());
+            return new RowOutcome.Allocated(allocation, end.isAboveLimit());
         } catch (InvalidCellException invalid) {
-            return new Outcome.Invalid(problem(row.position(), invalid));
+            return new RowOutcome.Invalid(problem(row.position(), invalid));
         }
     }
 
@@ -138,14 +138,14 @@ final class RowValidator implements RowSink {
         }
     }
 
-    private void accept(Prefix address, Outcome outcome, boolean isJournal) {
-        boolean isInvalid = outcome instanceof Outcome.Invalid;
+    private void accept(Prefix address, RowOutcome outcome, boolean isJournal) {
+        boolean isInvalid = outcome instanceof RowOutcome.Invalid;
         if (!isJournal || (isInvalid && pendingProblems == Problems.KEPT_MAX)) {
             valid.add(address, outcome);
             return;
         }
-        Outcome earlier = journal.put(address, outcome);
-        pendingProblems += (isInvalid ? 1 : 0) - (earlier instanceof Outcome.Invalid ? 1 : 0);
+        RowOutcome earlier = journal.put(address, outcome);
+        pendingProblems += (isInvalid ? 1 : 0) - (earlier instanceof RowOutcome.Invalid ? 1 : 0);
         if (earlier != null) {
             valid.counts().count(Omission.SUPERSEDED);
         }

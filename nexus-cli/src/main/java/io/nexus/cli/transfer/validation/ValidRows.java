@@ -43,17 +43,17 @@ final class ValidRows {
         directory.add(pool);
     }
 
-    void add(Prefix address, Outcome outcome) {
-        if (outcome instanceof Outcome.Allocated allocated) {
+    void add(Prefix address, RowOutcome outcome) {
+        if (outcome instanceof RowOutcome.Allocated allocated) {
             allocations.add(allocated.row());
             aboveLimit += allocated.isAboveLimit() ? 1 : 0;
-        } else if (outcome instanceof Outcome.Reserved reserved) {
+        } else if (outcome instanceof RowOutcome.Reserved reserved) {
             reservations.add(reserved.row());
-        } else if (outcome instanceof Outcome.Uncovered missing) {
+        } else if (outcome instanceof RowOutcome.Uncovered missing) {
             uncovered.add(missing.address());
-        } else if (outcome instanceof Outcome.Invalid invalid) {
+        } else if (outcome instanceof RowOutcome.Invalid invalid) {
             problems.add(invalid.problem());
-        } else if (outcome instanceof Outcome.Omitted omitted) {
+        } else if (outcome instanceof RowOutcome.Omitted omitted) {
             counts.count(omitted.omission());
             if (omitted.omission() == Omission.WITHHELD) {
                 withheld.add(address);
