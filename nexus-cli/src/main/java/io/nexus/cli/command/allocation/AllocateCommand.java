@@ -1,14 +1,11 @@
 package io.nexus.cli.command.allocation;
 
-import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.AllocateResponse;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -27,24 +24,14 @@ import picocli.CommandLine.Parameters;
             "  nexus allocate jane --pool homes6 --duid 000300013c846a12878e --iaid 1"
         })
 public final class AllocateCommand implements Callable<Integer> {
-    enum Type {
-        session,
-        sticky,
-        permanent
-    }
-
     @Mixin
     ServerOptions server = new ServerOptions();
 
     @Parameters(paramLabel = "SUBSCRIBER", description = "Subscriber id, such as a MAC address or circuit id.")
     String subscriber = "";
 
-    @Option(
-            names = {"-p", "--pool"},
-            required = true,
-            paramLabel = "POOL",
-            description = "Id of a pool or pool group.")
-    String pool = "";
+    @Mixin
+    PoolAndTypeOptions allocation = new PoolAndTypeOptions();
 
     @Option(names = "--ip", paramLabel = "ADDRESS", description = "Request this address or prefix.")
     String ip = "";
@@ -54,10 +41,6 @@ public final class AllocateCommand implements Callable<Integer> {
             paramLabel = "BITS",
             description = "In a pool group, prefer pools with this prefix length.")
     int length;
-
-    @Option(names = "--type", paramLabel = "TYPE", description = "Allocation type: ${COMPLETION-CANDIDATES}.")
-    @Nullable
-    Type type;
 
     @Option(names = "--mac", paramLabel = "MAC", description = "MAC address, stored with the allocation.")
     String mac = "";
@@ -73,9 +56,9 @@ public final class AllocateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        AllocateRequest.Builder request = AllocateRequest.newBuilder()
+        AllocateRequest request = AllocateRequest.newBuilder()
                 .setSubscriberId(subscriber)
-                .setPoolId(pool)
+                .setPoolId(allocation.pool)
                 .setIp(ip)
                 .setTtlSeconds(lease.ttlSeconds)
                 .setMac(mac)
@@ -84,12 +67,10 @@ public final class AllocateCommand implements Callable<Integer> {
                 .setRequestId(lease.requestId)
                 .setGatewayId(lease.gateway)
                 .setCircuitId(lease.circuit)
-                .setPrefixLength(length);
-        if (type != null) {
-            request.setAllocType(AllocType.valueOf("ALLOC_TYPE_" + type.name().toUpperCase(Locale.ROOT)));
-        }
-        AllocateResponse response =
-                server.call(client -> offer ? client.offer(request.build()) : client.allocate(request.build()));
+                .setPrefixLength(length)
+                .setAllocType(allocation.allocType())
+                .build();
+        AllocateResponse response = server.call(client -> offer ? client.offer(request) : client.allocate(request));
         if (server.json()) {
             server.show(response);
         } else {

@@ -1,14 +1,11 @@
 package io.nexus.cli.command.allocation;
 
-import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.ConfirmRequest;
 import io.nexus.api.v1.RenewResponse;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,38 +27,30 @@ public final class ConfirmCommand implements Callable<Integer> {
     @Parameters(paramLabel = "SUBSCRIBER", description = "Subscriber id.")
     String subscriber = "";
 
-    @Option(
-            names = {"-p", "--pool"},
-            required = true,
-            paramLabel = "POOL",
-            description = "Id of a pool or pool group.")
-    String pool = "";
+    @Mixin
+    PoolAndTypeOptions allocation = new PoolAndTypeOptions();
 
     @Option(names = "--ip", paramLabel = "ADDRESS", description = "Confirm only if this is the offered address.")
     String ip = "";
-
-    @Option(names = "--type", paramLabel = "TYPE", description = "Allocation type: ${COMPLETION-CANDIDATES}.")
-    AllocateCommand.@Nullable Type type;
 
     @Mixin
     LeaseOptions lease = new LeaseOptions();
 
     @Override
     public Integer call() {
-        ConfirmRequest.Builder request = ConfirmRequest.newBuilder()
+        ConfirmRequest request = ConfirmRequest.newBuilder()
                 .setSubscriberId(subscriber)
-                .setPoolId(pool)
+                .setPoolId(allocation.pool)
                 .setIp(ip)
                 .setTtlSeconds(lease.ttlSeconds)
                 .setDuid(lease.duid)
                 .setIaid(lease.iaid)
                 .setRequestId(lease.requestId)
                 .setGatewayId(lease.gateway)
-                .setCircuitId(lease.circuit);
-        if (type != null) {
-            request.setAllocType(AllocType.valueOf("ALLOC_TYPE_" + type.name().toUpperCase(Locale.ROOT)));
-        }
-        RenewResponse response = server.call(client -> client.confirm(request.build()));
+                .setCircuitId(lease.circuit)
+                .setAllocType(allocation.allocType())
+                .build();
+        RenewResponse response = server.call(client -> client.confirm(request));
         if (server.json()) {
             server.show(response);
         } else {

@@ -16,7 +16,6 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** Implements {@code nexus explain}, which describes an address or subscriber, or dry-runs an allocation. */
 @Command(
@@ -34,19 +33,8 @@ public final class ExplainCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "SUBSCRIBER|ADDRESS", description = "Subscriber id, or IPv4 or IPv6 address.")
-    String subject = "";
-
-    @Option(
-            names = "--space",
-            paramLabel = "SPACE",
-            description = "Address space (VRF) of the address. Default: default.")
-    String space = "";
-
-    @Option(
-            names = "--by-subscriber",
-            description = "Treat the argument as a subscriber id even if it looks like an address.")
-    boolean bySubscriber;
+    @Mixin
+    SubjectOptions subject = new SubjectOptions();
 
     @ArgGroup(exclusive = false)
     @Nullable
@@ -98,28 +86,25 @@ public final class ExplainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (dryRun != null || !isAddress()) {
+        if (dryRun != null || !subject.isAddress()) {
             server.warnIgnored("the argument is a subscriber", "--space");
         }
-        return dryRun == null ? explain() : explainDryRun(dryRun.toRequest(subject));
-    }
-
-    private boolean isAddress() {
-        return !bySubscriber && LookupCommand.looksLikeAddress(subject);
+        return dryRun == null ? explain() : explainDryRun(dryRun.toRequest(subject.text));
     }
 
     private Integer explain() {
-        boolean isAddress = isAddress();
-        ExplainRequest.Builder request = ExplainRequest.newBuilder().setSpace(space);
-        ExplainRequest query = (isAddress ? request.setIp(subject) : request.setSubscriberId(subject)).build();
+        boolean isAddress = subject.isAddress();
+        ExplainRequest.Builder request = ExplainRequest.newBuilder().setSpace(subject.space);
+        ExplainRequest query =
+                (isAddress ? request.setIp(subject.text) : request.setSubscriberId(subject.text)).build();
         ExplainResponse response = server.call(client -> client.explain(query));
         if (server.json()) {
             server.show(response);
         } else if (response.getUnitsCount() == 0) {
             server.print(
                     isAddress
-                            ? "No pool in this address space contains " + subject + "."
-                            : "Subscriber " + subject + " has no allocation, address on hold or reservation.");
+                            ? "No pool in this address space contains " + subject.text + "."
+                            : "Subscriber " + subject.text + " has no allocation, address on hold or reservation.");
         } else {
             server.show(table(response));
         }

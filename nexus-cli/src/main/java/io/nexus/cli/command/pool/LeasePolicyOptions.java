@@ -30,6 +30,14 @@ final class LeasePolicyOptions {
     }
 
     @Option(
+            names = "--ttl",
+            paramLabel = DurationConverter.LABEL,
+            converter = DurationConverter.Seconds.class,
+            description = "Default lease time; 0 means permanent.")
+    @Nullable
+    Long ttlSeconds;
+
+    @Option(
             names = "--policy",
             paramLabel = "POLICY",
             description = "How to choose a free address: ${COMPLETION-CANDIDATES}.")
@@ -106,6 +114,9 @@ final class LeasePolicyOptions {
     Integer hysteresis;
 
     PoolSpec.Builder applyTo(PoolSpec.Builder spec) {
+        if (ttlSeconds != null) {
+            spec.setDefaultTtlSeconds(ttlSeconds);
+        }
         if (policy != null) {
             spec.setPolicy(AllocPolicy.valueOf("ALLOC_POLICY_" + policy.name().toUpperCase(Locale.ROOT)));
         }
@@ -149,6 +160,7 @@ final class LeasePolicyOptions {
     /** Returns the API names of the fields that the command line sets. */
     List<String> specifiedFields() {
         List<String> fields = new ArrayList<>();
+        add(fields, "default_ttl_seconds", ttlSeconds);
         add(fields, "policy", policy);
         add(fields, "hold_policy", holdPolicy);
         add(fields, "hold_seconds", holdSeconds);

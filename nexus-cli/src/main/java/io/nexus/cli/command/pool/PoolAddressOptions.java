@@ -13,7 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of {@code pool create} and {@code pool update} for ranges, PPP pools and the RADIUS attribute. */
+/** The options of {@code pool create} and {@code pool update} for the range, the gateway, PPP and the RADIUS attribute. */
 final class PoolAddressOptions {
     @Option(
             names = "--range",
@@ -38,7 +38,14 @@ final class PoolAddressOptions {
     @Nullable
     String radiusAttribute;
 
+    @Option(names = "--gateway", paramLabel = "ADDRESS", description = "Default gateway, which is never allocated.")
+    @Nullable
+    String gateway;
+
     PoolSpec.Builder applyTo(PoolSpec.Builder spec) {
+        if (gateway != null) {
+            spec.setGateway(gateway);
+        }
         if (range != null) {
             spec.setRange(range);
         }
@@ -51,6 +58,9 @@ final class PoolAddressOptions {
     /** Returns the API names of the fields that the command line sets. */
     List<String> specifiedFields() {
         List<String> fields = new ArrayList<>();
+        if (gateway != null) {
+            fields.add("gateway");
+        }
         if (range != null) {
             fields.add("range");
         }

@@ -8,7 +8,6 @@ import io.nexus.api.v1.ListPoolsResponse;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.Shrinking;
-import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.command.option.FreshnessOptions;
 import io.nexus.cli.command.option.RequestIdOption;
 import io.nexus.cli.command.option.ServerOptions;
@@ -81,9 +80,6 @@ public final class PoolCommand {
                 description = "Length of the allocated prefixes. Required for an IPv6 CIDR.")
         int prefixLength;
 
-        @Option(names = "--gateway", paramLabel = "ADDRESS", description = "Default gateway, which is never allocated.")
-        String gateway = "";
-
         @Option(
                 names = "--exclude",
                 split = ",",
@@ -96,13 +92,6 @@ public final class PoolCommand {
 
         @Option(names = "--space", paramLabel = "SPACE", description = "Address space (VRF). Default: default.")
         String space = "";
-
-        @Option(
-                names = "--ttl",
-                paramLabel = DurationConverter.LABEL,
-                converter = DurationConverter.Seconds.class,
-                description = "Default lease time; 0 means permanent.")
-        long ttlSeconds;
 
         @Option(
                 names = "--meta",
@@ -141,11 +130,9 @@ public final class PoolCommand {
                     .setId(id)
                     .setCidr(cidr)
                     .setPrefixLength(prefixLength)
-                    .setGateway(gateway)
                     .addAllExclusions(exclusions)
                     .addAllDns(dns)
                     .setSpace(space)
-                    .setDefaultTtlSeconds(ttlSeconds)
                     .putAllMetadata(metadata)
                     .setReplicas(replicas)
                     .build();

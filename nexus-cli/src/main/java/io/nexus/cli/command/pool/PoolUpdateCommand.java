@@ -3,7 +3,6 @@ package io.nexus.cli.command.pool;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.UpdatePoolRequest;
-import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.command.option.RequestIdOption;
 import io.nexus.cli.command.option.ServerOptions;
 import java.util.ArrayList;
@@ -47,10 +46,6 @@ final class PoolUpdateCommand implements Callable<Integer> {
     @Mixin
     PoolAddressOptions addresses = new PoolAddressOptions();
 
-    @Option(names = "--gateway", paramLabel = "ADDRESS", description = "Default gateway, which is never allocated.")
-    @Nullable
-    String gateway;
-
     @Option(
             names = "--exclude",
             split = ",",
@@ -62,14 +57,6 @@ final class PoolUpdateCommand implements Callable<Integer> {
     @Option(names = "--dns", split = ",", paramLabel = "ADDRESS", description = "All DNS servers.")
     @Nullable
     List<String> dns;
-
-    @Option(
-            names = "--ttl",
-            paramLabel = DurationConverter.LABEL,
-            converter = DurationConverter.Seconds.class,
-            description = "Default lease time; 0 means permanent.")
-    @Nullable
-    Long ttlSeconds;
 
     @Option(names = "--meta", paramLabel = "KEY=VALUE", description = "All metadata of the pool. Repeatable.")
     @Nullable
@@ -92,10 +79,6 @@ final class PoolUpdateCommand implements Callable<Integer> {
             spec.setCidr(cidr);
             fields.add("cidr");
         }
-        if (gateway != null) {
-            spec.setGateway(gateway);
-            fields.add("gateway");
-        }
         if (exclusions != null) {
             spec.addAllExclusions(nonBlank(exclusions));
             fields.add("exclusions");
@@ -103,10 +86,6 @@ final class PoolUpdateCommand implements Callable<Integer> {
         if (dns != null) {
             spec.addAllDns(nonBlank(dns));
             fields.add("dns");
-        }
-        if (ttlSeconds != null) {
-            spec.setDefaultTtlSeconds(ttlSeconds);
-            fields.add("default_ttl_seconds");
         }
         if (metadata != null) {
             spec.putAllMetadata(metadata);
