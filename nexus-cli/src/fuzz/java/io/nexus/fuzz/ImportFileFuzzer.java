@@ -43,9 +43,9 @@ final class ImportFileFuzzer {
     @MethodSource("seeds")
     @FuzzTest
     void fuzz(byte[] input) throws IOException {
-        ImportFile file =
-                new ImportFile(new ImportFile.Settings(Map.of(), "", false, false, ZoneOffset.UTC), POOLS, Map.of());
-        try (SourceFile source = SourceFile.of(new ByteArrayInputStream(input))) {
+        ImportFile file = new ImportFile(
+                new ImportFile.Settings(Map.of(), "", false, false, ZoneOffset.UTC, null, ""), POOLS, Map.of());
+        try (SourceFile source = SourceFile.of(new ByteArrayInputStream(input), null)) {
             file.read(source, null);
         } catch (InvalidFileException refusal) {
             assertThat(refusal.getMessage()).hasSizeLessThan(3_000);

@@ -38,24 +38,7 @@ public final class BenchCluster implements NodeControl, AutoCloseable {
      *
      * @param dir the data directory, or null for a temporary one
      * @param keep whether to keep the data when the cluster is closed
-     */
-    public static BenchCluster start(int size, @Nullable Path dir, int basePort, Path launcher, boolean keep) {
-        return start(size, dir, basePort, launcher, keep, Map.of());
-    }
-
-    /**
-     * Starts the nodes with additional environment variables and waits until they are ready.
-     *
      * @param environment variables that the nodes get in addition to those of this process
-     */
-    public static BenchCluster start(
-            int size, @Nullable Path dir, int basePort, Path launcher, boolean keep, Map<String, String> environment) {
-        return start(size, dir, basePort, launcher, keep, environment, false);
-    }
-
-    /**
-     * Starts the nodes and waits until they are ready.
-     *
      * @param secure whether the nodes use TLS on all ports and require an API key
      */
     public static BenchCluster start(

@@ -117,19 +117,6 @@ public record Manifest(
         }
     }
 
-    /** The manifest of a backup at feature level 0. */
-    public Manifest(
-            int format,
-            String cluster,
-            String node,
-            String madeAt,
-            @Nullable String base,
-            @Nullable String baseSha256,
-            List<SegmentPart> segments,
-            @Nullable RecordsPart records) {
-        this(format, cluster, node, madeAt, base, baseSha256, segments, records, null);
-    }
-
     public Manifest {
         segments = List.copyOf(segments);
     }

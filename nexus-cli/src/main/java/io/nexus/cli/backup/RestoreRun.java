@@ -67,11 +67,7 @@ public final class RestoreRun {
      * @param merge whether to merge into existing pools, adding missing rows and reporting conflicts
      * @param lostRecords whether to restore only the records, even if this backup was restored before
      */
-    public record Options(@Nullable String pool, boolean merge, boolean lostRecords) {
-        public Options(@Nullable String pool, boolean merge) {
-            this(pool, merge, false);
-        }
-    }
+    public record Options(@Nullable String pool, boolean merge, boolean lostRecords) {}
 
     /**
      * The outcome of a restore.

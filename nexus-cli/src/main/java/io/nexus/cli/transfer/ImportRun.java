@@ -38,11 +38,6 @@ public final class ImportRun {
     private final Listener listener;
     private final AtomicLong done = new AtomicLong();
 
-    /** Prepares a run that knows of no earlier import. */
-    public ImportRun(NexusClient client, InstantSource clock, int maxInFlight) {
-        this(client, clock, maxInFlight, allocation -> false, (row, allocation, isUnused) -> {});
-    }
-
     /**
      * Prepares a run.
      *

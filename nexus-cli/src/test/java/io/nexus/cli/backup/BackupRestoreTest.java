@@ -60,16 +60,16 @@ class BackupRestoreTest {
         try (OneNodeCluster target = new OneNodeCluster(dir.resolve("target"))) {
             BackupChain chain = BackupChain.open(later);
             chain.verify();
-            RestoreRun.Result result = restore(target, chain, new RestoreRun.Options(null, false));
+            RestoreRun.Result result = restore(target, chain, new RestoreRun.Options(null, false, false));
             assertThat(conflicts).isEmpty();
             assertThat(result.pools()).isEqualTo(3);
             assertThat(result.records()).isEqualTo(3);
             assertThat(target.answers()).isEqualTo(before);
 
-            assertThatThrownBy(() -> restore(target, chain, new RestoreRun.Options(null, false)))
+            assertThatThrownBy(() -> restore(target, chain, new RestoreRun.Options(null, false, false)))
                     .isInstanceOf(BackupException.class)
                     .hasMessageContaining("empty cluster");
-            RestoreRun.Result again = restore(target, chain, new RestoreRun.Options(null, true));
+            RestoreRun.Result again = restore(target, chain, new RestoreRun.Options(null, true, false));
             assertThat(conflicts).isEmpty();
             assertThat(again.records()).isZero();
             RestoreRun.Options lost = new RestoreRun.Options(null, true, true);
@@ -78,7 +78,7 @@ class BackupRestoreTest {
 
             assertThat(target.allocate("homes", "held", 0)).as("who comes back").isEqualTo(source(before, "held"));
             target.isp("acme", "other.example", "all");
-            restore(target, chain, new RestoreRun.Options(null, true));
+            restore(target, chain, new RestoreRun.Options(null, true, false));
             assertThat(conflicts)
                     .singleElement()
                     .satisfies(conflict -> assertThat(conflict.getWhat()).isEqualTo("isp acme"));
@@ -107,14 +107,14 @@ class BackupRestoreTest {
             node.release("homes", "left");
 
             BackupChain chain = BackupChain.open(full);
-            RestoreRun.Result result = restore(node, chain, new RestoreRun.Options("homes", true));
+            RestoreRun.Result result = restore(node, chain, new RestoreRun.Options("homes", true, false));
             assertThat(result.rows()).isEqualTo(1);
             assertThat(conflicts)
                     .extracting(RestoreConflict::getWhat, RestoreConflict::getSubscriberId, RestoreConflict::getWhy)
                     .containsExactlyInAnyOrder(
                             tuple(first + "/32", "first", "the address is now held by thief"),
                             tuple(left + "/32", "left", "the allocation has ended since the backup"));
-            assertThatThrownBy(() -> restore(node, chain, new RestoreRun.Options("nowhere", true)))
+            assertThatThrownBy(() -> restore(node, chain, new RestoreRun.Options("nowhere", true, false)))
                     .hasMessageContaining("no pool nowhere");
         }
     }
@@ -133,7 +133,8 @@ class BackupRestoreTest {
             node.release("homes", "first");
             node.client.deletePool("homes").join();
 
-            RestoreRun.Result result = restore(node, BackupChain.open(full), new RestoreRun.Options("homes", false));
+            RestoreRun.Result result =
+                    restore(node, BackupChain.open(full), new RestoreRun.Options("homes", false, false));
             assertThat(conflicts).isEmpty();
             assertThat(node.allocate("homes", "first", 0)).isEqualTo(first);
             assertThat(node.whoHad(first).getTenuresList())
@@ -163,7 +164,7 @@ class BackupRestoreTest {
             node.client.deletePool("homes").join();
             node.pool("flats", "100.64.0.0/28");
 
-            RestoreRun.Result result = restore(node, BackupChain.open(full), new RestoreRun.Options(null, true));
+            RestoreRun.Result result = restore(node, BackupChain.open(full), new RestoreRun.Options(null, true, false));
             assertThat(result.pools()).isEqualTo(2);
             assertThat(conflicts)
                     .extracting(RestoreConflict::getWhat)
@@ -220,7 +221,7 @@ class BackupRestoreTest {
         }
         try (OneNodeCluster target = new OneNodeCluster(dir.resolve("target"))) {
             target.pool(lines.setPrefixLength(56));
-            restore(target, BackupChain.open(full), new RestoreRun.Options(null, true));
+            restore(target, BackupChain.open(full), new RestoreRun.Options(null, true, false));
             assertThat(conflicts)
                     .extracting(RestoreConflict::getSubscriberId, RestoreConflict::getWhy)
                     .containsExactly(

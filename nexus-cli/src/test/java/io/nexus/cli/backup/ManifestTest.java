@@ -51,7 +51,7 @@ class ManifestTest {
     @Test
     void manifest_isReadAsItWasWritten_andOneOfTheFutureIsNot() throws IOException {
         RecordsPart records = new RecordsPart(3, 250L, "ff", "records.rows.gz", 3, "00");
-        Manifest manifest = new Manifest(Manifest.FORMAT, "c", "n", "now", "base", "11", List.of(), records);
+        Manifest manifest = new Manifest(Manifest.FORMAT, "c", "n", "now", "base", "11", List.of(), records, null);
         Files.write(dir.resolve(Manifest.NAME), manifest.encode());
         assertThat(Manifest.read(dir)).isEqualTo(manifest);
         Files.writeString(dir.resolve(Manifest.NAME), FORMAT_1.replace("\"format\" : 1", "\"format\" : 3"));
@@ -60,7 +60,7 @@ class ManifestTest {
 
     @Test
     void featureLevel_isNamedAboveZero_andAnUnsupportedOneIsRefused() throws IOException {
-        Manifest base = new Manifest(Manifest.FORMAT, "c", "n", "now", null, null, List.of(), null);
+        Manifest base = new Manifest(Manifest.FORMAT, "c", "n", "now", null, null, List.of(), null, null);
         Files.write(dir.resolve(Manifest.NAME), base.encode());
         assertThat(dir.resolve(Manifest.NAME)).content().doesNotContain("featureLevel");
 

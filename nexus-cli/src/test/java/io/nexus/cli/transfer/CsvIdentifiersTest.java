@@ -79,8 +79,8 @@ final class CsvIdentifiersTest {
     }
 
     private static Allocation imported(String text) throws IOException {
-        ImportFile file =
-                ImportFiles.read(new ImportFile.Settings(Map.of(), "p", false, false, null), Map.of("p", POOL), text);
+        ImportFile file = ImportFiles.read(
+                new ImportFile.Settings(Map.of(), "p", false, false, null, null, ""), Map.of("p", POOL), text);
         assertThat(file.problems()).isEmpty();
         return file.rows().get(0).allocation();
     }

@@ -15,7 +15,7 @@ public final class ImportFiles {
     public static ImportFile read(ImportFile.Settings settings, Map<String, PoolSpec> pools, String text)
             throws IOException {
         ImportFile file = new ImportFile(settings, pools, Map.of());
-        try (SourceFile source = SourceFile.of(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)))) {
+        try (SourceFile source = SourceFile.of(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)), null)) {
             file.read(source, null);
         }
         return file;

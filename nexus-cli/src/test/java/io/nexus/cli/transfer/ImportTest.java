@@ -113,13 +113,14 @@ class ImportTest {
         Instant start = Instant.now();
         long end = start.getEpochSecond() + 600;
         ImportFile file = ImportFiles.read(
-                new ImportFile.Settings(Map.of(), "leased", false, false, null),
+                new ImportFile.Settings(Map.of(), "leased", false, false, null, null, ""),
                 Map.of("leased", pool("leased", "10.3.0.0/28")),
                 "ip,subscriber_id,expires_at\n10.3.0.4,first," + end + "\n10.3.0.5,second," + end);
         AtomicLong rows = new AtomicLong();
         InstantSource clock = () -> start.plusSeconds(100 * rows.getAndIncrement());
 
-        new ImportRun(client, clock, 1).run(file.rows(), done -> {});
+        new ImportRun(client, clock, 1, allocation -> false, (sent, allocation, isUnused) -> {})
+                .run(file.rows(), done -> {});
 
         assertThat(expiry("first") - expiry("second")).isBetween(90L, 110L);
     }
@@ -158,14 +159,20 @@ class ImportTest {
         assertThat(allocated("many")).isZero();
 
         ImportFile begun = ImportFiles.read(
-                new ImportFile.Settings(Map.of(), "many", false, false, null),
+                new ImportFile.Settings(Map.of(), "many", false, false, null, null, ""),
                 Map.of("many", pool("many", "10.4.0.0/24")),
                 rows);
-        assertThatThrownBy(() -> new ImportRun(client, InstantSource.system(), 8).run(begun.rows(), done -> {
-                    if (done >= 50) {
-                        throw new CancellationException("interrupted");
-                    }
-                }))
+        assertThatThrownBy(() -> new ImportRun(
+                                client,
+                                InstantSource.system(),
+                                8,
+                                allocation -> false,
+                                (sent, allocation, isUnused) -> {})
+                        .run(begun.rows(), done -> {
+                            if (done >= 50) {
+                                throw new CancellationException("interrupted");
+                            }
+                        }))
                 .isInstanceOf(CancellationException.class);
         assertThat(allocated("many")).isBetween(50L, 100L);
 
@@ -194,7 +201,7 @@ class ImportTest {
         create(pool("shrank", "10.1.0.0/25"));
         PoolSpec before = pool("shrank", "10.1.0.0/24"); // as the import saw it
         ImportFile file = ImportFiles.read(
-                new ImportFile.Settings(Map.of(), "shrank", false, true, null),
+                new ImportFile.Settings(Map.of(), "shrank", false, true, null, null, ""),
                 Map.of("shrank", before),
                 "ip,subscriber_id\n10.1.0.200,late\n10.1.0.5,vip\n");
         assertThat(file.problems()).isEmpty();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class RangeImportTest {
     private static ImportFile read(String text) throws IOException {
         ImportFile file = ImportFiles.read(
-                new ImportFile.Settings(Map.of(), "", true, false, null), Map.of(), text.replace('\'', '"'));
+                new ImportFile.Settings(Map.of(), "", true, false, null, null, ""), Map.of(), text.replace('\'', '"'));
         return file;
     }
 

@@ -65,7 +65,7 @@ public final class RatioRun {
         Throughput allocate;
         Throughput lookup;
         double mixed;
-        try (BenchCluster cluster = BenchCluster.start(NODES, null, basePort, launcher, false)) {
+        try (BenchCluster cluster = BenchCluster.start(NODES, null, basePort, launcher, false, Map.of(), false)) {
             allocate = throughput(runAllocations(cluster).phases().get(0));
             lookup = measureLookups(cluster);
             measureSecurityOverhead(cluster);

@@ -34,7 +34,8 @@ public final class NexusSystem implements Rival {
     /** @param environment the nodes' additional environment variables */
     NexusSystem(PeersOptions options, Path dir, int addresses, CallMode callMode, Map<String, String> environment) {
         this.jobs = new SubscriberJobs(addresses);
-        this.cluster = BenchCluster.start(NODES, dir, options.basePort(), options.launcher(), false, environment);
+        this.cluster =
+                BenchCluster.start(NODES, dir, options.basePort(), options.launcher(), false, environment, false);
         try {
             this.fleet = Fleet.open(cluster.servers(), cluster.security(), CONNECTIONS, callMode, TIMEOUT);
             BenchPools pools = new BenchPools(fleet, verification);

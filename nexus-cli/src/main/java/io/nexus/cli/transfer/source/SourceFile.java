@@ -81,10 +81,6 @@ public final class SourceFile implements Closeable {
         }
     }
 
-    public static SourceFile of(InputStream bytes) throws IOException {
-        return of(bytes, null);
-    }
-
     /**
      * Reads a stream.
      *

@@ -54,16 +54,7 @@ public final class ImportFile {
             boolean isReservations,
             @Nullable ZoneId zone,
             TimeText.@Nullable DateOrder dateOrder,
-            String space) {
-        public Settings(
-                Map<String, String> columns,
-                String poolId,
-                boolean skipsFree,
-                boolean isReservations,
-                @Nullable ZoneId zone) {
-            this(columns, poolId, skipsFree, isReservations, zone, null, "");
-        }
-    }
+            String space) {}
 
     /**
      * A validation error in one row.

@@ -20,7 +20,7 @@ final class ReleasedExportsTest {
     private static List<Row> read(String name, boolean isReservations) throws IOException {
         RecordingSink sink = new RecordingSink();
         try (SourceFile file = SourceFile.of(
-                Objects.requireNonNull(ReleasedExportsTest.class.getResourceAsStream("released-" + name)))) {
+                Objects.requireNonNull(ReleasedExportsTest.class.getResourceAsStream("released-" + name)), null)) {
             ImportFormat.detect(file.head()).newReader().read(file, new ReadOptions(Map.of(), isReservations), sink);
         }
         sink.cells().forEach(cells -> cells.values().removeIf(String::isEmpty));

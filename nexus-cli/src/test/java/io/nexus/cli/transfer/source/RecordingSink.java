@@ -22,7 +22,7 @@ public final class RecordingSink implements RowSink {
 
     public static RecordingSink read(SourceReader reader, String text, ReadOptions options) throws IOException {
         RecordingSink sink = new RecordingSink();
-        try (SourceFile file = SourceFile.of(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)))) {
+        try (SourceFile file = SourceFile.of(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)), null)) {
             reader.read(file, options, sink);
         }
         return sink;

@@ -48,14 +48,14 @@ final class SourceFileTest {
     }
 
     private static void assertRead(byte[] bytes, String expected, Charset encoding) throws IOException {
-        try (SourceFile file = SourceFile.of(pipe(bytes))) {
+        try (SourceFile file = SourceFile.of(pipe(bytes), null)) {
             assertThat(text(file)).isEqualTo(expected).startsWith(file.head());
             assertThat(file.encoding()).isEqualTo(encoding);
         }
     }
 
     private static void assertRefused(byte[] bytes, String message) {
-        assertThatThrownBy(() -> text(SourceFile.of(new ByteArrayInputStream(bytes))))
+        assertThatThrownBy(() -> text(SourceFile.of(new ByteArrayInputStream(bytes), null)))
                 .isInstanceOf(InvalidFileException.class)
                 .hasMessageContaining(message);
     }

@@ -37,7 +37,7 @@ public final class NexusBackend implements FreeRadius.Backend, AutoCloseable {
             throw new CommandException(ExitCode.FAILED, "The FreeRADIUS configuration " + shipped + " is missing.");
         }
         this.cluster = BenchCluster.start(
-                NODES, dir.resolve("nodes"), options.basePort(), options.launcher(), false, environment);
+                NODES, dir.resolve("nodes"), options.basePort(), options.launcher(), false, environment, false);
         try (Fleet fleet = Fleet.open(cluster.servers(), cluster.security(), 1, CallMode.unary, TIMEOUT)) {
             this.httpPorts = fleet.nodes().stream()
                     .map(node ->
