@@ -35,14 +35,14 @@ import io.nexus.cli.command.credential.KeyCommand;
 import io.nexus.cli.command.data.BackupCommand;
 import io.nexus.cli.command.data.ExportCommand;
 import io.nexus.cli.command.data.ImportCommand;
-import io.nexus.cli.command.data.RestoreCommand;
+import io.nexus.cli.command.data.RestoreBackupCommand;
 import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.command.pool.GroupCommand;
 import io.nexus.cli.command.pool.IspCommand;
 import io.nexus.cli.command.pool.PoolCommand;
 import io.nexus.cli.command.record.ConflictsCommand;
 import io.nexus.cli.command.record.DeviceCommand;
-import io.nexus.cli.command.record.SessionCommand;
+import io.nexus.cli.command.record.SessionRecordCommand;
 import io.nexus.cli.command.record.SubscriberCommand;
 import io.nexus.cli.command.setup.CertCommand;
 import io.nexus.cli.command.setup.InitCommand;
@@ -98,7 +98,7 @@ public final class Subcommands {
                 group(
                         "Manage records",
                         new SubscriberCommand(),
-                        new SessionCommand(),
+                        new SessionRecordCommand(),
                         new DeviceCommand(),
                         new ConflictsCommand()),
                 group(
@@ -124,7 +124,7 @@ public final class Subcommands {
                         new ExportCommand(),
                         new ImportCommand(),
                         new BackupCommand(),
-                        new RestoreCommand(),
+                        new RestoreBackupCommand(),
                         new SegmentCommand()),
                 group("Tools", new DemoCommand(), bench(), new ArchiveCommand(), completion(), new HelpCommand()));
     }

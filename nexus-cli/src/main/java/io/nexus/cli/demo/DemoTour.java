@@ -50,7 +50,7 @@ public final class DemoTour {
     }
 
     /** Runs all steps and returns the violations, of which there should be none. */
-    public List<String> run(List<Subscriber> subscribers) throws InterruptedException {
+    public List<String> run(List<DemoSubscriber> subscribers) throws InterruptedException {
         start();
         Pool pool = createPools();
         allocate(subscribers);
@@ -112,9 +112,9 @@ public final class DemoTour {
         }
     }
 
-    private void allocate(List<Subscriber> subscribers) throws InterruptedException {
+    private void allocate(List<DemoSubscriber> subscribers) throws InterruptedException {
         List<AllocateRequest> requests = new ArrayList<>();
-        for (Subscriber subscriber : subscribers) {
+        for (DemoSubscriber subscriber : subscribers) {
             requests.add(AllocateRequest.newBuilder()
                     .setSubscriberId(subscriber.id())
                     .setPoolId(POOL_V4)

@@ -3,7 +3,7 @@ package io.nexus.cli.transfer;
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.AllocationOrBuilder;
-import io.nexus.cli.transfer.source.Position;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.statemachine.model.Macs;
 import io.nexus.statemachine.model.Prefix;
 import java.nio.ByteBuffer;
@@ -68,7 +68,7 @@ public final class ImportRow {
      * @param allocation the validated fields in the cluster's notation; its address is ignored
      * @param ttlSeconds the lease time, or 0 to use {@code expires_at} or the pool's default
      */
-    public ImportRow(Position position, AllocationOrBuilder allocation, Prefix prefix, long ttlSeconds) {
+    public ImportRow(RowPosition position, AllocationOrBuilder allocation, Prefix prefix, long ttlSeconds) {
         this.file = position.file();
         this.line = position.line();
         this.poolId = allocation.getPoolId().intern();
@@ -99,8 +99,8 @@ public final class ImportRow {
                 .getLong();
     }
 
-    public Position position() {
-        return new Position(file, line);
+    public RowPosition position() {
+        return new RowPosition(file, line);
     }
 
     public long line() {

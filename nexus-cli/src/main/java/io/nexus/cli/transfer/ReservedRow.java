@@ -2,13 +2,13 @@ package io.nexus.cli.transfer;
 
 import io.nexus.api.v1.Reservation;
 import io.nexus.api.v1.ReserveRequest;
-import io.nexus.cli.transfer.source.Position;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Claimant;
 import java.util.HexFormat;
 
 /** A reservation from an import file or from the cluster, in a form that can be compared. */
-public record ReservedRow(Position position, ImportRow.Unit unit, Claimant claimant) {
+public record ReservedRow(RowPosition position, ImportRow.Unit unit, Claimant claimant) {
     private static final HexFormat OCTETS = HexFormat.ofDelimiter(":");
 
     /** Identifies a claimant within a pool. */
@@ -19,7 +19,7 @@ public record ReservedRow(Position position, ImportRow.Unit unit, Claimant claim
         Claimant.Kind kind = Claimant.Kind.valueOf(reservation.getKind());
         String name = reservation.getName();
         return new ReservedRow(
-                Position.ofLine(0),
+                RowPosition.ofLine(0),
                 new ImportRow.Unit(
                         poolId,
                         AddressText.parsePrefix(reservation.getIp() + "/" + reservation.getPrefixLength())

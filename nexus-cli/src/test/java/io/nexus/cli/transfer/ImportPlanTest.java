@@ -7,7 +7,7 @@ import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.transfer.ImportRow.State;
-import io.nexus.cli.transfer.source.Position;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.statemachine.model.AddressText;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -24,7 +24,10 @@ class ImportPlanTest {
                 .setExpiresAt(expiresAt)
                 .build();
         return new ImportRow(
-                Position.ofLine(1), wanted, AddressText.parsePrefix(ip + "/32").get(), 0);
+                RowPosition.ofLine(1),
+                wanted,
+                AddressText.parsePrefix(ip + "/32").get(),
+                0);
     }
 
     private static Allocation held(String subscriber, String ip) {
@@ -77,7 +80,7 @@ class ImportPlanTest {
         assertThat(row("a", "10.0.0.2", NOW + 5).ttl(NOW)).isEqualTo(5);
         assertThat(row("a", "10.0.0.2", 0).ttl(NOW)).isZero();
         assertThat(new ImportRow(
-                                Position.ofLine(1),
+                                RowPosition.ofLine(1),
                                 permanent,
                                 AddressText.parsePrefix("10.0.0.2/32").get(),
                                 0)

@@ -16,7 +16,7 @@ import io.nexus.api.v1.ReserveRequest;
 import io.nexus.api.v1.UpdatePoolRequest;
 import io.nexus.cli.local.EmbeddedNode;
 import io.nexus.cli.transfer.ImportRow.State;
-import io.nexus.cli.transfer.source.Position;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Prefix;
@@ -191,7 +191,7 @@ class ImporterTest {
         for (int line = 1; line <= 3; line++) {
             int host = random.nextInt(16);
             rows.add(new ReservedRow(
-                    Position.ofLine(line),
+                    RowPosition.ofLine(line),
                     new ImportRow.Unit(pool, address(host)),
                     Claimant.subscriber(SUBSCRIBERS.get(host % SUBSCRIBERS.size()))));
         }
@@ -434,7 +434,7 @@ class ImporterTest {
     }
 
     private static ImportRow row(Allocation.Builder fields, int host) {
-        return new ImportRow(Position.ofLine(host + 1), fields, address(host), 0);
+        return new ImportRow(RowPosition.ofLine(host + 1), fields, address(host), 0);
     }
 
     private static ReservationPlan noReservations() {

@@ -81,8 +81,8 @@ public final class Fleet implements AutoCloseable {
             fleet.calls.put(
                     node.id(),
                     callMode == CallMode.unary
-                            ? new UnaryCalls(channels, timeout)
-                            : new StreamedCalls(channels, timeout));
+                            ? new UnaryGrpcCalls(channels, timeout)
+                            : new StreamedGrpcCalls(channels, timeout));
         }
         return fleet;
     }

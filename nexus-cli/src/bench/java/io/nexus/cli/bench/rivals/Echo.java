@@ -5,8 +5,8 @@ import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.LookupRequest;
 import io.nexus.cli.bench.fleet.FailureReason;
 import io.nexus.cli.bench.fleet.Fleet;
-import io.nexus.cli.bench.fleet.StreamedCalls;
-import io.nexus.cli.bench.fleet.UnaryCalls;
+import io.nexus.cli.bench.fleet.StreamedGrpcCalls;
+import io.nexus.cli.bench.fleet.UnaryGrpcCalls;
 import io.nexus.cli.bench.load.Job;
 import io.nexus.cli.bench.rivals.process.ServerProcess;
 import io.nexus.cli.command.bench.CallMode;
@@ -44,8 +44,8 @@ public final class Echo implements Rival {
         }
         Duration timeout = Duration.ofSeconds(10);
         this.calls = callMode == CallMode.unary
-                ? new UnaryEcho(new UnaryCalls(this.connections, timeout))
-                : new StreamedEcho(new StreamedCalls(this.connections, timeout));
+                ? new UnaryEcho(new UnaryGrpcCalls(this.connections, timeout))
+                : new StreamedEcho(new StreamedGrpcCalls(this.connections, timeout));
         for (int i = 0; i < processes; i++) {
             servers.get(i).awaitPort(port + i, Duration.ofSeconds(30));
         }
@@ -88,7 +88,7 @@ public final class Echo implements Rival {
         void lookup(LookupRequest request, Job.Ticket ticket);
     }
 
-    private record UnaryEcho(UnaryCalls calls) implements EchoCalls {
+    private record UnaryEcho(UnaryGrpcCalls calls) implements EchoCalls {
         @Override
         public void allocate(AllocateRequest request, Job.Ticket ticket) {
             calls.call(
@@ -102,7 +102,7 @@ public final class Echo implements Rival {
         }
     }
 
-    private record StreamedEcho(StreamedCalls calls) implements EchoCalls {
+    private record StreamedEcho(StreamedGrpcCalls calls) implements EchoCalls {
         @Override
         public void allocate(AllocateRequest request, Job.Ticket ticket) {
             calls.allocate(request, response -> ticket.succeeded(0), failure -> failed(ticket, failure));

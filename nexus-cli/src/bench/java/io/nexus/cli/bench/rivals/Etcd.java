@@ -13,7 +13,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.nexus.cli.bench.fleet.FailureReason;
 import io.nexus.cli.bench.fleet.Fleet;
-import io.nexus.cli.bench.fleet.UnaryCalls;
+import io.nexus.cli.bench.fleet.UnaryGrpcCalls;
 import io.nexus.cli.bench.load.Job;
 import io.nexus.cli.bench.rivals.process.ServerProcess;
 import io.nexus.cli.common.CommandException;
@@ -45,7 +45,7 @@ final class Etcd implements Rival {
 
     private final List<ServerProcess> servers = new ArrayList<>();
     private final List<ManagedChannel> channels = new ArrayList<>();
-    private final List<UnaryCalls> nodes = new ArrayList<>();
+    private final List<UnaryGrpcCalls> nodes = new ArrayList<>();
     private final String version;
     private final SubscriberJobs jobs;
 
@@ -67,7 +67,7 @@ final class Etcd implements Rival {
                     nodeChannels.add(Fleet.connect("127.0.0.1:" + (basePort + 10 * i)));
                 }
                 channels.addAll(nodeChannels);
-                nodes.add(new UnaryCalls(nodeChannels, Duration.ofSeconds(10)));
+                nodes.add(new UnaryGrpcCalls(nodeChannels, Duration.ofSeconds(10)));
             }
             awaitLeader();
         } catch (RuntimeException e) {
@@ -146,7 +146,7 @@ final class Etcd implements Rival {
                         failure -> ticket.failed(0, FailureReason.of(failure))));
     }
 
-    private UnaryCalls node(Job.Ticket ticket) {
+    private UnaryGrpcCalls node(Job.Ticket ticket) {
         return nodes.get(ticket.slot() % NODES);
     }
 

@@ -2,8 +2,8 @@ package io.nexus.cli.command.cluster;
 
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.demo.DemoSubscriber;
 import io.nexus.cli.demo.DemoTour;
-import io.nexus.cli.demo.Subscriber;
 import io.nexus.cli.local.DataDirectories;
 import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
@@ -84,7 +84,7 @@ public final class DemoCommand implements Callable<Integer> {
         if (action == Action.stop) {
             return stop(cluster);
         }
-        List<Subscriber> samples = Subscriber.read(subscribers);
+        List<DemoSubscriber> samples = DemoSubscriber.read(subscribers);
         refuseIfRunning(cluster);
         LocalCluster.requireFreePorts(NODE_COUNT, basePort);
         clear(dir.toAbsolutePath());

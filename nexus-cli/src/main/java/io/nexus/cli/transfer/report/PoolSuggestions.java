@@ -1,7 +1,7 @@
 package io.nexus.cli.transfer.report;
 
+import io.nexus.cli.transfer.validation.ImportPoolIndex;
 import io.nexus.cli.transfer.validation.KnownPool;
-import io.nexus.cli.transfer.validation.PoolDirectory;
 import io.nexus.cli.transfer.validation.UncoveredAddress;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Family;
@@ -36,7 +36,7 @@ final class PoolSuggestions {
     /** Pool names stop separating runs if they are so interleaved that each name would get more pools than this. */
     private static final int POOLS_PER_NAME_MAX = 8;
 
-    private final PoolDirectory directory;
+    private final ImportPoolIndex directory;
     private final Set<String> usedIds = new HashSet<>();
     private final Map<String, Integer> suffixes = new HashMap<>();
     private final List<List<String>> commands = new ArrayList<>();
@@ -56,7 +56,7 @@ final class PoolSuggestions {
         }
     }
 
-    PoolSuggestions(List<UncoveredAddress> uncovered, PoolDirectory directory) {
+    PoolSuggestions(List<UncoveredAddress> uncovered, ImportPoolIndex directory) {
         this.directory = directory;
         Map<String, List<UncoveredAddress>> bySpace = new TreeMap<>();
         for (UncoveredAddress address : uncovered) {

@@ -10,7 +10,7 @@ public final class InvalidFileException extends CommandException {
         super(ExitCode.USAGE, message + " Nothing was imported.");
     }
 
-    public InvalidFileException(Position position, String message) {
+    public InvalidFileException(RowPosition position, String message) {
         this(position + ": " + message);
     }
 }

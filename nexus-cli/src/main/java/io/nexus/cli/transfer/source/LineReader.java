@@ -17,7 +17,7 @@ public final class LineReader {
     /**
      * Creates a reader at line 1.
      *
-     * @param file as in {@link Position}
+     * @param file as in {@link RowPosition}
      */
     public LineReader(Reader in, String file) {
         this.in = in;
@@ -25,8 +25,8 @@ public final class LineReader {
     }
 
     /** Returns the position of the line that {@link #next} returned last. */
-    public Position position() {
-        return new Position(file, line);
+    public RowPosition position() {
+        return new RowPosition(file, line);
     }
 
     /** Returns the next line without its terminator, or null at the end of the input. */

@@ -12,21 +12,21 @@ public interface RowSink {
     void row(SourceRow row);
 
     /** Receives an address or prefix that nobody holds. In a journal, it ends the address's earlier rows. */
-    void vacant(Position position, String address, Vacancy vacancy);
+    void vacant(RowPosition position, String address, Vacancy vacancy);
 
     /**
      * Receives a row that describes no lease.
      *
      * @param reason a short phrase by which the report groups such rows, such as {@code empty row}
      */
-    void skipped(Position position, String reason);
+    void skipped(RowPosition position, String reason);
 
     /**
      * Receives a row that cannot be read. The import then changes nothing.
      *
      * @param column the file's name for the faulty column, or empty
      */
-    void invalid(Position position, String column, String message);
+    void invalid(RowPosition position, String column, String message);
 
     /** Receives a sentence for the report, such as the names of further files that the reader has read. */
     void note(String sentence);

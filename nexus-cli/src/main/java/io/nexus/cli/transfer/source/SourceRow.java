@@ -14,4 +14,4 @@ import java.util.Map;
  * reader names a holder or reports the address as vacant. The cell {@code space} names the address space, and
  * {@code network} the CIDR of the address's subnet, for the pools that a refused import proposes.
  */
-public record SourceRow(Position position, RowKind kind, Map<String, String> cells) {}
+public record SourceRow(RowPosition position, RowKind kind, Map<String, String> cells) {}

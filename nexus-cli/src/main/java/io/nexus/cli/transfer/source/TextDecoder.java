@@ -118,6 +118,6 @@ final class TextDecoder extends Reader {
     }
 
     private InvalidFileException invalid(String cause) {
-        return new InvalidFileException(Position.ofLine(line), cause + REMEDY);
+        return new InvalidFileException(RowPosition.ofLine(line), cause + REMEDY);
     }
 }

@@ -1,7 +1,7 @@
 package io.nexus.cli.transfer.sql;
 
 import io.nexus.cli.transfer.source.InvalidFileException;
-import io.nexus.cli.transfer.source.Position;
+import io.nexus.cli.transfer.source.RowPosition;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -26,7 +26,7 @@ public final class ClientLines {
     }
 
     /** Refuses a result that has another number of rows than its footer states. */
-    static void requireCount(Position position, String footer, long rows) {
+    static void requireCount(RowPosition position, String footer, long rows) {
         Matcher count = FOOTER.matcher(footer.strip());
         long stated = count.matches() ? Long.parseLong(count.group(count.group(1) == null ? 2 : 1)) : rows;
         if (stated != rows) {

@@ -1,7 +1,7 @@
 package io.nexus.cli.transfer.sql;
 
 import io.nexus.cli.transfer.source.InvalidFileException;
-import io.nexus.cli.transfer.source.Position;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.SourceFile;
 import io.nexus.cli.transfer.source.SourceLimits;
 import io.nexus.cli.transfer.sql.SqlLexer.Token;
@@ -74,7 +74,7 @@ public final class SqlDump {
 
     private void readStatements() throws IOException {
         for (lexer.next(); lexer.token() != Token.FILE_END; lexer.next()) {
-            Position start = lexer.position();
+            RowPosition start = lexer.position();
             if (lexer.isWord("DELIMITER")) {
                 lexer.readDelimiter();
             } else if (accept("CREATE")) {
@@ -97,7 +97,7 @@ public final class SqlDump {
         return tables.containsKey(table) || handler.accepts(unqualified(table), List.of());
     }
 
-    private void skipStatement(Position start) throws IOException {
+    private void skipStatement(RowPosition start) throws IOException {
         while (!lexer.isAtEnd()) {
             lexer.next();
         }
@@ -118,7 +118,7 @@ public final class SqlDump {
         }
     }
 
-    private void readCreate(Position start) throws IOException {
+    private void readCreate(RowPosition start) throws IOException {
         skipWords("OR", "REPLACE", "UNLOGGED");
         if (!accept("TABLE")) {
             return;
@@ -150,14 +150,14 @@ public final class SqlDump {
         }
     }
 
-    private void readInsert(Position start) throws IOException {
+    private void readInsert(RowPosition start) throws IOException {
         skipWords("LOW_PRIORITY", "DELAYED", "OR", "REPLACE", "IGNORE", "INTO");
         if (!readTarget(start)) {
             return;
         }
         skipWords("OVERRIDING", "SYSTEM", "VALUE", "VALUES");
         do {
-            Position position = lexer.position();
+            RowPosition position = lexer.position();
             if (!accept('(')) {
                 throw lexer.token() == Token.FILE_END
                         ? cutOff(start)
@@ -170,7 +170,7 @@ public final class SqlDump {
         }
     }
 
-    private void readCopy(Position start) throws IOException {
+    private void readCopy(RowPosition start) throws IOException {
         boolean isAccepted = readTarget(start);
         boolean hasData = accept("FROM") && accept("stdin");
         if (isAccepted && !(hasData && lexer.isAtEnd())) {
@@ -195,7 +195,7 @@ public final class SqlDump {
     }
 
     /** Reads the table and column list of an INSERT or COPY, and returns whether the handler takes its rows. */
-    private boolean readTarget(Position start) throws IOException {
+    private boolean readTarget(RowPosition start) throws IOException {
         String name = readName();
         Table created = tables.get(name);
         List<String> columns = new ArrayList<>();
@@ -228,7 +228,7 @@ public final class SqlDump {
     }
 
     /** Reads the values after an opening parenthesis. An expression is passed on as text, for validation to refuse. */
-    private List<String> readTuple(Position position) throws IOException {
+    private List<String> readTuple(RowPosition position) throws IOException {
         List<String> cells = new ArrayList<>();
         StringBuilder value = new StringBuilder();
         int chars = 0;
@@ -323,7 +323,7 @@ public final class SqlDump {
         return matches;
     }
 
-    static void requireRowSize(Position position, int chars, int columns) {
+    static void requireRowSize(RowPosition position, int chars, int columns) {
         if (chars > SourceLimits.ROW_CHARS_MAX) {
             throw new InvalidFileException(
                     position, "The row is longer than " + SourceLimits.ROW_CHARS_MAX + " characters.");
@@ -333,7 +333,7 @@ public final class SqlDump {
         }
     }
 
-    private static InvalidFileException cutOff(Position start) {
+    private static InvalidFileException cutOff(RowPosition start) {
         return new InvalidFileException(start, "The statement that begins here never ends. The dump may be cut off.");
     }
 }

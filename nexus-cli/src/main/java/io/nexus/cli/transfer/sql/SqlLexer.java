@@ -1,7 +1,7 @@
 package io.nexus.cli.transfer.sql;
 
 import io.nexus.cli.transfer.source.InvalidFileException;
-import io.nexus.cli.transfer.source.Position;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.SourceLimits;
 import java.io.IOException;
 import java.io.Reader;
@@ -56,8 +56,8 @@ final class SqlLexer {
         return text.toString();
     }
 
-    Position position() {
-        return Position.ofLine(tokenLine);
+    RowPosition position() {
+        return RowPosition.ofLine(tokenLine);
     }
 
     /** Returns the last line comment that had any text. */

@@ -1,6 +1,6 @@
 package io.nexus.cli.transfer.sql;
 
-import io.nexus.cli.transfer.source.Position;
+import io.nexus.cli.transfer.source.RowPosition;
 import java.util.List;
 
 /** Selects tables and receives their rows. */
@@ -17,8 +17,8 @@ public interface TableHandler {
     boolean accepts(String table, List<String> columns);
 
     /** Announces the columns of the following rows. */
-    void header(Position position, String table, List<String> columns);
+    void header(RowPosition position, String table, List<String> columns);
 
     /** Receives a row, whose number of cells may differ from the header's. */
-    void row(Position position, List<String> cells);
+    void row(RowPosition position, List<String> cells);
 }

@@ -2,7 +2,7 @@ package io.nexus.cli.transfer.sql;
 
 import io.nexus.cli.transfer.source.InvalidFileException;
 import io.nexus.cli.transfer.source.LineReader;
-import io.nexus.cli.transfer.source.Position;
+import io.nexus.cli.transfer.source.RowPosition;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ public final class VerticalOutput {
     private final List<String> columns = new ArrayList<>();
     private final List<String> cells = new ArrayList<>();
     private List<String> header = List.of();
-    private @Nullable Position start;
+    private @Nullable RowPosition start;
     private int chars;
 
     private VerticalOutput(TableHandler handler) {
@@ -50,7 +50,7 @@ public final class VerticalOutput {
         endRecord();
     }
 
-    private void addValue(Position position, String line) {
+    private void addValue(RowPosition position, String line) {
         Matcher value = VALUE.matcher(line);
         if (!value.matches()) {
             throw new InvalidFileException(position, "Expected a column name and its value.");

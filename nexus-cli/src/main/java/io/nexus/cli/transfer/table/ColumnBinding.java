@@ -1,9 +1,9 @@
 package io.nexus.cli.transfer.table;
 
 import io.nexus.cli.transfer.source.InvalidFileException;
-import io.nexus.cli.transfer.source.Position;
 import io.nexus.cli.transfer.source.ReadOptions;
 import io.nexus.cli.transfer.source.RowKind;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.SourceRow;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -124,7 +124,7 @@ public final class ColumnBinding {
      *
      * @throws InvalidFileException if two columns have different values for one field
      */
-    public SourceRow row(Position position, List<String> values) {
+    public SourceRow row(RowPosition position, List<String> values) {
         Map<String, String> cells = new LinkedHashMap<>();
         for (Map.Entry<String, int[]> entry : indexes.entrySet()) {
             int[] found = entry.getValue();
@@ -139,7 +139,7 @@ public final class ColumnBinding {
         return new SourceRow(position, kind, cells);
     }
 
-    private static InvalidFileException ambiguous(Position position, String field, String first, String second) {
+    private static InvalidFileException ambiguous(RowPosition position, String field, String first, String second) {
         String remedy =
                 first.equalsIgnoreCase(second) ? "Rename one of them." : "Choose one with --map " + field + "=COLUMN.";
         return new InvalidFileException(

@@ -1,6 +1,6 @@
 package io.nexus.cli.transfer.table;
 
-import io.nexus.cli.transfer.source.Position;
+import io.nexus.cli.transfer.source.RowPosition;
 import java.util.BitSet;
 import java.util.List;
 
@@ -10,7 +10,7 @@ import java.util.List;
  * @param cells the values without their quotes, but with their padding; none for an empty line
  * @param quoted the indexes of the cells that had quotes
  */
-public record DelimitedRow(Position position, List<String> cells, BitSet quoted) {
+public record DelimitedRow(RowPosition position, List<String> cells, BitSet quoted) {
     /** Returns the values without white space at either end. */
     public List<String> stripped() {
         return cells.stream().map(String::strip).toList();

@@ -2,8 +2,8 @@ package io.nexus.cli.transfer.table;
 
 import io.nexus.api.mapping.CsvLine;
 import io.nexus.cli.transfer.source.InvalidFileException;
-import io.nexus.cli.transfer.source.Position;
 import io.nexus.cli.transfer.source.ReadOptions;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.SourceFile;
 import java.io.IOException;
@@ -79,14 +79,15 @@ public final class DelimitedTable {
                     text.isBlank() || (!cells.isEmpty() && cells.stream().allMatch(String::isEmpty));
             if (!text.startsWith("#") && isData(cells, header, addressIndex)) {
                 throw new InvalidFileException(
-                        Position.ofLine(line),
+                        RowPosition.ofLine(line),
                         "This row has an address but stands above the header in line " + header.line()
                                 + ". Move the header up, or delete the row.");
             }
             if (!isEmpty && !cells.isEmpty()) {
                 dialect.acceptTitle(cells);
             }
-            sink.skipped(Position.ofLine(line), isEmpty ? "empty row" : text.startsWith("#") ? "comment" : "title row");
+            sink.skipped(
+                    RowPosition.ofLine(line), isEmpty ? "empty row" : text.startsWith("#") ? "comment" : "title row");
         }
     }
 
@@ -104,7 +105,7 @@ public final class DelimitedTable {
 
     private void readRows(DelimitedText text, int columns) throws IOException {
         long shortRows = 0;
-        Position lastIfShort = null;
+        RowPosition lastIfShort = null;
         for (DelimitedRow row = text.next(); row != null; row = text.next()) {
             checkQuotes(row);
             List<String> values = values(row);
@@ -155,7 +156,7 @@ public final class DelimitedTable {
                         && index < parts.length
                         && AddressShape.matches(parts[index].strip())) {
                     throw new InvalidFileException(
-                            Position.ofLine(line),
+                            RowPosition.ofLine(line),
                             "A quote is opened and not closed until line " + (line + lines.size() - 1)
                                     + ", so its value would swallow other rows.");
                 }

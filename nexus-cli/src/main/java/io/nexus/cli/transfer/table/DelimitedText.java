@@ -4,7 +4,7 @@ import de.siegmar.fastcsv.reader.AbstractBaseCsvCallbackHandler;
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import io.nexus.cli.transfer.source.InvalidFileException;
-import io.nexus.cli.transfer.source.Position;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.SourceLimits;
 import java.io.IOException;
 import java.io.Reader;
@@ -32,7 +32,7 @@ public final class DelimitedText {
     /**
      * Creates a reader at line 1.
      *
-     * @param file as in {@link Position}
+     * @param file as in {@link RowPosition}
      */
     public DelimitedText(Reader text, char separator, String file) {
         this.file = file;
@@ -98,7 +98,7 @@ public final class DelimitedText {
         if (cause instanceof InvalidFileException invalid) {
             return invalid;
         }
-        Position position = builder.cellPosition(builder.cells.size());
+        RowPosition position = builder.cellPosition(builder.cells.size());
         if (String.valueOf(cause.getMessage()).contains("after closing quote")) {
             return new InvalidFileException(
                     position,
@@ -108,7 +108,7 @@ public final class DelimitedText {
         return tooLong(position);
     }
 
-    private static InvalidFileException tooLong(Position position) {
+    private static InvalidFileException tooLong(RowPosition position) {
         return new InvalidFileException(
                 position,
                 "The row is longer than " + SourceLimits.ROW_CHARS_MAX + " characters, or a quote is never closed.");
@@ -149,12 +149,12 @@ public final class DelimitedText {
         }
 
         /** Returns the line in which a cell of the current record begins. */
-        Position cellPosition(int index) {
+        RowPosition cellPosition(int index) {
             long line = skippedLines + getStartingLineNumber();
             for (int i = 0; i < index; i++) {
                 line += (cells.get(i) + ".").lines().count() - 1;
             }
-            return new Position(file, line);
+            return new RowPosition(file, line);
         }
     }
 

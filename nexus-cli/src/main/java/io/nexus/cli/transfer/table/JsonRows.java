@@ -1,8 +1,8 @@
 package io.nexus.cli.transfer.table;
 
-import io.nexus.cli.transfer.source.Position;
 import io.nexus.cli.transfer.source.ReadOptions;
 import io.nexus.cli.transfer.source.RowKind;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.SourceLayout;
 import io.nexus.cli.transfer.source.SourceLimits;
@@ -67,7 +67,7 @@ final class JsonRows {
      *
      * @param arrayName the key of the enclosing array, or empty
      */
-    void accept(Position position, Object value, String arrayName) {
+    void accept(RowPosition position, Object value, String arrayName) {
         if (!(value instanceof Map<?, ?> object)) {
             sink.invalid(
                     position,

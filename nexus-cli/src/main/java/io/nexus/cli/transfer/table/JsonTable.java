@@ -9,8 +9,8 @@ import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import io.nexus.cli.transfer.source.InvalidFileException;
-import io.nexus.cli.transfer.source.Position;
 import io.nexus.cli.transfer.source.ReadOptions;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.SourceFile;
 import io.nexus.cli.transfer.source.SourceLimits;
@@ -99,7 +99,7 @@ public final class JsonTable {
     }
 
     private void readRowOrWrapper() throws IOException {
-        Position position = beginRow();
+        RowPosition position = beginRow();
         if (parser.currentToken() != JsonToken.START_OBJECT) {
             rows.accept(position, value(), "");
             return;
@@ -134,7 +134,7 @@ public final class JsonTable {
             put(object, name, items);
             return ROW_ARRAYS.contains(name);
         }
-        Position position = Position.ofLine(parser.currentTokenLocation().getLineNr());
+        RowPosition position = RowPosition.ofLine(parser.currentTokenLocation().getLineNr());
         Object first = value();
         boolean hasRows = first instanceof Map<?, ?> row && (ROW_ARRAYS.contains(name) || rows.isRow(row));
         if (hasRows) {
@@ -153,10 +153,10 @@ public final class JsonTable {
         return hasRows;
     }
 
-    private Position beginRow() {
+    private RowPosition beginRow() {
         rowLine = parser.currentTokenLocation().getLineNr();
         rowOffset = parser.currentTokenLocation().getCharOffset();
-        return Position.ofLine(rowLine);
+        return RowPosition.ofLine(rowLine);
     }
 
     private Object value() throws IOException {
@@ -227,6 +227,8 @@ public final class JsonTable {
     /** Names the line in which the current row begins, or the parser's line between rows. */
     private InvalidFileException invalid(String message) {
         return new InvalidFileException(
-                Position.ofLine(rowLine > 0 ? rowLine : parser.currentLocation().getLineNr()), message);
+                RowPosition.ofLine(
+                        rowLine > 0 ? rowLine : parser.currentLocation().getLineNr()),
+                message);
     }
 }

@@ -2,8 +2,8 @@ package io.nexus.cli.transfer.table;
 
 import io.nexus.cli.common.Plurals;
 import io.nexus.cli.transfer.source.InvalidFileException;
-import io.nexus.cli.transfer.source.Position;
 import io.nexus.cli.transfer.source.ReadOptions;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.SourceLayout;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ public final class TableMapper {
      */
     public TableMapper(
             String description,
-            Position headerPosition,
+            RowPosition headerPosition,
             List<String> header,
             TableDialect dialect,
             ReadOptions options,
@@ -71,7 +71,7 @@ public final class TableMapper {
      *
      * @param cells the values without quotes, escapes and padding; SQL's NULL is the empty string
      */
-    public void row(Position position, List<String> cells) {
+    public void row(RowPosition position, List<String> cells) {
         int length = cells.size();
         while (length > 0 && cells.get(length - 1).isEmpty()) {
             length--;
@@ -124,7 +124,7 @@ public final class TableMapper {
         return FOOTER.matcher(first).matches() && cells.stream().noneMatch(AddressShape::matches);
     }
 
-    private void checkRepeatedHeader(Position position, List<String> cells) {
+    private void checkRepeatedHeader(RowPosition position, List<String> cells) {
         for (int i = 0; i < Math.max(cells.size(), header.size()); i++) {
             String key = i < cells.size() ? ColumnNames.key(cells.get(i)) : "";
             if (!key.equals(i < header.size() ? ColumnNames.key(header.get(i)) : "")) {

@@ -8,8 +8,8 @@ import io.nexus.cli.transfer.ImportRow;
 import io.nexus.cli.transfer.ReservationPlan;
 import io.nexus.cli.transfer.reader.ImportFormat;
 import io.nexus.cli.transfer.reader.dhcp.KeaReader;
-import io.nexus.cli.transfer.source.Position;
 import io.nexus.cli.transfer.source.ReadOptions;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.SourceFile;
 import io.nexus.statemachine.model.Prefix;
 import java.io.IOException;
@@ -32,7 +32,7 @@ public final class ImportFile {
     public static final String NO_SUBSCRIBER = "without a subscriber";
 
     private final Settings settings;
-    private final PoolDirectory directory;
+    private final ImportPoolIndex directory;
     private final ValidRows valid;
     private final SourceSummary summary = new SourceSummary();
 
@@ -62,7 +62,7 @@ public final class ImportFile {
      * @param column the file's name for the faulty column, or empty
      * @param field the Nexus field that the column holds
      */
-    public record Problem(Position position, String column, String field, String message) {
+    public record Problem(RowPosition position, String column, String field, String message) {
         private static final int COLUMN_CHARS_MAX = 64;
         private static final int MESSAGE_CHARS_MAX = 1_000;
 
@@ -91,7 +91,7 @@ public final class ImportFile {
      */
     public ImportFile(Settings settings, Map<String, PoolSpec> existingPools, Map<String, List<String>> groups) {
         this.settings = settings;
-        this.directory = new PoolDirectory(existingPools.values(), groups);
+        this.directory = new ImportPoolIndex(existingPools.values(), groups);
         this.valid = new ValidRows(directory);
     }
 
@@ -119,7 +119,7 @@ public final class ImportFile {
     }
 
     /** Returns the pools of the cluster and of the file. */
-    public PoolDirectory directory() {
+    public ImportPoolIndex directory() {
         return directory;
     }
 

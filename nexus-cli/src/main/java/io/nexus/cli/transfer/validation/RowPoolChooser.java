@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Chooses the pool of a row: the one that the row names, the one that {@code --pool} names, or the one with its address. */
 final class RowPoolChooser {
-    private final PoolDirectory pools;
+    private final ImportPoolIndex pools;
     private final ImportFile.Settings settings;
     private final Map<UncoveredAddress.Hints, UncoveredAddress.Hints> sharedHints = new HashMap<>();
 
-    RowPoolChooser(PoolDirectory pools, ImportFile.Settings settings) {
+    RowPoolChooser(ImportPoolIndex pools, ImportFile.Settings settings) {
         this.pools = pools;
         this.settings = settings;
     }

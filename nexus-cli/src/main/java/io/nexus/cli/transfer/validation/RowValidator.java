@@ -4,8 +4,8 @@ import static io.nexus.cli.transfer.validation.RowParser.SUBSCRIBER;
 import static io.nexus.cli.transfer.validation.RowParser.cell;
 
 import io.nexus.cli.transfer.ImportRow;
-import io.nexus.cli.transfer.source.Position;
 import io.nexus.cli.transfer.source.RowKind;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.SourceLayout;
 import io.nexus.cli.transfer.source.SourceLayout.Trait;
@@ -47,7 +47,7 @@ final class RowValidator implements RowSink {
             ImportFile.Settings settings,
             boolean isGeneric,
             long nowSeconds,
-            PoolDirectory pools,
+            ImportPoolIndex pools,
             ValidRows valid,
             SourceSummary summary) {
         this.settings = settings;
@@ -126,7 +126,7 @@ final class RowValidator implements RowSink {
     }
 
     @Override
-    public void vacant(Position position, String address, Vacancy vacancy) {
+    public void vacant(RowPosition position, String address, Vacancy vacancy) {
         valid.counts().countRead();
         try {
             accept(
@@ -140,7 +140,7 @@ final class RowValidator implements RowSink {
 
     private void accept(Prefix address, RowOutcome outcome, boolean isJournal) {
         boolean isInvalid = outcome instanceof RowOutcome.Invalid;
-        if (!isJournal || (isInvalid && pendingProblems == Problems.KEPT_MAX)) {
+        if (!isJournal || (isInvalid && pendingProblems == InvalidRows.KEPT_MAX)) {
             valid.add(address, outcome);
             return;
         }
@@ -152,13 +152,13 @@ final class RowValidator implements RowSink {
     }
 
     @Override
-    public void skipped(Position position, String reason) {
+    public void skipped(RowPosition position, String reason) {
         valid.counts().countRead();
         valid.counts().countSkipped(reason);
     }
 
     @Override
-    public void invalid(Position position, String column, String message) {
+    public void invalid(RowPosition position, String column, String message) {
         valid.counts().countRead();
         valid.problems().add(new Problem(position, column, column, message));
     }
@@ -179,7 +179,7 @@ final class RowValidator implements RowSink {
         return layout.traits().contains(trait);
     }
 
-    private Problem problem(Position position, InvalidCellException invalid) {
+    private Problem problem(RowPosition position, InvalidCellException invalid) {
         String column = layout.usedColumns().getOrDefault(invalid.field(), invalid.field());
         return new Problem(position, column, invalid.field(), String.valueOf(invalid.getMessage()));
     }

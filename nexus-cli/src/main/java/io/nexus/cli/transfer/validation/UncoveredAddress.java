@@ -1,6 +1,6 @@
 package io.nexus.cli.transfer.validation;
 
-import io.nexus.cli.transfer.source.Position;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.statemachine.model.Prefix;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param first the address, or the first address of the prefix
  * @param isLease whether the row has an end
  */
-public record UncoveredAddress(Position position, Prefix first, Hints hints, boolean isLease) {
+public record UncoveredAddress(RowPosition position, Prefix first, Hints hints, boolean isLease) {
     /**
      * The facts about the missing pool that a row gives. Many rows share one instance.
      *

@@ -4,7 +4,7 @@ import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.transfer.ImportRow;
 import io.nexus.cli.transfer.ReservedRow;
-import io.nexus.cli.transfer.source.Position;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.validation.ImportFile.Problem;
 import io.nexus.cli.transfer.validation.RowCounts.Omission;
 import io.nexus.statemachine.model.Prefix;
@@ -17,18 +17,18 @@ import java.util.function.BiFunction;
 
 /** Collects the rows that count, and checks them against each other. */
 final class ValidRows {
-    private final PoolDirectory directory;
+    private final ImportPoolIndex directory;
     private final Map<String, PoolSpec> pools = new TreeMap<>();
     private final List<ImportRow> allocations = new ArrayList<>();
     private final List<ReservedRow> reservations = new ArrayList<>();
     private final List<UncoveredAddress> uncovered = new ArrayList<>();
     private final List<Prefix> withheld = new ArrayList<>();
     private final RowCounts counts = new RowCounts();
-    private final Problems problems = new Problems();
+    private final InvalidRows problems = new InvalidRows();
     private boolean allowsSeveralPerSubscriber;
     private long aboveLimit;
 
-    ValidRows(PoolDirectory directory) {
+    ValidRows(ImportPoolIndex directory) {
         this.directory = directory;
     }
 
@@ -65,12 +65,12 @@ final class ValidRows {
      * Merges repeated rows, and rejects two holders of one address and two addresses of one holder. Each pass has its own
      * index, so that only one is in memory at a time.
      */
-    void checkDuplicates(BiFunction<Position, InvalidCellException, Problem> describe, long nowSeconds) {
+    void checkDuplicates(BiFunction<RowPosition, InvalidCellException, Problem> describe, long nowSeconds) {
         checkAddresses(describe, nowSeconds);
         checkHolders(describe);
     }
 
-    private void checkAddresses(BiFunction<Position, InvalidCellException, Problem> describe, long nowSeconds) {
+    private void checkAddresses(BiFunction<RowPosition, InvalidCellException, Problem> describe, long nowSeconds) {
         Map<String, Map<Prefix, ImportRow>> byPool = new HashMap<>();
         allocations.removeIf(row -> {
             ImportRow earlier = byPool.computeIfAbsent(row.poolId(), unused -> new HashMap<>())
@@ -89,7 +89,7 @@ final class ValidRows {
         });
     }
 
-    private void checkHolders(BiFunction<Position, InvalidCellException, Problem> describe) {
+    private void checkHolders(BiFunction<RowPosition, InvalidCellException, Problem> describe) {
         Map<ImportRow.Holder, ImportRow> byHolder = new HashMap<>();
         allocations.removeIf(row -> {
             ImportRow earlier = byHolder.putIfAbsent(row.holder(), row);
@@ -132,7 +132,7 @@ final class ValidRows {
         return counts;
     }
 
-    Problems problems() {
+    InvalidRows problems() {
         return problems;
     }
 

@@ -13,7 +13,7 @@ import io.nexus.api.v1.AllocationServiceGrpc;
 import io.nexus.api.v1.LookupRequest;
 import io.nexus.api.v1.LookupResponse;
 import io.nexus.cli.bench.fleet.Fleet;
-import io.nexus.cli.bench.fleet.UnaryCalls;
+import io.nexus.cli.bench.fleet.UnaryGrpcCalls;
 import io.nexus.cli.bench.load.FunctionJob;
 import io.nexus.cli.bench.load.LoadModel;
 import io.nexus.cli.bench.load.LoadResult;
@@ -79,7 +79,7 @@ class DoctoredAnswersTest {
                 .build()
                 .start();
         channel = Fleet.connect("127.0.0.1:" + server.getPort());
-        UnaryCalls node = new UnaryCalls(List.of(channel), Duration.ofSeconds(20));
+        UnaryGrpcCalls node = new UnaryGrpcCalls(List.of(channel), Duration.ofSeconds(20));
         calls = new CheckedCalls(List.of(book), (pool, number) -> node);
     }
 

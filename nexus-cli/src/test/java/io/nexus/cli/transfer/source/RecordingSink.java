@@ -43,17 +43,17 @@ public final class RecordingSink implements RowSink {
     }
 
     @Override
-    public void vacant(Position position, String address, Vacancy vacancy) {
+    public void vacant(RowPosition position, String address, Vacancy vacancy) {
         vacant.add(position + ": " + address + " " + vacancy);
     }
 
     @Override
-    public void skipped(Position position, String reason) {
+    public void skipped(RowPosition position, String reason) {
         skipped.add(position + ": " + reason);
     }
 
     @Override
-    public void invalid(Position position, String column, String message) {
+    public void invalid(RowPosition position, String column, String message) {
         invalid.add(position + (column.isEmpty() ? "" : ", " + column) + ": " + message);
     }
 

@@ -9,8 +9,8 @@ import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.transfer.ImportFiles;
 import io.nexus.cli.transfer.ImportRow;
-import io.nexus.cli.transfer.source.Position;
 import io.nexus.cli.transfer.source.RowKind;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.SourceLayout;
 import io.nexus.cli.transfer.source.SourceLayout.Trait;
 import io.nexus.cli.transfer.source.SourceRow;
@@ -42,7 +42,7 @@ final class RowValidationTest {
             pool("red", "10.9.0.0/24").setSpace("red").build(),
             pool("blue", "10.9.0.0/16").setSpace("blue").build());
 
-    private final PoolDirectory directory = new PoolDirectory(POOLS, Map.of("both", List.of("low", "high")));
+    private final ImportPoolIndex directory = new ImportPoolIndex(POOLS, Map.of("both", List.of("low", "high")));
     private final ValidRows valid = new ValidRows(directory);
     private long line;
 
@@ -69,7 +69,7 @@ final class RowValidationTest {
         for (int i = 0; i < fieldsAndValues.length; i += 2) {
             cells.put(fieldsAndValues[i], fieldsAndValues[i + 1]);
         }
-        sink.row(new SourceRow(Position.ofLine(++line), RowKind.ALLOCATION, cells));
+        sink.row(new SourceRow(RowPosition.ofLine(++line), RowKind.ALLOCATION, cells));
     }
 
     private List<String> problems() {
@@ -128,8 +128,8 @@ final class RowValidationTest {
         row(sink, "c", "10.0.0.4", "expires_at", LATE);
         row(sink, "b", "10.0.0.2", "expires_at", EARLY);
         row(sink, "c", "10.0.0.4", "expires_at", PAST);
-        sink.vacant(Position.ofLine(++line), "10.0.0.3", Vacancy.WITHHELD);
-        sink.vacant(Position.ofLine(++line), "192.0.2.1", Vacancy.FREE);
+        sink.vacant(RowPosition.ofLine(++line), "10.0.0.3", Vacancy.WITHHELD);
+        sink.vacant(RowPosition.ofLine(++line), "192.0.2.1", Vacancy.FREE);
         sink.finish();
 
         assertThat(problems()).isEmpty();

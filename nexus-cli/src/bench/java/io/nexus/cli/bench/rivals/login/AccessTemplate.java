@@ -14,28 +14,28 @@ import java.util.regex.Pattern;
 
 /**
  * Builds the URI and body that rlm_rest sends for an Access-Request, from the templates in the shipped configuration.
- * Attributes that a {@link Subscriber} lacks expand to nothing, as they do in FreeRADIUS. Thread-safe.
+ * Attributes that a {@link PppoeSubscriber} lacks expand to nothing, as they do in FreeRADIUS. Thread-safe.
  */
 final class AccessTemplate {
     @SuppressWarnings("UnnecessaryLambda") // Its identity marks an absent attribute.
-    private static final Function<Subscriber, String> EMPTY = subscriber -> "";
+    private static final Function<PppoeSubscriber, String> EMPTY = subscriber -> "";
 
-    private static final Map<String, Function<Subscriber, String>> ATTRIBUTES = Map.of(
-            "User-Name", Subscriber::userName,
-            "Acct-Session-Id", Subscriber::sessionId,
-            "Calling-Station-Id", Subscriber::macAddress,
-            "NAS-Identifier", Subscriber::bngName,
+    private static final Map<String, Function<PppoeSubscriber, String>> ATTRIBUTES = Map.of(
+            "User-Name", PppoeSubscriber::userName,
+            "Acct-Session-Id", PppoeSubscriber::sessionId,
+            "Calling-Station-Id", PppoeSubscriber::macAddress,
+            "NAS-Identifier", PppoeSubscriber::bngName,
             "NAS-IP-Address", subscriber -> PoolLedger.formatAddress(subscriber.bngAddress()),
             "NAS-Port", subscriber -> Integer.toString(subscriber.number()),
-            "NAS-Port-Id", Subscriber::portId,
+            "NAS-Port-Id", PppoeSubscriber::portId,
             "Packet-Authentication-Vector",
                     subscriber -> "0x" + subscriber.sessionId().repeat(4),
             "Packet-Src-IP-Address", subscriber -> "127.0.0.1",
-            "control:Pool-Name", Subscriber::pool);
+            "control:Pool-Name", PppoeSubscriber::pool);
     private static final Pattern REFERENCE = Pattern.compile("([\\w:-]+)(?:\\[(\\*|\\d+)])?");
 
-    private final Function<Subscriber, String> uri;
-    private final Function<Subscriber, String> body;
+    private final Function<PppoeSubscriber, String> uri;
+    private final Function<PppoeSubscriber, String> body;
 
     /** @param requests the text of {@code mods-config/nexus/requests} */
     AccessTemplate(String requests) {
@@ -43,11 +43,11 @@ final class AccessTemplate {
         this.body = compile(setting(requests, "data"));
     }
 
-    String uri(Subscriber subscriber) {
+    String uri(PppoeSubscriber subscriber) {
         return uri.apply(subscriber);
     }
 
-    String body(Subscriber subscriber) {
+    String body(PppoeSubscriber subscriber) {
         return body.apply(subscriber);
     }
 
@@ -63,14 +63,14 @@ final class AccessTemplate {
         return line.group(1).replace("\\\"", "\"");
     }
 
-    private static Function<Subscriber, String> compile(String template) {
-        List<Function<Subscriber, String>> parts = new ArrayList<>();
+    private static Function<PppoeSubscriber, String> compile(String template) {
+        List<Function<PppoeSubscriber, String>> parts = new ArrayList<>();
         StringBuilder literal = new StringBuilder();
         int at = 0;
         for (int start = template.indexOf("%{"); start >= 0; start = template.indexOf("%{", at)) {
             literal.append(template, at, start);
             at = endOfExpansion(template, start);
-            Function<Subscriber, String> expansion = expansion(template.substring(start + 2, at - 1));
+            Function<PppoeSubscriber, String> expansion = expansion(template.substring(start + 2, at - 1));
             if (!expansion.equals(EMPTY)) {
                 String text = literal.toString();
                 literal.setLength(0);
@@ -102,19 +102,19 @@ final class AccessTemplate {
         throw unsupported(template.substring(start));
     }
 
-    private static Function<Subscriber, String> expansion(String expression) {
+    private static Function<PppoeSubscriber, String> expansion(String expression) {
         if (expression.startsWith("jsonquote:")) { // No generated value needs quoting.
             return compile(expression.substring("jsonquote:".length()));
         }
         if (expression.startsWith("hex:")) {
-            Function<Subscriber, String> value = expansion(expression.substring("hex:".length()));
+            Function<PppoeSubscriber, String> value = expansion(expression.substring("hex:".length()));
             return value.equals(EMPTY)
                     ? EMPTY
                     : value.andThen(text -> HexFormat.of().formatHex(text.getBytes(StandardCharsets.UTF_8)));
         }
         int alternative = expression.startsWith("%{") ? endOfExpansion(expression, 0) : 0;
         if (expression.startsWith(":-", alternative)) {
-            Function<Subscriber, String> first = compile(expression.substring(0, alternative));
+            Function<PppoeSubscriber, String> first = compile(expression.substring(0, alternative));
             return first.equals(EMPTY) ? compile(expression.substring(alternative + 2)) : first;
         }
         Matcher reference = REFERENCE.matcher(expression);

@@ -57,7 +57,7 @@ public final class HttpJobs {
                 .getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    private void call(byte[] request, Pattern address, Subscriber subscriber, Job.Ticket ticket) {
+    private void call(byte[] request, Pattern address, PppoeSubscriber subscriber, Job.Ticket ticket) {
         connectionBySlot.get(ticket.slot()).exchange(request, new ExchangeLoop.ResponseReader() {
             @Override
             public @Nullable Runnable read(byte[] bytes, int length) throws ProtocolException {
@@ -72,7 +72,7 @@ public final class HttpJobs {
         });
     }
 
-    private void complete(HttpReply reply, Pattern addressPattern, Subscriber subscriber, Job.Ticket ticket) {
+    private void complete(HttpReply reply, Pattern addressPattern, PppoeSubscriber subscriber, Job.Ticket ticket) {
         Matcher octets = addressPattern.matcher(reply.body());
         if (reply.status() != 200 && reply.status() != 201) {
             ticket.failed(0, "HTTP_" + reply.status());

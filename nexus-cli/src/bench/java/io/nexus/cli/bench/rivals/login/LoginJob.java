@@ -48,7 +48,7 @@ public final class LoginJob implements Job {
         job.start(ticket);
     }
 
-    private void requestAccess(Subscriber subscriber, Ticket ticket) {
+    private void requestAccess(PppoeSubscriber subscriber, Ticket ticket) {
         Slot slot = slots.get(ticket.slot());
         byte[] authenticator = new byte[16];
         ThreadLocalRandom.current().nextBytes(authenticator);
@@ -65,7 +65,7 @@ public final class LoginJob implements Job {
                 accept -> startAccounting(subscriber, accept, ticket));
     }
 
-    private void startAccounting(Subscriber subscriber, RadiusMessage accept, Ticket ticket) {
+    private void startAccounting(PppoeSubscriber subscriber, RadiusMessage accept, Ticket ticket) {
         List<byte[]> addresses = accept.values(RadiusMessage.FRAMED_IP_ADDRESS);
         if (addresses.size() != 1 || addresses.get(0).length != Integer.BYTES) {
             ticket.failed(0, "NO_ADDRESS");
@@ -90,7 +90,7 @@ public final class LoginJob implements Job {
                 response -> ticket.succeeded(0));
     }
 
-    private static RadiusMessage describe(Subscriber subscriber, int code, int identifier) {
+    private static RadiusMessage describe(PppoeSubscriber subscriber, int code, int identifier) {
         return RadiusMessage.request(code, identifier)
                 .add(RadiusMessage.USER_NAME, subscriber.userName())
                 .add(RadiusMessage.ACCT_SESSION_ID, subscriber.sessionId())

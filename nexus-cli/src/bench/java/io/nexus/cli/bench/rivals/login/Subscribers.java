@@ -57,7 +57,7 @@ public final class Subscribers {
 
     /** Starts the call for one subscriber without blocking. */
     interface Call {
-        void start(Subscriber subscriber, Job.Ticket ticket);
+        void start(PppoeSubscriber subscriber, Job.Ticket ticket);
     }
 
     /** Returns a job that makes each call for a new subscriber. */
@@ -67,13 +67,13 @@ public final class Subscribers {
             if (number >= capacity) {
                 ticket.failed(0, "NO_ADDRESS_LEFT");
             } else {
-                call.start(new Subscriber(number, poolName(number % pools)), ticket);
+                call.start(new PppoeSubscriber(number, poolName(number % pools)), ticket);
             }
         });
     }
 
     /** Checks that the address is in the subscriber's pool and that no other subscriber got it. */
-    void recordAddress(Subscriber subscriber, long address) {
+    void recordAddress(PppoeSubscriber subscriber, long address) {
         long offset = address - FIRST_ADDRESS;
         if (Math.floorDiv(offset, poolSize) != subscriber.number() % pools) {
             verification.violation(subscriber.userName() + " got " + PoolLedger.formatAddress(address)

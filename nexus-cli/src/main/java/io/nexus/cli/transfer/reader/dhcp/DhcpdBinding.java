@@ -1,6 +1,6 @@
 package io.nexus.cli.transfer.reader.dhcp;
 
-import io.nexus.cli.transfer.source.Position;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.Vacancy;
 import java.time.DateTimeException;
@@ -32,7 +32,7 @@ final class DhcpdBinding {
     private static final Pattern DATE = Pattern.compile(
             "[0-6] ([0-9]{4})/([0-9]{1,2})/([0-9]{1,2}) ([0-9]{1,2}):([0-9]{1,2}):([0-9]{1,2})(?: UTC)?");
 
-    private final Position position;
+    private final RowPosition position;
     /** The value of each statement as written, by the name that {@code --map} and the report use. */
     private final Map<String, String> values = new LinkedHashMap<>();
 
@@ -113,7 +113,7 @@ final class DhcpdBinding {
     /** Reports a fixed address of a host, whose name is the holder if the host has no identifier. */
     void reportFixed(String address, String host, LeaseMapper mapper) {
         with("host", host).register(address, mapper);
-        Lease lease = lease(address).permanent();
+        LeaseCells lease = lease(address).permanent();
         mapper.emit(position, lease.hasHolder() ? lease : lease.name(text("host")), this::text);
     }
 
@@ -130,8 +130,8 @@ final class DhcpdBinding {
         return has(ENDS) || has(HARDWARE) || has(UID) ? "active" : "free";
     }
 
-    private Lease lease(String address) {
-        Lease lease = new Lease(address).circuit(text(CIRCUIT_ID));
+    private LeaseCells lease(String address) {
+        LeaseCells lease = new LeaseCells(address).circuit(text(CIRCUIT_ID));
         String hardware = values.getOrDefault(HARDWARE, "");
         return has(DUID) && address.indexOf(':') >= 0
                 ? lease.client(hardware, text(DUID), text(IAID))

@@ -2,7 +2,7 @@ package io.nexus.cli.transfer.reader.dhcp;
 
 import io.nexus.cli.transfer.source.InvalidFileException;
 import io.nexus.cli.transfer.source.LineReader;
-import io.nexus.cli.transfer.source.Position;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.SourceLimits;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,7 +15,7 @@ final class DhcpdParser {
     private String line = "";
     private int index;
     private int length;
-    private @Nullable Position start;
+    private @Nullable RowPosition start;
 
     DhcpdParser(LineReader lines) {
         this.lines = lines;
@@ -35,13 +35,13 @@ final class DhcpdParser {
 
     /** After {@link #next} has returned null, returns the start of the statement in which the file ended, if any. */
     @Nullable
-    Position truncated() {
+    RowPosition truncated() {
         return start;
     }
 
     /** Returns null if the file ends in the statement. */
     private @Nullable DhcpdStatement statement(int depth) throws IOException {
-        Position position = lines.position();
+        RowPosition position = lines.position();
         List<String> words = new ArrayList<>(4);
         while (skipSpace()) {
             int from = index;
@@ -119,7 +119,7 @@ final class DhcpdParser {
                 return true;
             }
         }
-        Position position = lines.position();
+        RowPosition position = lines.position();
         if (skipSpace()) {
             throw new InvalidFileException(position, "A quote is not closed.");
         }

@@ -3,8 +3,8 @@ package io.nexus.cli.transfer.reader.dhcp;
 import io.nexus.cli.transfer.reader.dhcp.LeaseMapper.Use;
 import io.nexus.cli.transfer.source.InvalidFileException;
 import io.nexus.cli.transfer.source.LineReader;
-import io.nexus.cli.transfer.source.Position;
 import io.nexus.cli.transfer.source.ReadOptions;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.SourceFile;
 import io.nexus.cli.transfer.source.SourceLayout.Trait;
@@ -28,13 +28,13 @@ public final class DhcpdReader implements SourceReader {
             new Use("ip", "fixed-address"),
             new Use("ip", "fixed-address6"),
             new Use("ip", "fixed-prefix6"),
-            new Use(Lease.HOLDER, DhcpdBinding.HARDWARE),
-            new Use(Lease.HOLDER, DhcpdBinding.UID),
-            new Use(Lease.HOLDER, DhcpdBinding.DUID),
+            new Use(LeaseCells.HOLDER, DhcpdBinding.HARDWARE),
+            new Use(LeaseCells.HOLDER, DhcpdBinding.UID),
+            new Use(LeaseCells.HOLDER, DhcpdBinding.DUID),
             new Use("mac", DhcpdBinding.HARDWARE),
             new Use("duid", DhcpdBinding.DUID),
             new Use("iaid", DhcpdBinding.IAID),
-            new Use(Lease.EXPIRY, DhcpdBinding.ENDS),
+            new Use(LeaseCells.EXPIRY, DhcpdBinding.ENDS),
             new Use("circuit_id", DhcpdBinding.CIRCUIT_ID),
             new Use("status", DhcpdBinding.STATE),
             new Use("status", DhcpdBinding.RESERVED),
@@ -78,7 +78,7 @@ public final class DhcpdReader implements SourceReader {
             }
         }
         hosts.report(mapper);
-        Position truncated = parser.truncated();
+        RowPosition truncated = parser.truncated();
         if (truncated != null && !hasStatements) {
             throw new InvalidFileException(truncated, "The file has no complete statement of a dhcpd lease file.");
         }

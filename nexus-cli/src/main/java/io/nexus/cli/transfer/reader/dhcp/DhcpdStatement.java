@@ -1,6 +1,6 @@
 package io.nexus.cli.transfer.reader.dhcp;
 
-import io.nexus.cli.transfer.source.Position;
+import io.nexus.cli.transfer.source.RowPosition;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param block the statements in braces, or null if a semicolon ends the statement
  */
 record DhcpdStatement(
-        Position position, List<String> words, @Nullable List<DhcpdStatement> block) {
+        RowPosition position, List<String> words, @Nullable List<DhcpdStatement> block) {
     private static final Set<String> LEASE_KEYWORDS = Set.of("lease", "ia-na", "ia-ta", "ia-pd");
 
     /** Returns a word, or empty if the statement is shorter. */

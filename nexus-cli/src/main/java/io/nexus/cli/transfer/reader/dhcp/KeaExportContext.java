@@ -22,7 +22,7 @@ final class KeaExportContext {
      * @param clientIds the hardware address, client identifier and DUID of the lease, with colons
      * @throws IllegalArgumentException if a percent escape is malformed
      */
-    static void restore(String context, List<String> clientIds, Lease lease) {
+    static void restore(String context, List<String> clientIds, LeaseCells lease) {
         Matcher object = OBJECT.matcher(context);
         if (!object.find()) {
             return;
@@ -38,7 +38,7 @@ final class KeaExportContext {
         Map<String, String> cells = lease.cells();
         cells.remove("duid"); // The export invents a DUID for an allocation without one.
         cells.remove("iaid");
-        for (String field : List.of(Lease.HOLDER, "duid", "iaid", "gateway_id")) {
+        for (String field : List.of(LeaseCells.HOLDER, "duid", "iaid", "gateway_id")) {
             if (members.containsKey(field)) {
                 cells.put(field, members.get(field));
             }

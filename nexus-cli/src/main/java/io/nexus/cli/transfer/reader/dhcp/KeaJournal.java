@@ -3,8 +3,8 @@ package io.nexus.cli.transfer.reader.dhcp;
 import io.nexus.cli.transfer.reader.dhcp.LeaseMapper.Use;
 import io.nexus.cli.transfer.source.InvalidFileException;
 import io.nexus.cli.transfer.source.LineReader;
-import io.nexus.cli.transfer.source.Position;
 import io.nexus.cli.transfer.source.ReadOptions;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.SourceLayout.Trait;
 import io.nexus.cli.transfer.table.ColumnNames;
@@ -23,21 +23,21 @@ final class KeaJournal {
 
     private static final List<Use> USES = List.of(
             new Use("ip", KeaHeader.ADDRESS),
-            new Use(Lease.HOLDER, KeaHeader.HWADDR),
-            new Use(Lease.HOLDER, KeaHeader.CLIENT_ID),
-            new Use(Lease.HOLDER, KeaHeader.DUID),
+            new Use(LeaseCells.HOLDER, KeaHeader.HWADDR),
+            new Use(LeaseCells.HOLDER, KeaHeader.CLIENT_ID),
+            new Use(LeaseCells.HOLDER, KeaHeader.DUID),
             new Use("mac", KeaHeader.HWADDR),
             new Use("duid", KeaHeader.DUID),
             new Use("iaid", KeaHeader.IAID),
             new Use("prefix_length", KeaHeader.PREFIX_LENGTH),
-            new Use(Lease.EXPIRY, KeaHeader.EXPIRE),
+            new Use(LeaseCells.EXPIRY, KeaHeader.EXPIRE),
             new Use("circuit_id", KeaRow.CIRCUIT_ID),
             new Use("context", KeaHeader.CONTEXT),
             new Use("lifetime", KeaHeader.LIFETIME),
             new Use("lease type", KeaHeader.LEASE_TYPE),
             new Use("status", KeaHeader.STATE));
     /** Fields that a user may have added to the file as columns. Kea's own {@code pool_id} is not a Nexus pool. */
-    private static final List<String> ADDED_FIELDS = List.of(Lease.HOLDER, "gateway_id", "circuit_id");
+    private static final List<String> ADDED_FIELDS = List.of(LeaseCells.HOLDER, "gateway_id", "circuit_id");
 
     private final ReadOptions options;
     private final RowSink sink;
@@ -55,7 +55,7 @@ final class KeaJournal {
             return;
         }
         LeaseMapper leases = register(lines.position(), header);
-        Position truncated = null;
+        RowPosition truncated = null;
         for (String line = lines.next(); line != null; line = lines.next()) {
             if (line.isBlank()) {
                 continue;
@@ -64,7 +64,7 @@ final class KeaJournal {
                 sink.invalid(truncated, "", "The row has fewer cells than the header.");
                 truncated = null;
             }
-            Position position = lines.position();
+            RowPosition position = lines.position();
             KeaHeader repeated = mayBeHeader(line) ? KeaHeader.parse(line) : null;
             List<String> cells = header.cells(line);
             if (repeated != null) {
@@ -107,7 +107,7 @@ final class KeaJournal {
 
     /** Skips title rows. Returns null if the file has no text. */
     private static @Nullable KeaHeader firstHeader(LineReader lines) throws IOException {
-        Position firstText = null;
+        RowPosition firstText = null;
         for (String line = lines.next(); line != null; line = lines.next()) {
             KeaHeader header = line.isBlank() ? null : KeaHeader.parse(line);
             if (header != null) {
@@ -134,7 +134,7 @@ final class KeaJournal {
         return line.matches("\"?(?:[0-9]+(?:\\.[0-9]+){3}|\\p{XDigit}+:[\\p{XDigit}:]*:\\p{XDigit}*)\"?[,;\t|].*");
     }
 
-    private LeaseMapper register(Position position, KeaHeader header) {
+    private LeaseMapper register(RowPosition position, KeaHeader header) {
         boolean isIpv6 = header.has(KeaHeader.DUID);
         if (mapper == null) {
             Map<String, String> columns = new LinkedHashMap<>(options.columns());

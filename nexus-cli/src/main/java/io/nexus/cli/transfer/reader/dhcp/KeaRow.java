@@ -1,6 +1,6 @@
 package io.nexus.cli.transfer.reader.dhcp;
 
-import io.nexus.cli.transfer.source.Position;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.Vacancy;
 import java.time.Instant;
@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Interprets one row of a Kea lease file. Dumps of older versions have names where the memfile has numbers. */
-record KeaRow(Position position, KeaHeader header, List<String> cells) {
+record KeaRow(RowPosition position, KeaHeader header, List<String> cells) {
     /** The relay agent's ids in {@code user_context}, which {@code --map} can name like columns. */
     static final String CIRCUIT_ID = "agent.circuit-id";
 
@@ -54,7 +54,7 @@ record KeaRow(Position position, KeaHeader header, List<String> cells) {
     }
 
     private void reportHeld(String address, long lifetime, LeaseMapper mapper, RowSink sink) {
-        Lease lease = new Lease(address);
+        LeaseCells lease = new LeaseCells(address);
         String expire = numeral(KeaHeader.EXPIRE);
         long seconds = number(expire);
         if (lifetime == INFINITE_LIFETIME) {

@@ -1,9 +1,9 @@
 package io.nexus.cli.transfer.reader.dhcp;
 
 import io.nexus.cli.transfer.source.InvalidFileException;
-import io.nexus.cli.transfer.source.Position;
 import io.nexus.cli.transfer.source.ReadOptions;
 import io.nexus.cli.transfer.source.RowKind;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.SourceLayout;
 import io.nexus.cli.transfer.source.SourceLimits;
@@ -58,7 +58,7 @@ final class LeaseMapper {
     }
 
     /** Registers columns of the file, and reports the layout if any is new. */
-    void addColumns(Position position, Collection<String> names) {
+    void addColumns(RowPosition position, Collection<String> names) {
         if (!columns.addAll(names)) {
             return;
         }
@@ -80,7 +80,7 @@ final class LeaseMapper {
             String column = find(name);
             if (!column.isEmpty()) {
                 used.put(field, column);
-                if (field.equals(Lease.HOLDER) || !uses.contains(new Use(field, column))) {
+                if (field.equals(LeaseCells.HOLDER) || !uses.contains(new Use(field, column))) {
                     overrides.put(field, column);
                 }
             }
@@ -103,7 +103,7 @@ final class LeaseMapper {
      *
      * @param values returns the lease's value in a column, or empty
      */
-    void emit(Position position, Lease lease, UnaryOperator<String> values) {
+    void emit(RowPosition position, LeaseCells lease, UnaryOperator<String> values) {
         Map<String, String> cells = lease.cells();
         overrides.forEach((field, column) -> override(cells, field, values.apply(column)));
         if (!lease.hasHolder()) {
@@ -113,13 +113,13 @@ final class LeaseMapper {
     }
 
     private static void override(Map<String, String> cells, String field, String value) {
-        boolean isEnd = field.equals(Lease.EXPIRY) || field.equals(Lease.TTL);
-        if (value.isEmpty() || (isEnd && cells.containsKey(Lease.TYPE))) {
+        boolean isEnd = field.equals(LeaseCells.EXPIRY) || field.equals(LeaseCells.TTL);
+        if (value.isEmpty() || (isEnd && cells.containsKey(LeaseCells.TYPE))) {
             return;
         }
-        if (isEnd || (field.equals(Lease.TYPE) && value.equalsIgnoreCase("permanent"))) {
-            cells.remove(Lease.EXPIRY);
-            cells.remove(Lease.TTL);
+        if (isEnd || (field.equals(LeaseCells.TYPE) && value.equalsIgnoreCase("permanent"))) {
+            cells.remove(LeaseCells.EXPIRY);
+            cells.remove(LeaseCells.TTL);
         }
         cells.put(field, value);
     }

@@ -1,8 +1,8 @@
 package io.nexus.cli.transfer.reader.dhcp;
 
 import io.nexus.cli.transfer.reader.dhcp.LeaseMapper.Use;
-import io.nexus.cli.transfer.source.Position;
 import io.nexus.cli.transfer.source.ReadOptions;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.SourceLayout.Trait;
 import io.nexus.cli.transfer.source.Vacancy;
@@ -34,15 +34,15 @@ final class RouterOsEntries {
             new Use("ip", ACTIVE_ADDRESS),
             new Use("ip", REMOTE_ADDRESS),
             new Use("ip", REMOTE_PREFIX),
-            new Use(Lease.HOLDER, MAC),
-            new Use(Lease.HOLDER, CLIENT_ID),
-            new Use(Lease.HOLDER, DUID),
-            new Use(Lease.HOLDER, NAME),
+            new Use(LeaseCells.HOLDER, MAC),
+            new Use(LeaseCells.HOLDER, CLIENT_ID),
+            new Use(LeaseCells.HOLDER, DUID),
+            new Use(LeaseCells.HOLDER, NAME),
             new Use("mac", MAC),
             new Use("duid", DUID),
             new Use("iaid", IAID),
             new Use("circuit_id", CIRCUIT_ID),
-            new Use(Lease.TTL, EXPIRES_AFTER),
+            new Use(LeaseCells.TTL, EXPIRES_AFTER),
             new Use("status", STATUS),
             new Use("status", DISABLED),
             new Use("status", BLOCKED));
@@ -72,7 +72,7 @@ final class RouterOsEntries {
      *
      * @param flags the letters of {@code print}: X for disabled, B for blocked, D for dynamic
      */
-    void lease(Position position, RouterOsProperties entry, String flags) {
+    void lease(RowPosition position, RouterOsProperties entry, String flags) {
         mapper.addColumns(position, entry.names());
         boolean hasOwnAddress = isAddress(entry.get(ADDRESS));
         String address = entry.get(hasOwnAddress ? ADDRESS : ACTIVE_ADDRESS);
@@ -98,7 +98,7 @@ final class RouterOsEntries {
     }
 
     /** Reports a PPP secret: one row for its address and one for its prefix. */
-    void secret(Position position, RouterOsProperties entry) {
+    void secret(RowPosition position, RouterOsProperties entry) {
         mapper.addColumns(position, entry.names());
         List<String> addresses = Stream.of(entry.get(REMOTE_ADDRESS), entry.get(REMOTE_PREFIX))
                 .filter(address -> !NO_ADDRESS.contains(address))
@@ -112,7 +112,8 @@ final class RouterOsEntries {
             } else if (entry.isSet(DISABLED)) {
                 sink.vacant(position, address, Vacancy.WITHHELD);
             } else {
-                mapper.emit(position, new Lease(address).name(entry.get(NAME)).permanent(), entry::get);
+                mapper.emit(
+                        position, new LeaseCells(address).name(entry.get(NAME)).permanent(), entry::get);
             }
         }
     }
@@ -122,7 +123,7 @@ final class RouterOsEntries {
         mapper.requireMappedColumns();
     }
 
-    private void dynamicLease(Position position, String address, RouterOsProperties entry) {
+    private void dynamicLease(RowPosition position, String address, RouterOsProperties entry) {
         String remaining = entry.get(EXPIRES_AFTER);
         Matcher duration = DURATION.matcher(remaining);
         if (remaining.isEmpty() && entry.get(STATUS).equals("waiting")) {
@@ -143,8 +144,8 @@ final class RouterOsEntries {
         }
     }
 
-    private static Lease lease(String address, RouterOsProperties entry) {
-        Lease lease = new Lease(address).circuit(entry.get(CIRCUIT_ID));
+    private static LeaseCells lease(String address, RouterOsProperties entry) {
+        LeaseCells lease = new LeaseCells(address).circuit(entry.get(CIRCUIT_ID));
         return address.indexOf(':') >= 0
                 ? lease.client("", entry.get(DUID), entry.get(IAID))
                 : lease.client(entry.get(MAC), entry.get(CLIENT_ID));

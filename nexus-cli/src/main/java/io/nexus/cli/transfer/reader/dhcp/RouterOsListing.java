@@ -2,8 +2,8 @@ package io.nexus.cli.transfer.reader.dhcp;
 
 import io.nexus.cli.transfer.source.InvalidFileException;
 import io.nexus.cli.transfer.source.LineReader;
-import io.nexus.cli.transfer.source.Position;
 import io.nexus.cli.transfer.source.ReadOptions;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.SourceLimits;
 import java.io.IOException;
@@ -37,7 +37,7 @@ final class RouterOsListing {
     }
 
     void read(LineReader lines) throws IOException {
-        Position start = null;
+        RowPosition start = null;
         String flags = "";
         StringBuilder properties = new StringBuilder();
         for (String line = lines.next(); line != null; line = lines.next()) {
@@ -80,7 +80,7 @@ final class RouterOsListing {
                 || RouterOsReader.isPrompt(line);
     }
 
-    private void report(Position position, String flags, String text) {
+    private void report(RowPosition position, String flags, String text) {
         try {
             RouterOsProperties entry = RouterOsProperties.ofListing(text);
             if (entry.names().contains("status") && !entry.names().contains("interface")) {

@@ -2,8 +2,8 @@ package io.nexus.cli.transfer.reader.dhcp;
 
 import io.nexus.cli.transfer.source.InvalidFileException;
 import io.nexus.cli.transfer.source.LineReader;
-import io.nexus.cli.transfer.source.Position;
 import io.nexus.cli.transfer.source.ReadOptions;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.SourceLimits;
 import java.io.IOException;
@@ -40,7 +40,7 @@ final class RouterOsScript {
                 + " `/ip dhcp-server lease print terse` or `/ipv6 dhcp-server binding print terse`.");
     }
 
-    private void command(Position position, String text) {
+    private void command(RowPosition position, String text) {
         Matcher verb = VERB.matcher(text);
         boolean hasVerb = verb.find();
         String menu = currentMenu;
@@ -68,7 +68,7 @@ final class RouterOsScript {
         }
     }
 
-    private void add(Position position, String menu, String arguments) {
+    private void add(RowPosition position, String menu, String arguments) {
         try {
             RouterOsProperties entry = RouterOsProperties.ofCommand(arguments);
             if (menu.equals(SECRET_MENU)) {
@@ -83,7 +83,7 @@ final class RouterOsScript {
 
     /** Joins the lines that follow a backslash, without their indentation. RouterOS breaks lines even inside a value. */
     private static String withContinuations(String first, LineReader lines) throws IOException {
-        Position start = lines.position();
+        RowPosition start = lines.position();
         StringBuilder command = new StringBuilder();
         String part = first;
         while (isContinued(part)) {

@@ -1,8 +1,8 @@
 package io.nexus.cli.transfer.reader.freeradius;
 
 import io.nexus.cli.common.Plurals;
-import io.nexus.cli.transfer.source.Position;
 import io.nexus.cli.transfer.source.ReadOptions;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.sql.TableHandler;
 import io.nexus.cli.transfer.table.ColumnNames;
@@ -52,7 +52,7 @@ final class PoolTables implements TableHandler {
     }
 
     @Override
-    public void header(Position position, String table, List<String> columns) {
+    public void header(RowPosition position, String table, List<String> columns) {
         if (!table.isEmpty() && names.size() < LISTED_TABLES_MAX) {
             names.add(table);
         }
@@ -62,7 +62,7 @@ final class PoolTables implements TableHandler {
     }
 
     @Override
-    public void row(Position position, List<String> cells) {
+    public void row(RowPosition position, List<String> cells) {
         if (cells.size() == width) {
             Objects.requireNonNull(mapper)
                     .row(position, cells.stream().map(String::strip).toList());

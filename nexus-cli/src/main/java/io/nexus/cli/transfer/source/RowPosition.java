@@ -6,9 +6,9 @@ package io.nexus.cli.transfer.source;
  * @param file the name of the file if the import reads several, such as Kea's rotated files; otherwise empty
  * @param line the line number, from 1
  */
-public record Position(String file, long line) {
-    public static Position ofLine(long line) {
-        return new Position("", line);
+public record RowPosition(String file, long line) {
+    public static RowPosition ofLine(long line) {
+        return new RowPosition("", line);
     }
 
     @Override

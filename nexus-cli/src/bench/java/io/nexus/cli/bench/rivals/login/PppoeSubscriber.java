@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 /** A subscriber with one PPPoE line. All its identifiers derive from its number. */
-record Subscriber(int number, String pool) {
+record PppoeSubscriber(int number, String pool) {
     private static final int BNGS = 16;
     /** 192.0.2.1, from the range for documentation. It appears only in attributes. */
     private static final long FIRST_BNG_ADDRESS = 0xC0000201L;

@@ -25,22 +25,22 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Sends requests round robin over one stream per connection to a node. Thread-safe. */
-public final class StreamedCalls implements Calls {
+public final class StreamedGrpcCalls implements Calls {
     private static final int IN_FLIGHT_MAX = 100_000;
 
     private final List<NodeStream> streams;
-    private final UnaryCalls unary;
+    private final UnaryGrpcCalls unary;
     private final long timeoutNanos;
     private final AtomicInteger next = new AtomicInteger();
 
     /**
      * @param connections owned by the caller; closing them also ends the streams
      */
-    public StreamedCalls(List<? extends Channel> connections, Duration timeout) {
+    public StreamedGrpcCalls(List<? extends Channel> connections, Duration timeout) {
         this.streams = connections.stream()
                 .map(connection -> new NodeStream(connection, IN_FLIGHT_MAX))
                 .toList();
-        this.unary = new UnaryCalls(connections, timeout);
+        this.unary = new UnaryGrpcCalls(connections, timeout);
         this.timeoutNanos = timeout.toNanos();
     }
 

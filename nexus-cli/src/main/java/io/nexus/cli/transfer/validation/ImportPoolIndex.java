@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Finds pools by id, pool group or address. A search by address costs one hash lookup per distinct pool size. */
-public final class PoolDirectory {
+public final class ImportPoolIndex {
     private static final int POOLS_NAMED_MAX = 5;
 
     private final Map<String, KnownPool> byId = new HashMap<>();
@@ -30,7 +30,7 @@ public final class PoolDirectory {
      *
      * @param groups the pool ids of each pool group
      */
-    PoolDirectory(Collection<PoolSpec> pools, Map<String, List<String>> groups) {
+    ImportPoolIndex(Collection<PoolSpec> pools, Map<String, List<String>> groups) {
         this.groups = groups;
         pools.forEach(pool -> add(KnownPool.of(pool)));
     }

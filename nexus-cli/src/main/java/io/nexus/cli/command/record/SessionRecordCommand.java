@@ -16,14 +16,14 @@ import picocli.CommandLine.Option;
             "The id of a session record is the subscriber id."
         },
         subcommands = {
-            SessionCommand.Get.class,
-            SessionCommand.SetFields.class,
-            SessionCommand.Delete.class,
-            SessionCommand.ListAll.class
+            SessionRecordCommand.Get.class,
+            SessionRecordCommand.SetFields.class,
+            SessionRecordCommand.Delete.class,
+            SessionRecordCommand.ListAll.class
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus session set jane --bng bng-1 --state active"})
-public final class SessionCommand {
+public final class SessionRecordCommand {
 
     @Command(
             name = "get",

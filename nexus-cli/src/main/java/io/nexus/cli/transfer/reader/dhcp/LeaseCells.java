@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** Builds the cells of one held address or prefix, and chooses its holder. */
-final class Lease {
+final class LeaseCells {
     static final String HOLDER = "subscriber_id";
     static final String EXPIRY = "expires_at";
     static final String TTL = "ttl_seconds";
@@ -15,17 +15,17 @@ final class Lease {
 
     private final Map<String, String> cells = new HashMap<>();
 
-    Lease(String address) {
+    LeaseCells(String address) {
         cells.put("ip", address);
     }
 
     /** Names the holder, such as a PPP user. */
-    Lease name(String name) {
+    LeaseCells name(String name) {
         return put(HOLDER, name);
     }
 
     /** Sets the MAC address. The holder is the first present of the MAC address, the client id and another hardware address. */
-    Lease client(String hardware, String clientId) {
+    LeaseCells client(String hardware, String clientId) {
         String mac = Identifiers.mac(hardware);
         if (!mac.isEmpty()) {
             return put("mac", mac).put(HOLDER, mac);
@@ -37,24 +37,24 @@ final class Lease {
     }
 
     /** Sets a DHCPv6 client, whose DUID serves as its client id. */
-    Lease client(String hardware, String duid, String iaid) {
+    LeaseCells client(String hardware, String duid, String iaid) {
         client(hardware, duid);
         return Identifiers.isAbsent(duid) ? this : put("duid", duid).put("iaid", iaid);
     }
 
-    Lease circuit(String id) {
+    LeaseCells circuit(String id) {
         return id.isEmpty() ? this : put("circuit_id", AttributeText.abbreviate(id, Attachment.CIRCUIT_BYTES_MAX));
     }
 
-    Lease expiresAt(String time) {
+    LeaseCells expiresAt(String time) {
         return put(EXPIRY, time);
     }
 
-    Lease expiresAfter(long seconds) {
+    LeaseCells expiresAfter(long seconds) {
         return put(TTL, Long.toString(seconds));
     }
 
-    Lease permanent() {
+    LeaseCells permanent() {
         return put(TYPE, "permanent");
     }
 
@@ -67,7 +67,7 @@ final class Lease {
         return cells;
     }
 
-    private Lease put(String field, String value) {
+    private LeaseCells put(String field, String value) {
         if (!value.isEmpty()) {
             cells.put(field, value);
         }

@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /** Counts the invalid rows of a file and keeps the first thousand. */
-final class Problems {
+final class InvalidRows {
     static final int KEPT_MAX = 1_000;
 
     private final List<Problem> kept = new ArrayList<>();

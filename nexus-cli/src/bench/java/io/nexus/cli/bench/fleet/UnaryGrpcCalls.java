@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** Sends each request as a unary gRPC call, round robin over the connections to a node. Thread-safe. */
-public final class UnaryCalls implements Calls {
+public final class UnaryGrpcCalls implements Calls {
     private final List<? extends Channel> connections;
     private final long timeoutNanos;
     private final AtomicInteger next = new AtomicInteger();
@@ -32,7 +32,7 @@ public final class UnaryCalls implements Calls {
     /**
      * @param connections owned and closed by the caller
      */
-    public UnaryCalls(List<? extends Channel> connections, Duration timeout) {
+    public UnaryGrpcCalls(List<? extends Channel> connections, Duration timeout) {
         this.connections = List.copyOf(connections);
         this.timeoutNanos = timeout.toNanos();
     }

@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus restore /backups/tuesday --check", "  nexus restore /backups/tuesday --pool homes"})
-public final class RestoreCommand implements Callable<Integer> {
+public final class RestoreBackupCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
