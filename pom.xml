@@ -353,7 +353,9 @@
                       <include>io.nexus.api.cluster.PeerAddresses</include>
                       <include>io.nexus.api.node.NexusNode</include>
                       <include>io.nexus.api.consensus.FatalHandler</include>
+                      <include>io.nexus.api.tls.TlsSettings</include>
                     </includes>
+                    <excludes><exclude>@io.nexus.crdt.Internal</exclude></excludes>
                   </parameter>
                 </configuration>
               </execution>

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator;
 
+import io.nexus.crdt.Internal;
 import static io.nexus.statemachine.model.AccessLine.agree;
 import static io.nexus.statemachine.model.AccessLine.differ;
 
@@ -42,6 +43,7 @@ import java.util.List;
  *
  * @param isNameShared the user name has further leases in the pool
  */
+@Internal
 public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isNameShared, SessionLiveness liveness) {
     /** A BNG sends the Start of an accepted login, and its retransmissions, within this time. */
     static final long START_MILLIS_MAX = 30_000;

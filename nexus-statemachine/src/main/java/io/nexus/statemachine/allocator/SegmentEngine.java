@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator;
 
+import io.nexus.crdt.Internal;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.command.Command;
@@ -236,6 +237,7 @@ public final class SegmentEngine implements Engine {
     }
 
     @Override
+    @Internal
     public List<Command> due(long nowMillis, int limit, ExpiryLimits limits) {
         ExpiryGuardRow guarded = guard.row();
         boolean isOutdated = hasPools && (guarded == null || !guarded.limits().equals(limits));

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator;
 
+import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.ExpiryLimits;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param bngs returns the pool's row for a BNG
  */
+@Internal
 public record SessionLiveness(long nowMillis, @Nullable ExpiryGuardRow guard, Function<Bng, @Nullable BngRow> bngs) {
     static final int REPORTS_PER_LEASE = 3;
 

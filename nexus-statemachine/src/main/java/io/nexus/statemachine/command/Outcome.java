@@ -1,5 +1,6 @@
 package io.nexus.statemachine.command;
 
+import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AddressConflict;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Bng;
@@ -88,13 +89,14 @@ public sealed interface Outcome {
             List<AddressConflict> conflicts,
             boolean isLate,
             @Nullable Rejected refusal,
-            @Nullable Heartbeat heartbeat)
+            @Internal @Nullable Heartbeat heartbeat)
             implements Outcome {
         public Reported(
                 List<LeaseMatch> matches, List<AddressConflict> conflicts, boolean isLate, @Nullable Rejected refusal) {
             this(matches, conflicts, isLate, refusal, null);
         }
 
+        @Internal
         public Reported {
             matches = List.copyOf(matches);
             conflicts = List.copyOf(conflicts);

@@ -1,4 +1,5 @@
 package io.nexus.statemachine.model;
+import io.nexus.crdt.Internal;
 
 /**
  * One reason to keep a lease: a RADIUS accounting session, or a login whose session has not reported yet.
@@ -21,7 +22,7 @@ public record AccountingSession(
         int links,
         long seenAtMillis,
         long expiresAtMillis,
-        SessionTiming timing) {
+        @Internal SessionTiming timing) {
     public static final int ID_BYTES_MAX = 64;
 
     /** Creates an entry without timing. */
@@ -58,6 +59,7 @@ public record AccountingSession(
         FOREIGN
     }
 
+    @Internal
     public AccountingSession {
         TextLimit.require("session id", id, ID_BYTES_MAX);
         TextLimit.require("related id", related, state == State.FOREIGN ? Ids.SUBSCRIBER_MAX : ID_BYTES_MAX);
@@ -104,6 +106,7 @@ public record AccountingSession(
                 timing);
     }
 
+    @Internal
     public AccountingSession withTiming(SessionTiming next) {
         return new AccountingSession(
                 state, bng, id, related, login, attempt, links, seenAtMillis, expiresAtMillis, next);

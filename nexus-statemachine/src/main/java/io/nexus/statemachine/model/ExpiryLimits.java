@@ -1,5 +1,6 @@
 package io.nexus.statemachine.model;
 
+import io.nexus.crdt.Internal;
 import java.time.Duration;
 
 /**
@@ -8,6 +9,7 @@ import java.time.Duration;
  * @param silenceMillis how long after its deadline a RADIUS session is kept while its BNG is silent
  * @param graceMillis how long after an outage a lease is kept that ran out during the outage
  */
+@Internal
 public record ExpiryLimits(long silenceMillis, long graceMillis) {
     public static final long MILLIS_MAX = Duration.ofDays(365).toMillis();
     public static final ExpiryLimits DEFAULT = new ExpiryLimits(

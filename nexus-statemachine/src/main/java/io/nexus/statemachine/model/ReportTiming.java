@@ -1,5 +1,6 @@
 package io.nexus.statemachine.model;
 
+import io.nexus.crdt.Internal;
 import java.time.Duration;
 
 /**
@@ -9,6 +10,7 @@ import java.time.Duration;
  * @param eventMillis Event-Timestamp, by the BNG's clock; 0 if absent
  * @param isUpdate the packet is an Interim-Update
  */
+@Internal
 public record ReportTiming(long ageMillis, long eventMillis, boolean isUpdate) {
     /** An Event-Timestamp that is older than this comes from a clock that is not set, as is usual after a boot. */
     private static final long EVENT_AGE_MILLIS_MAX = Duration.ofDays(30).toMillis();

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.model;
 
+import io.nexus.crdt.Internal;
 import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ public record SessionReport(
         int links,
         long beganAtMillis,
         long sessionKey,
-        @Nullable ReportTiming timing) {
+        @Internal @Nullable ReportTiming timing) {
     /** Creates a report of feature level 1. */
     public SessionReport(
             Set<Flag> flags,
@@ -73,6 +74,7 @@ public record SessionReport(
         HAS_TAGGED_LEASE
     }
 
+    @Internal
     public SessionReport {
         flags = Set.copyOf(flags);
         TextLimit.require("user name", subscriber, Ids.SUBSCRIBER_MAX);

@@ -1,4 +1,5 @@
 package io.nexus.statemachine.model;
+import io.nexus.crdt.Internal;
 
 /**
  * What the reports of an open session have shown about its timing. A session has it from feature level 2 on.
@@ -11,6 +12,7 @@ package io.nexus.statemachine.model;
  * @param hasUpdated an Interim-Update has arrived
  * @param hasTwin the session of another login has reported the same address in turns with this one
  */
+@Internal
 public record SessionTiming(
         long loginAtMillis,
         long clockOffsetMillis,

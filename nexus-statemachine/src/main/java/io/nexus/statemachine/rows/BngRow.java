@@ -1,5 +1,6 @@
 package io.nexus.statemachine.rows;
 
+import io.nexus.crdt.Internal;
 import io.nexus.crdt.Digest;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param requestedMillis the Acct-Interim-Interval that fits the pool's lease time
  * @param observedMillis the latest regular time between two reports of one session; 0 if unknown
  */
+@Internal
 public record BngRow(
         Bng bng,
         @Nullable Bng alias,

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.rows;
 
+import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.model.ExpiryLimits;
@@ -16,6 +17,7 @@ import io.nexus.statemachine.model.ExpiryLimits;
  * @param outageEndedMillis the first log entry after that outage; 0 if the segment has had none
  * @param graceEndsMillis until when the leases that ran out during the outage are kept; 0 once that time is over
  */
+@Internal
 public record ExpiryGuardRow(
         ExpiryLimits limits, long outageBeganMillis, long outageEndedMillis, long graceEndsMillis) {
     private static final int VERSION = 1;
