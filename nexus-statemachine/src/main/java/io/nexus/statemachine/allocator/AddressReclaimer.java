@@ -114,12 +114,12 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
                 && former.holder().duid().length == 0
                 && (former.kind().isForItsOwner() || !report.subscriber().isEmpty())
                 && ReportMatcher.areRelated(former.holder().subscriber(), report.subscriber())
-                && transaction.find(unit.pool(), former.holder()) == null) {
+                && transaction.subscribers().find(unit.pool(), former.holder()) == null) {
             return former.holder();
         }
         String name = report.subscriber().isEmpty() ? "session:" + report.sessionId() : report.subscriber();
         Identity identity = Identity.of(name);
-        for (int probe = 0; transaction.find(unit.pool(), identity) != null; probe++) {
+        for (int probe = 0; transaction.subscribers().find(unit.pool(), identity) != null; probe++) {
             identity = report.line().identity(name, report.bng(), probe);
         }
         return identity;

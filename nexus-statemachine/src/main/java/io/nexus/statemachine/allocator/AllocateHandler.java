@@ -111,7 +111,7 @@ final class AllocateHandler {
         if (pool.isSealed()) {
             return Rejections.sealed(pool);
         }
-        UnitState unitState = transaction.findIncludingHold(pool, request.holder);
+        UnitState unitState = transaction.subscribers().findIncludingHold(pool, request.holder);
         if (unitState != null && unitState.isAllocated() && unitState.row().commandId() == commandId) {
             return replayLive(unitState, request); // a duplicate is not validated again: the pool may have changed
         }
@@ -169,7 +169,8 @@ final class AllocateHandler {
             return invalid;
         }
         AddressSelector.Selection selection = selector.select(
-                pool, toSelectorRequest(request, transaction.findIncludingHold(pool, request.holder), pool, 0));
+                pool,
+                toSelectorRequest(request, transaction.subscribers().findIncludingHold(pool, request.holder), pool, 0));
         return selection instanceof AddressSelector.Selected selected
                 ? new Outcome.Foreseen(selected.prospect(), pool.plan().prefix(selected.unit()))
                 : ((AddressSelector.NotSelected) selection).rejection();
@@ -250,7 +251,7 @@ final class AllocateHandler {
     }
 
     private Outcome replayRepeated(RecentRow.Repeated recorded, Request command, PoolState pool) {
-        UnitState unitState = transaction.find(pool, command.holder());
+        UnitState unitState = transaction.subscribers().find(pool, command.holder());
         if (unitState != null && unitState.row().commandId() == recorded.firstCommandId()) {
             return Accepted.of(false, unitState.allocation());
         }

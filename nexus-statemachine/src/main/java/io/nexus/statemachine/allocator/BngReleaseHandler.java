@@ -252,6 +252,7 @@ final class BngReleaseHandler {
         }
         if (scope.holder() != null) {
             transaction
+                    .subscribers()
                     .unitsOf(pool, scope.holder().subscriber())
                     .forEach(unit -> applyCutoff(transaction.unit(pool, unit)));
             applyCutoffToUnit(pool, pool.reservedFor(scope.holder(), scope.mac()));

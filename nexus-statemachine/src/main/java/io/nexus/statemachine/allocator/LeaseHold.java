@@ -68,7 +68,7 @@ public record LeaseHold(int instance, long unit, AllocationRow lease, long until
 
     /** A subscriber has at most one address or right to return in a pool, and never a right to a reserved address. */
     private boolean holderMayReturn(BatchTransaction transaction, PoolState pool) {
-        UnitState other = transaction.findIncludingHold(pool, lease.holder());
+        UnitState other = transaction.subscribers().findIncludingHold(pool, lease.holder());
         return (other == null || other.unit() == unit) && pool.reservations().claimantOf(unit) == null;
     }
 }

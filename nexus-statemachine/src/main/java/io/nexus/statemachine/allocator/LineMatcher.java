@@ -1,9 +1,9 @@
 package io.nexus.statemachine.allocator;
 
-import io.nexus.crdt.Internal;
 import static io.nexus.statemachine.model.AccessLine.agree;
 import static io.nexus.statemachine.model.AccessLine.differ;
 
+import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Attachment;

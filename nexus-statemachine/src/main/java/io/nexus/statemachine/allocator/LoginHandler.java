@@ -100,17 +100,19 @@ final class LoginHandler {
         List<UnitState> rows = new ArrayList<>();
         for (PoolState pool : targets) {
             if (!isKeyed(command)) {
-                rows.addAll(transaction.rowsOf(pool, holder.subscriber()));
+                rows.addAll(transaction.subscribers().rowsOf(pool, holder.subscriber()));
                 continue;
             }
-            List<UnitState> like = transaction.rowsLike(
-                    pool,
-                    holder.subscriber(),
-                    () -> new LineKeys()
-                            .identity(holder)
-                            .line(login.line())
-                            .circuit(attachmentOf(command.step()))
-                            .session(login.bng(), login.sessionId(), login.login()));
+            List<UnitState> like = transaction
+                    .subscribers()
+                    .rowsLike(
+                            pool,
+                            holder.subscriber(),
+                            () -> new LineKeys()
+                                    .identity(holder)
+                                    .line(login.line())
+                                    .circuit(attachmentOf(command.step()))
+                                    .session(login.bng(), login.sessionId(), login.login()));
             rows.addAll(like);
         }
         return rows;
@@ -150,7 +152,8 @@ final class LoginHandler {
         boolean isNameShared = leases.size() > 1
                 || (isKeyed(command)
                         && !leases.isEmpty()
-                        && targets.stream().anyMatch(pool -> transaction.isCrowded(pool, holder.subscriber())));
+                        && targets.stream()
+                                .anyMatch(pool -> transaction.subscribers().isCrowded(pool, holder.subscriber())));
         for (UnitState unitState : leases) {
             LineMatcher matcher = new LineMatcher(
                     command.attempt(),
@@ -296,8 +299,10 @@ final class LoginHandler {
         boolean changed = false;
         // A pending BNG release is applied to every row that the rollback reads, so it then reads them all.
         List<UnitState> rows = pool.gatewayIds().hasCutoffs()
-                ? transaction.rowsOf(pool, command.subscriber())
-                : transaction.rowsWith(pool, command.subscriber(), new LineKeys().attempt(command.attempt()));
+                ? transaction.subscribers().rowsOf(pool, command.subscriber())
+                : transaction
+                        .subscribers()
+                        .rowsWith(pool, command.subscriber(), new LineKeys().attempt(command.attempt()));
         for (UnitState lease : rows) {
             if (!lease.isAllocated() || bngReleases.applyCutoff(lease)) {
                 continue;

@@ -139,7 +139,7 @@ final class PoolGroupBindingHandler {
 
     private @Nullable PoolState poolWithAllocation(List<PoolState> localPools, Identity holder) {
         for (PoolState pool : localPools) {
-            if (transaction.find(pool, holder) != null) {
+            if (transaction.subscribers().find(pool, holder) != null) {
                 return pool;
             }
         }
@@ -149,7 +149,7 @@ final class PoolGroupBindingHandler {
     /** Returns the first pool with a unit that the subscriber may return to, or null. */
     private @Nullable PoolState poolToReturnTo(List<PoolState> localPools, Identity holder) {
         for (PoolState pool : localPools) {
-            UnitState last = transaction.findIncludingHold(pool, holder);
+            UnitState last = transaction.subscribers().findIncludingHold(pool, holder);
             if (last != null && isReturnable(pool, last)) {
                 return pool;
             }
@@ -181,8 +181,8 @@ final class PoolGroupBindingHandler {
     }
 
     private Outcome rejectAsHeld(PoolState pool, Identity holder) {
-        return Rejections.holdsAnother(
-                Invariant.present(transaction.find(pool, holder), "the allocation of %s is missing", holder));
+        return Rejections.holdsAnother(Invariant.present(
+                transaction.subscribers().find(pool, holder), "the allocation of %s is missing", holder));
     }
 
     private Outcome allocate(long commandId, TakeSeat take, PoolState pool) {
@@ -250,7 +250,7 @@ final class PoolGroupBindingHandler {
 
     private Outcome claim(ClaimSeat claim) {
         PoolState pool = poolWithAllocation(localPools(claim.group()), claim.holder());
-        UnitState unitState = pool == null ? null : transaction.find(pool, claim.holder());
+        UnitState unitState = pool == null ? null : transaction.subscribers().find(pool, claim.holder());
         if (unitState != null) {
             return Accepted.of(false, unitState.allocation());
         }
@@ -289,7 +289,7 @@ final class PoolGroupBindingHandler {
         if (pool.isSealed()) {
             return Rejections.sealed(pool);
         }
-        UnitState unitState = transaction.findIncludingHold(pool, keep.holder());
+        UnitState unitState = transaction.subscribers().findIncludingHold(pool, keep.holder());
         if (unitState != null && unitState.isAllocated()) {
             if (unitState.row().generation() == keep.generation()) {
                 return extend(commandId, keep, unitState);

@@ -123,7 +123,7 @@ final class RecoveryHandler {
     private static boolean hasNoAllocation(BatchTransaction transaction, Map<Integer, PoolState> pools, TakeSeat take) {
         for (int instance : take.group().locals()) {
             PoolState pool = pools.get(instance);
-            if (pool != null && transaction.find(pool, take.holder()) != null) {
+            if (pool != null && transaction.subscribers().find(pool, take.holder()) != null) {
                 return false;
             }
         }
@@ -133,7 +133,9 @@ final class RecoveryHandler {
     private static boolean hasNoAllocation(
             BatchTransaction transaction, Map<Integer, PoolState> pools, CommandScope scope) {
         PoolState pool = pools.get(scope.instance());
-        return pool != null && scope.holder() != null && transaction.find(pool, scope.holder()) == null;
+        return pool != null
+                && scope.holder() != null
+                && transaction.subscribers().find(pool, scope.holder()) == null;
     }
 
     /* --------------- adopting orphans --------------- */
@@ -196,7 +198,7 @@ final class RecoveryHandler {
             }
             return unitState;
         }
-        UnitState ofHolder = transaction.findIncludingHold(pool, imported.holder());
+        UnitState ofHolder = transaction.subscribers().findIncludingHold(pool, imported.holder());
         UnitState otherAllocation = ofHolder != null && ofHolder.isAllocated() ? ofHolder : null;
         boolean isExpired = imported.endedBy(transaction.clockMillis())
                 && !transaction.guard().keeps(pool, imported);

@@ -119,7 +119,7 @@ final class ReleaseHandler {
         if (request.prefix != null && pool.plan().unit(request.prefix).isEmpty()) {
             return Rejections.notInPool(pool, request.prefix);
         }
-        UnitState unitState = transaction.find(pool, request.holder);
+        UnitState unitState = transaction.subscribers().find(pool, request.holder);
         if (unitState == null || !request.matches(unitState.allocation())) {
             deduplicator.remember(new RecentRow.Refused(commandId, request.fingerprint()));
             return request.noAllocation(pool);
@@ -167,7 +167,9 @@ final class ReleaseHandler {
 
     /** Ends an offer early, with the same effect as its expiry. Any other allocation stays. */
     Outcome withdraw(SeatCommand.LeaveSeat command, @Nullable PoolState pool) {
-        UnitState unitState = pool == null || pool.isSealed() ? null : transaction.find(pool, command.holder());
+        UnitState unitState = pool == null || pool.isSealed()
+                ? null
+                : transaction.subscribers().find(pool, command.holder());
         if (unitState == null
                 || !unitState.row().stage().isOffer()
                 || unitState.row().generation() != command.generation()) {

@@ -35,7 +35,7 @@ final class RenewHandler {
         if (command.ttlSeconds() < 0) {
             return Rejections.invalid("ttl_seconds", "must not be negative, but is " + command.ttlSeconds());
         }
-        UnitState unitState = transaction.find(pool, command.holder());
+        UnitState unitState = transaction.subscribers().find(pool, command.holder());
         if (unitState == null) {
             return Rejections.noAllocation(pool, command.holder(), null);
         }
@@ -55,7 +55,7 @@ final class RenewHandler {
         if (rejection != null || pool == null) {
             return rejection == null ? Rejections.unknownPool(command.instance()) : rejection;
         }
-        UnitState unitState = transaction.find(pool, command.holder());
+        UnitState unitState = transaction.subscribers().find(pool, command.holder());
         Prefix prefix = command.prefix();
         if (unitState == null
                 || (prefix != null && !prefix.equals(unitState.allocation().prefix()))) {

@@ -35,8 +35,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies one accounting report to the leases of one pool. Lives for one command.
  *
- * <p>The candidates are the units that the packet names by address or Class, and the leases of its user name. For each, the
- * first rule that applies decides:
+ * <p>A <em>line</em> is one device's connection to a BNG, and a <em>unit</em> is an address or prefix of the pool. The
+ * candidates are the units that the packet names by address or Class, and the leases of its user name. For each, the first
+ * rule that applies decides:
  *
  * <ol>
  *   <li>If the lease is the session's ({@link ReportMatcher}), a Start or Interim-Update extends it and a Stop ends the
@@ -159,11 +160,13 @@ final class ReportHandler {
         // A shared user name may have many rows. A report that extends what it names need not read them.
         if (!report.subscriber().isEmpty() && (!isReplaced || report.is(Flag.STOP))) {
             List<UnitState> leases = timer == null
-                    ? transaction.rowsOf(pool, report.subscriber())
-                    : transaction.rowsLike(pool, report.subscriber(), () -> LineKeys.of(report));
+                    ? transaction.subscribers().rowsOf(pool, report.subscriber())
+                    : transaction.subscribers().rowsLike(pool, report.subscriber(), () -> LineKeys.of(report));
             leases.removeIf(unitState -> !isLineLease(unitState));
             boolean isOnly = leases.size() == 1
-                    && (timer == null || isReplaced || !transaction.isCrowded(pool, report.subscriber()));
+                    && (timer == null
+                            || isReplaced
+                            || !transaction.subscribers().isCrowded(pool, report.subscriber()));
             Reference unnamed = isOnly ? Reference.ONLY_LEASE : Reference.UNNAMED;
             leases.forEach(
                     unitState -> candidates.putIfAbsent(unitState.unit(), isReplaced ? Reference.REPLACED : unnamed));

@@ -91,7 +91,9 @@ final class RestoreProgress {
                 command instanceof Command.ReleaseGateway release && restoringPools.contains(release.instance());
         for (CommandScope scope : CommandScope.allOf(command)) {
             PoolState pool = states.get(scope.instance());
-            if (pool != null && scope.holder() != null && transaction.find(pool, scope.holder()) != null) {
+            if (pool != null
+                    && scope.holder() != null
+                    && transaction.subscribers().find(pool, scope.holder()) != null) {
                 return null;
             }
             boolean namesHolderOrAddress = scope.holder() != null || scope.prefix() != null;

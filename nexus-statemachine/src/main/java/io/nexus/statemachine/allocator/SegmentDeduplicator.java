@@ -180,7 +180,7 @@ final class SegmentDeduplicator {
 
     /** The live allocation that the command made for the holder in any pool of the segment. */
     private @Nullable Allocation createdBy(long commandId, Identity holder) {
-        for (int instance : transaction.instancesOf(holder.subscriber())) {
+        for (int instance : transaction.subscribers().instancesOf(holder.subscriber())) {
             Allocation allocation = createdBy(commandId, holder, instance);
             if (allocation != null) {
                 return allocation;
@@ -191,7 +191,7 @@ final class SegmentDeduplicator {
 
     private @Nullable Allocation createdBy(long commandId, Identity holder, int instance) {
         PoolState pool = pools.get(instance);
-        UnitState unitState = pool == null ? null : transaction.find(pool, holder);
+        UnitState unitState = pool == null ? null : transaction.subscribers().find(pool, holder);
         return unitState != null && unitState.row().commandId() == commandId ? unitState.allocation() : null;
     }
 

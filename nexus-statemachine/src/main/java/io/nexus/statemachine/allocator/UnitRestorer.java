@@ -50,7 +50,7 @@ final class UnitRestorer {
             addToHistory(pool, unit, imported);
             return conflict;
         }
-        UnitState ofHolder = mayBeInUse ? null : transaction.findIncludingHold(pool, imported.holder());
+        UnitState ofHolder = mayBeInUse ? null : transaction.subscribers().findIncludingHold(pool, imported.holder());
         if (ofHolder != null && ofHolder.unit() != unit) {
             transaction.dropRightToReturn(ofHolder); // one allocation or right to return per subscriber and pool
         }
@@ -85,7 +85,7 @@ final class UnitRestorer {
                 || isUsedSince(unitState, imported.attachedAtMillis())) {
             return new Conflict(Why.ENDED, "");
         }
-        UnitState ofHolder = transaction.findIncludingHold(pool, imported.holder());
+        UnitState ofHolder = transaction.subscribers().findIncludingHold(pool, imported.holder());
         if (ofHolder != null && ofHolder.isAllocated()) {
             return new Conflict(Why.HAS_OTHER, ofHolder.allocation().prefix().toString());
         }
@@ -98,8 +98,8 @@ final class UnitRestorer {
             return new Conflict(Why.RESERVED, claimant.toString());
         }
         int limit = exact ? 0 : pool.terms().subscriberLimit();
-        boolean isOneTooMany =
-                limit > 0 && transaction.count(pool, imported.holder().subscriber()) >= limit;
+        boolean isOneTooMany = limit > 0
+                && transaction.subscribers().count(pool, imported.holder().subscriber()) >= limit;
         return isOneTooMany ? new Conflict(Why.HAS_OTHER, "as many allocations as the pool allows") : null;
     }
 
@@ -167,8 +167,8 @@ final class UnitRestorer {
             FormerRow quarantined = Remains.withoutRightToReturn(former, transaction);
             return quarantined == null ? null : Remains.strictQuarantine(quarantined, transaction);
         }
-        boolean isSecond =
-                former.kind().isForItsOwner() && transaction.findIncludingHold(pool, former.holder()) != null;
+        boolean isSecond = former.kind().isForItsOwner()
+                && transaction.subscribers().findIncludingHold(pool, former.holder()) != null;
         return isSecond ? Remains.withoutRightToReturn(former, transaction) : former;
     }
 

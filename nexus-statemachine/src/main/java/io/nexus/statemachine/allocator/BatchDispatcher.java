@@ -1,0 +1,272 @@
+package io.nexus.statemachine.allocator;
+
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.DedupCommand;
+import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.Outcome.Accepted;
+import io.nexus.statemachine.command.Outcome.Rejected;
+import io.nexus.statemachine.command.RestoreCommand;
+import io.nexus.statemachine.command.SeatCommand;
+import io.nexus.statemachine.command.SessionCommand;
+import io.nexus.statemachine.command.ShrinkPool;
+import io.nexus.statemachine.model.AllocPolicy;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.storage.RowUpdate;
+import io.nexus.statemachine.storage.Rows;
+import java.util.List;
+import java.util.NavigableMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes the commands of one batch to their handlers, and opens, updates and ends pools. Every command takes these steps:
+ *
+ * <ol>
+ *   <li>The first command of feature level 2 switches the {@link ExpiryGuard} on. Logs of earlier levels therefore replay
+ *       unchanged.
+ *   <li>Pending cutoffs are applied to the rows that the command concerns. A <em>cutoff</em> records the release of a whole
+ *       BNG whose rows are not all rewritten yet. Without this step, a command could renew a released lease.
+ *   <li>During a recovery or a restore, a command that could take the address of a missing allocation is rejected.
+ *   <li>A retry gets the outcome of its first attempt ({@link SegmentDeduplicator}), so it has no second effect.
+ *   <li>The handler decides.
+ *   <li>An address whose lease has ended while another line reports it goes to that line ({@link #handOverDisputed}),
+ *       before the next command could allocate it.
+ * </ol>
+ */
+final class BatchDispatcher {
+    private final SegmentState state;
+    private final NavigableMap<Integer, PoolState> pools;
+    private final RecoveryHandler recovery;
+    private final BatchTransaction transaction;
+    private final CommandDeduplicator deduplicator;
+    private final AllocateHandler allocateHandler;
+    private final RenewHandler renewHandler;
+    private final ReleaseHandler releaseHandler;
+    private final ReserveHandler reserveHandler;
+    private final BngReleaseHandler bngReleases;
+    private final SealHandler sealHandler;
+    private final ShrinkHandler shrinkHandler;
+    private final BindingTable bindings;
+    private final PoolGroupBindingHandler bindingHandler;
+    private final SegmentDeduplicator retryHandler;
+    private final LoginHandler logins;
+    private final ReportHandler.Context reports;
+    private final BngRestartHandler restarts;
+
+    BatchDispatcher(SegmentState state, Rows stored, BatchTransaction transaction, int releasedPerBatch) {
+        this.state = state;
+        this.pools = state.pools;
+        this.recovery = state.recovery;
+        this.transaction = transaction;
+        deduplicator = new CommandDeduplicator(stored, state.recent);
+        bngReleases = new BngReleaseHandler(transaction, deduplicator, releasedPerBatch, state.poolsWithCutoffs);
+        renewHandler = new RenewHandler(transaction, deduplicator);
+        releaseHandler = new ReleaseHandler(transaction, deduplicator);
+        allocateHandler = new AllocateHandler(transaction, deduplicator, bngReleases, renewHandler, releaseHandler);
+        reserveHandler = new ReserveHandler(transaction);
+        sealHandler = new SealHandler(transaction, deduplicator, bngReleases, state.expiry, recovery.restoreProgress());
+        shrinkHandler = new ShrinkHandler(transaction, deduplicator, bngReleases, recovery.restoreProgress());
+        bindings = new BindingTable(stored);
+        bindingHandler = new PoolGroupBindingHandler(
+                pools, bindings, transaction, deduplicator, allocateHandler, renewHandler, releaseHandler);
+        retryHandler = new SegmentDeduplicator(
+                pools, transaction, deduplicator, state.recent.windowMillis(transaction.clockMillis()));
+        LeaseUsageWriter usages = new LeaseUsageWriter(transaction, deduplicator);
+        logins = new LoginHandler(pools, transaction, bngReleases, usages);
+        reports = new ReportHandler.Context(
+                transaction,
+                deduplicator,
+                bngReleases,
+                renewHandler,
+                usages,
+                new AddressReclaimer(transaction, allocateHandler),
+                recovery);
+        restarts = new BngRestartHandler(transaction, bngReleases, usages);
+    }
+
+    Outcome apply(long commandId, Command proposed) {
+        Command command = DedupCommand.unwrap(proposed);
+        Command step = SessionCommand.Login.unwrap(command);
+        if (command.requiredFeatureLevel() >= FeatureLevel.LEVEL_2) {
+            state.guard.activate(transaction, command);
+        }
+        if (!state.poolsWithCutoffs.isEmpty()) { // first, so that no command sees a released allocation as live
+            for (CommandScope scope : CommandScope.allOf(step)) {
+                bngReleases.applyCutoff(scope, pools.get(scope.instance()));
+            }
+            handOverDisputed();
+        }
+        Command checked = command instanceof Command.Foresee foresee ? foresee.wish() : step;
+        Rejected recovering = recovery.rejection(checked, transaction, pools);
+        if (recovering != null) {
+            return recovering;
+        }
+        return proposed instanceof DedupCommand
+                ? retryHandler.apply(commandId, proposed, inner -> dispatch(commandId, inner))
+                : dispatch(commandId, command);
+    }
+
+    void handOverDisputed() {
+        transaction.takeDisputed().forEach(reports.reclaimer()::handOver);
+    }
+
+    private Outcome dispatch(long commandId, Command command) {
+        if (command instanceof Command.Allocate allocate) {
+            return allocateHandler.allocate(commandId, allocate, pools.get(allocate.instance()));
+        } else if (command instanceof Command.Foresee foresee) {
+            return allocateHandler.dryRun(
+                    foresee.wish(), pools.get(foresee.wish().instance()));
+        } else if (command instanceof Command.Renew renew) {
+            return renewHandler.renew(commandId, renew, pools.get(renew.instance()));
+        } else if (command instanceof Command.Release release) {
+            return releaseHandler.release(commandId, release, pools.get(release.instance()));
+        } else if (command instanceof Command.Offer offer) {
+            return allocateHandler.offer(commandId, offer, pools.get(offer.instance()));
+        } else if (command instanceof Command.Confirm confirm) {
+            return renewHandler.confirm(commandId, confirm, pools.get(confirm.instance()));
+        } else if (command instanceof Command.Decline decline) {
+            return releaseHandler.decline(commandId, decline, pools.get(decline.instance()));
+        } else if (command instanceof Command.Expire expire) {
+            return releaseHandler.expire(expire, pools.get(expire.instance()));
+        } else if (command instanceof Command.Reserve reserve) {
+            return reserveHandler.reserve(reserve, pools.get(reserve.instance()));
+        } else if (command instanceof Command.Unreserve unreserve) {
+            return reserveHandler.unreserve(unreserve, pools.get(unreserve.instance()));
+        } else if (command instanceof Command.ForgetHistory forget) {
+            return transaction.history().delete(forget, pools.get(forget.instance()));
+        } else if (command instanceof Command.ReleaseGateway release) {
+            return bngReleases.release(commandId, release, pools.get(release.instance()));
+        } else if (command instanceof Command.FinishRelease finish) {
+            return bngReleases.finish(finish, pools.get(finish.instance()));
+        } else if (command instanceof SeatCommand seat) {
+            return bindingHandler.apply(commandId, seat);
+        } else if (command instanceof SessionCommand session) {
+            return dispatchSession(commandId, session);
+        } else if (command instanceof ExpiryCommand expiryCommand) {
+            return state.guard.apply(expiryCommand);
+        } else if (command instanceof DedupCommand.Pin pin) {
+            return new Outcome.Pinned(pin.targets());
+        } else if (command instanceof Command.Tick) {
+            return Accepted.UNCHANGED;
+        } else if (command instanceof Command.BeginIncarnation begin) {
+            return recovery.begin(begin.incarnation());
+        } else if (command instanceof Command.AdoptOrphans adopt) {
+            return recovery.adopt(adopt, transaction, pools);
+        } else if (command instanceof RestoreCommand restore) {
+            return new RestoreHandler(recovery.restoreProgress(), transaction, reserveHandler, pools)
+                    .apply(restore, this::openPool, old -> sealHandler.seal(commandId, old, pools.get(old)));
+        } else if (command instanceof Command.OpenPool open) {
+            return openPool(open.pool());
+        } else if (command instanceof ShrinkPool shrink) {
+            return shrinkHandler.apply(shrink, pools.get(shrink.instance()));
+        } else if (command instanceof Command.SealPool seal) {
+            return sealHandler.seal(commandId, seal.instance(), pools.get(seal.instance()));
+        } else if (command instanceof Command.EndPool end) {
+            return endPool(commandId, pools.get(end.instance()));
+        }
+        return Rejected.because(
+                Reason.INVARIANT_BROKEN,
+                "Command %s cannot be applied in segment %d.",
+                command.getClass().getSimpleName(),
+                state.segment);
+    }
+
+    private Outcome dispatchSession(long commandId, SessionCommand command) {
+        if (command instanceof SessionCommand.Login login) {
+            return logins.login(login, step -> dispatch(commandId, step));
+        } else if (command instanceof SessionCommand.RollBackLogin rollback) {
+            return logins.rollBack(rollback);
+        } else if (command instanceof SessionCommand.Report report) {
+            return ReportHandler.apply(reports, commandId, report, pools.get(report.instance()));
+        }
+        int instance = command instanceof SessionCommand.FindBngs find
+                ? find.instance()
+                : ((SessionCommand.EndBngSessions) command).instance();
+        Rejected recovering = recovery.rejectionForPool(instance);
+        if (recovering != null) {
+            return recovering;
+        }
+        return command instanceof SessionCommand.FindBngs find
+                ? restarts.find(find, pools.get(instance))
+                : restarts.end((SessionCommand.EndBngSessions) command, pools.get(instance));
+    }
+
+    private Outcome openPool(PoolEntry entry) {
+        PoolState existing = pools.get(entry.instance());
+        boolean contradicts = existing != null
+                && existing.entry().revision() == entry.revision()
+                && !existing.entry().equals(entry)
+                && !existing.entry().equals(entry.shrunk());
+        if (entry.segment() != state.segment || contradicts) {
+            return Rejected.because(
+                    Reason.INVARIANT_BROKEN,
+                    "Pool instance %d of segment %d conflicts with the state of segment %d.",
+                    entry.instance(),
+                    entry.segment(),
+                    state.segment);
+        }
+        if (existing != null) {
+            return existing.isSealed() ? Rejections.sealed(existing) : updatePool(existing, entry);
+        }
+        PoolState pool;
+        try {
+            pool = new PoolState(entry, false);
+        } catch (IllegalArgumentException e) { // the catalogue should have rejected this pool
+            return Rejections.invalid("cidr", String.valueOf(e.getMessage()));
+        }
+        pools.put(entry.instance(), pool);
+        state.hasPools = true;
+        state.setHistoryRetention(entry);
+        transaction.pools().put(pool, false, transaction.clockMillis());
+        recovery.restoreProgress().onPoolOpened(pool);
+        return Accepted.of(true, entry);
+    }
+
+    private Outcome endPool(long commandId, @Nullable PoolState pool) {
+        if (pool == null || pool.isSealed()) {
+            return Accepted.UNCHANGED;
+        }
+        shrinkHandler.endAllocations(pool);
+        return pool.allocated() == 0
+                ? sealHandler.seal(commandId, pool.instance(), pool)
+                : Rejected.because(
+                        Reason.OVERLOADED,
+                        "Pool instance %d still has %s. Send the command again.",
+                        pool.instance(),
+                        Rejections.allocations(pool.allocated()));
+    }
+
+    private Outcome updatePool(PoolState pool, PoolEntry next) {
+        if (pool.entry().revision() >= next.revision()) {
+            return Accepted.of(false, pool.entry());
+        }
+        boolean leavesLru =
+                pool.terms().policy() == AllocPolicy.LRU && next.spec().terms().policy() != AllocPolicy.LRU;
+        try {
+            pool.update(next);
+        } catch (IllegalArgumentException e) { // the catalogue should have rejected this pool
+            return Rejections.invalid("cidr", String.valueOf(e.getMessage()));
+        }
+        state.setHistoryRetention(next);
+        transaction.pools().put(pool, false, transaction.clockMillis());
+        if (leavesLru) {
+            transaction.trackHolds(pool, pool.holds().units());
+        }
+        shrinkHandler.clearRemovedRange(pool);
+        return Accepted.of(true, next);
+    }
+
+    List<RowUpdate> updates() {
+        bngReleases.removeCompletedPools(pools);
+        List<RowUpdate> updates = transaction.updates();
+        recovery.write(updates);
+        state.guard.write(updates);
+        updates.addAll(bindings.updates());
+        if (!updates.isEmpty() || deduplicator.hasNewEntries()) {
+            deduplicator.write(transaction.clockMillis(), transaction.seq(), updates);
+        }
+        return updates;
+    }
+}

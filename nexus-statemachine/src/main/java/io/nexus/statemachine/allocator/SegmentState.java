@@ -1,0 +1,110 @@
+package io.nexus.statemachine.allocator;
+
+import io.nexus.statemachine.model.Invariant;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.BranchesRow;
+import io.nexus.statemachine.rows.CountersRow;
+import io.nexus.statemachine.rows.CutoffsRow;
+import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.PoolRow;
+import io.nexus.statemachine.rows.RecentRow;
+import io.nexus.statemachine.rows.ReservationRow;
+import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.UnitRow;
+import io.nexus.statemachine.storage.Rows;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * What a segment's engine keeps in memory between batches: bitmaps, counters, deadlines and recent command ids. All of it
+ * derives from the rows, so a replica that restarts or installs a snapshot decides exactly like one that kept running.
+ */
+final class SegmentState {
+    private static final byte[] EVERYTHING = new byte[0];
+
+    final int segment;
+    final NavigableMap<Integer, PoolState> pools = new TreeMap<>();
+    final ExpiryIndex expiry = new ExpiryIndex();
+    final ExpiryGuard guard = new ExpiryGuard(pools, expiry);
+    final CrowdedNames crowds = new CrowdedNames(pools);
+    final RecentCommands recent = new RecentCommands();
+
+    final HistorySweeper sweeper = new HistorySweeper();
+    final RecoveryHandler recovery = new RecoveryHandler();
+    final Set<Integer> poolsWithCutoffs = ConcurrentHashMap.newKeySet(); // pool instances with pending BNG releases
+    volatile boolean hasPools;
+
+    SegmentState(int segment) {
+        this.segment = segment;
+    }
+
+    void clear() {
+        pools.clear();
+        expiry.clear();
+        guard.load(null);
+        crowds.clear();
+        recent.clear();
+        sweeper.clear();
+        recovery.clear();
+        poolsWithCutoffs.clear();
+    }
+
+    /** Rebuilds the state from the stored rows. Call {@link #clear} first. */
+    void load(Rows stored) {
+        // The scan is in key order: pools, then their counters, then their allocations, then the recent commands.
+        stored.scan(EVERYTHING, this::loadRow);
+        pools.values().forEach(PoolState::checkLoaded);
+        hasPools = !pools.isEmpty();
+    }
+
+    private void loadRow(byte[] key, byte[] value) {
+        switch (RowKeys.kind(key)) {
+            case RowKeys.POOL -> {
+                PoolRow row = PoolRow.decode(value);
+                pools.put(row.entry().instance(), new PoolState(row.entry(), row.sealed()));
+                setHistoryRetention(row.entry());
+            }
+            case RowKeys.COUNTERS -> poolOf(key).load(CountersRow.decode(value));
+            case RowKeys.ALLOCATION -> loadUnit(poolOf(key), RowKeys.unit(key), UnitRow.decode(value));
+            case RowKeys.RESERVATION ->
+                poolOf(key).load(RowKeys.unit(key), ReservationRow.decode(value).claimant());
+            case RowKeys.CUTOFFS -> {
+                poolOf(key).gatewayIds().load(CutoffsRow.decode(value));
+                poolsWithCutoffs.add(RowKeys.instance(key));
+            }
+            case RowKeys.HISTORY, RowKeys.PAST_RESERVATION, RowKeys.SEAT -> {} // no derived state
+            case RowKeys.RECENT -> recent.add(RowKeys.seq(key), RecentRow.decode(value));
+            case RowKeys.BNG -> poolOf(key).bngTable().load(BngRow.decode(value));
+            case RowKeys.EXPIRY_GUARD -> guard.load(value);
+            case RowKeys.RECOVERY -> recovery.load(value);
+            case RowKeys.RESTORATION -> recovery.restoreProgress().load(poolOf(key), value);
+            case RowKeys.BRANCHES -> BranchesRow.decode(value); // only validated; readers use this row
+            default -> Invariant.check(false, "a row has unknown kind %d in segment %d", RowKeys.kind(key), segment);
+        }
+    }
+
+    void setHistoryRetention(PoolEntry pool) {
+        sweeper.setRetention(pool.instance(), pool.spec().terms().historySeconds());
+    }
+
+    private PoolState poolOf(byte[] key) {
+        int instance = RowKeys.instance(key);
+        return Invariant.present(pools.get(instance), "a row refers to unknown pool instance %d", instance);
+    }
+
+    private void loadUnit(PoolState pool, long unit, UnitRow row) {
+        if (row instanceof FormerRow former) {
+            pool.load(unit, former);
+            expiry.put(pool.instance(), unit, pool.isSealed() ? 0 : former.freeAtMillis());
+        } else if (row instanceof AllocationRow allocation) {
+            pool.load(unit, allocation);
+            if (allocation.expiresAtMillis() != 0) {
+                expiry.put(pool.instance(), unit, allocation.expiresAtMillis());
+            }
+        }
+    }
+}
