@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * The protocol state machine of a read replica for one stream. Each event returns {@link Effect}s, which the caller
  * performs in order before the next event. It uses no clock, thread or I/O. Not thread-safe.
  *
+ * <p>A <em>stream</em> is one segment's sequence of change sets. A disaster recovery forks it: the new incarnation
+ * continues from a surviving position, and the histories on either side of the fork are its <em>branches</em>.
+ *
  * <p>A change set ({@link Step}) applies only directly after the position and on its branch; earlier ones are
  * duplicates. After a gap the receiver resubscribes from its position, which only applied change sets, corrections and
  * finished installs move. It ignores the feed during a repair or full transfer, and never repairs from a node that is

@@ -13,8 +13,20 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One open watch. It has a cursor in each segment and watched subtree, queues nothing, and sends events while the
- * transport is ready. Serving thread only.
+ * One open watch. It has a cursor in each segment and watched subtree of keys, and sends events while the transport is
+ * ready. It queues nothing, so a slow watcher costs no memory. Serving thread only.
+ *
+ * <pre>
+ * State      Entered by                         Sends
+ * scanning   a new watch with a snapshot        pages of the snapshot, interleaved with changes
+ * resuming   a resume token                     nothing until every cursor has reached the token
+ * following  either of those; or a new watch    changes and resume tokens
+ * ended      a timeout, refusal or cancel       nothing more
+ * </pre>
+ *
+ * <p>A cursor that cannot continue without a gap causes a <em>resync</em>: the watcher is told that it has missed changes,
+ * and would otherwise keep outdated entries. A changed scope causes one too, and is checked before every event, so that a
+ * watcher receives nothing from a pool that it has lost.
  */
 final class WatchSession {
     private static final int MAX_CHANGES_PER_EVENT = 256;

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the unit that a subscriber gets from a pool, or the reason why it gets none. It changes no state and lives
- * for one batch. The first rule that applies decides:
+ * for one batch. A <em>unit</em> is an address or prefix. After a release, a <em>hold</em> keeps it for its last holder, and
+ * a <em>quarantine</em> then keeps it from all others. The first rule that applies decides:
  *
  * <ol>
  *   <li>A subscriber that holds a unit keeps it, so a repeated request never takes a second one.
@@ -71,7 +72,7 @@ final class AddressSelector {
             return notSelected(Rejections.draining(pool));
         }
         int limit = pool.terms().subscriberLimit();
-        if (limit > 0 && transaction.count(pool, request.holder.subscriber()) >= limit) {
+        if (limit > 0 && transaction.subscribers().count(pool, request.holder.subscriber()) >= limit) {
             return notSelected(Rejections.subscriberLimit(pool, request.holder));
         }
         Selection selection = choose(pool, request);

@@ -19,6 +19,8 @@ import org.roaringbitmap.RoaringBitmap;
  * The in-memory state of one pool instance, which every voting replica derives from the pool's rows: bitmaps, indexes
  * and counters. Single-threaded.
  *
+ * <p>A <em>unit</em> is the index of an address or prefix in the pool.
+ *
  * <p>An allocation's generation is its causal length, an odd number. The pool's {@code floor} is an even number above
  * the generation of every ended allocation, and a new allocation gets {@code floor + 1}. A unit therefore never has the
  * same generation twice.

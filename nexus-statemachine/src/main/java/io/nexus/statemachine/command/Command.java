@@ -19,13 +19,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A command in a Raft group's log. It contains every input that apply needs, so apply uses no clock, randomness or
- * external state.
+ * external state; otherwise replicas would diverge. A node proposes a command again after a leader change, so each command
+ * is either idempotent or recognized by its command id.
  *
  * <p>The commands share these names:
  *
  * <ul>
  *   <li>{@code instance} identifies a pool. A pool that reuses a deleted pool's id gets a new instance.
- *   <li>{@code owner} is the identity of the subscriber that holds or requests an address.
+ *   <li>{@code owner}, or {@code holder()}, is the identity of the subscriber that holds or requests an address.
+ *   <li>The catalogue, in the meta group, defines the pools. Each pool belongs to one segment, whose log allocates from it.
  *   <li>A unit is the index of an address or prefix in its pool.
  *   <li>{@code generation}, or causal length, distinguishes successive allocations of one address.
  *   <li>{@code gateway} is the id of a BNG, and {@code attachment} gives a subscriber's BNG and circuit.

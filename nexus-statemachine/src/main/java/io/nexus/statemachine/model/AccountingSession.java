@@ -1,4 +1,5 @@
 package io.nexus.statemachine.model;
+
 import io.nexus.crdt.Internal;
 
 /**

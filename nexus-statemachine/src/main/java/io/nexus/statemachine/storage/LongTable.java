@@ -1,4 +1,5 @@
 package io.nexus.statemachine.storage;
+
 import io.nexus.crdt.Internal;
 
 /**

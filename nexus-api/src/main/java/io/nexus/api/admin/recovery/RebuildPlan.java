@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The source is the most advanced intact replica, by incarnation and then sequence number, unless the operator names
  * one. A replica applies only committed entries, so by State Machine Safety a replica whose history is a prefix of the
- * source's has nothing to add. Any other replica has diverged and may hold orphans. {@link TailPlan} decides how the
- * log entries beyond the source are used.
+ * source's has nothing to add. Any other replica has diverged and may hold <em>orphans</em>: allocations that the source
+ * lacks. {@link TailPlan} decides how the log entries beyond the source are used.
  *
  * <p>A committed entry is stored on a majority of the voters. If the lost voters form a majority, they may have
  * committed entries that no survivor has, and the plan reports a possible loss. Otherwise every majority includes a

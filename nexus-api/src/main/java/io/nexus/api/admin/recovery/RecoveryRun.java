@@ -45,6 +45,12 @@ import org.jspecify.annotations.Nullable;
  *       allocate again.
  * </ol>
  *
+ * <p>An <em>orphan</em> is an allocation that a surviving replica has and the chosen source lacks. A <em>log tail</em> is
+ * the entries beyond the source's rows, from which clients may have been answered. An <em>incarnation</em> is the segment's
+ * epoch; each has its own Raft group, which the old replicas cannot rejoin. The orphans are saved before the decision,
+ * because the rebuild replaces the replicas that have them. They are adopted before the segment allocates, because their
+ * addresses would otherwise look free.
+ *
  * <p>Every step can be repeated, so the operator resumes an interrupted recovery by repeating the request.
  *
  * <p>Single-threaded; blocks. Failures are thrown as {@link io.nexus.api.error.ProblemException}.

@@ -51,7 +51,20 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Owns the Ratis server and the Raft groups that run on this node. It restarts the groups that it finds on disk, and
- * creates, reconfigures and removes groups.
+ * creates, reconfigures and removes groups. On this node, a segment's group is in one of these states:
+ *
+ * <pre>
+ * State     Meaning                                      Entered by
+ * unhosted  the node has no voting replica               removeGroup
+ * created   Ratis has asked for the state machine        start, createGroup, createEmpty
+ * hosted    the replica runs, and onOpened has seen it   the same calls, once Ratis has started the group
+ * stopped   the replica applies nothing more             markStopped
+ * missing   the topology assigns a group that is absent  GroupSupervisor; the view reports it as stopped
+ * </pre>
+ *
+ * <p>{@link #start} checks and repairs every log before Ratis opens it, because Ratis cannot open a log with a torn append.
+ * It deletes the groups that a recovery has replaced, which must not vote. A state machine can stop before its replica is
+ * hosted, so the reason is kept by segment, and such a replica never receives commands.
  *
  * <p>Any thread may call the view methods, which never block. Changes run one at a time on a dedicated thread, and
  * their futures complete on that thread or on a Ratis thread. A future that fails carries the exception from Ratis. The

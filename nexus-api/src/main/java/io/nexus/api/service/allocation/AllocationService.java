@@ -46,10 +46,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * Allocates, offers, confirms, renews, releases and declines addresses for all transports.
  *
- * <p>Each call validates its request message, resolves the stored spelling of the subscriber id, and finds out whether
- * the pool id names a pool or a pool group. It then submits one command to the pool's segment, or delegates to
- * {@link PoolGroupAllocator} or {@link PoolGroupCalls}. Command ids derive from the caller's spelling of the subscriber
- * id, because a retry may resolve to another stored spelling.
+ * <p>The pool's segment decides who gets an address. This class turns a request into the command for it:
+ *
+ * <ol>
+ *   <li>It validates the request message, so that no invalid value reaches a log.
+ *   <li>It resolves the stored spelling of the subscriber id. Otherwise {@code 02ab.000d.ef01} and
+ *       {@code 02:ab:00:0d:ef:01} would get two addresses.
+ *   <li>It derives the <em>command id</em>, by which a segment recognizes a retry, from the request id and the caller's
+ *       spelling. The stored spelling would not do, because a retry may resolve to another one.
+ *   <li>For a pool, it submits one command. For a pool group, it delegates to {@link PoolGroupAllocator} or
+ *       {@link PoolGroupCalls}.
+ * </ol>
+ *
+ * <p>{@link #renewAll} and {@link #releaseAll} find their allocations by a linearizable read, because a lagging replica
+ * could miss one. They <em>pin</em> that list: the meta group stores it, so that a retry leaves later allocations alone.
  *
  * <p>Thread-safe; never blocks. Futures fail with {@link ProblemException}, and complete on a router thread or an event
  * loop.

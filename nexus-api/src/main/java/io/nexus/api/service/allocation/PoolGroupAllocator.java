@@ -32,7 +32,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one allocate or offer through a pool group, so that the holder ends up with one address although the pools may
- * lie in several segments. The log of the pool group's home segment decides which allocation is the holder's binding.
+ * lie in several segments. The <em>holder</em> is the subscriber with its DUID and IAID, and its <em>binding</em> is its one
+ * allocation in the pool group. One segment, the group's <em>home</em>, decides all bindings in its log. Without that single
+ * order, two concurrent requests could each take an address in a different segment.
  *
  * <ol>
  *   <li>The local replica suggests where the holder may already have an allocation. It is only a hint.
@@ -65,10 +67,10 @@ import org.jspecify.annotations.Nullable;
  * any at home         the pool group has changed        start
  * </pre>
  *
- * <p>A request with a request id pins its allocation. It sends {@code KeepSeat} only for an allocation that the home
- * segment has named under the same command id, and both segments remember their responses. If that allocation has
- * ended, the allocator continues under the next id ({@link CommandIds#after}). A retry follows the same ids to the
- * first response.
+ * <p>A request with a request id <em>pins</em> its allocation, so that a late retry cannot extend or move a later one. It
+ * sends {@code KeepSeat} only for an allocation that the home segment has named under the same command id, and each segment
+ * stores its response as a <em>receipt</em>. If that allocation has ended, the allocator continues under the next id
+ * ({@link CommandIds#after}). A retry follows the same ids to the first response.
  */
 final class PoolGroupAllocator {
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);

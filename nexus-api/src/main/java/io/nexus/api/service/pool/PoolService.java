@@ -39,9 +39,23 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates, updates, deletes and reads pools, and manages their reservations. The catalogue in the meta group defines
- * which pools exist, and each pool's segment opens and seals it. Every step is idempotent, so repeating an interrupted
- * create or delete completes it. Thread-safe; never blocks. Futures fail with
+ * Creates, updates, deletes and reads pools, and manages their reservations. A pool lives in two Raft groups. The
+ * <em>catalogue</em> in the meta group defines it and keeps pools from overlapping. Its segment <em>opens</em> it to
+ * allocate, and <em>seals</em> it to stop for good. No transaction spans both, so each change has a fixed order:
+ *
+ * <ul>
+ *   <li>A create writes the catalogue and then opens the pool, so no segment serves addresses that another pool owns.
+ *   <li>An update takes the same order, and names the revision that it read. After a concurrent update it starts again,
+ *       so neither undoes the other. {@link DefaultGatewayCheck} keeps a new default gateway from being allocated meanwhile.
+ *   <li>A delete seals the pool before the catalogue frees its addresses ({@link PoolDeletion}), so a new pool never
+ *       gets an address that is still allocated.
+ * </ul>
+ *
+ * <p>Every step is idempotent, so repeating an interrupted change completes it. A <em>receipt</em> is the stored response
+ * to a request id, which a retry gets in place of a second effect. Reads use the local replica, so that BNGs can start
+ * while there is no leader.
+ *
+ * <p>Thread-safe; never blocks. Futures fail with
  * {@link io.nexus.api.error.ProblemException}.
  */
 public final class PoolService {

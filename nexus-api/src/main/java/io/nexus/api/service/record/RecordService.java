@@ -34,8 +34,23 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes subscriber, session and device records. Both use only the local replica, so they need no quorum;
- * writes replicate asynchronously. Thread-safe; never blocks. Futures fail with
+ * Reads and writes subscriber, session and device records. Reads and writes use only the local replica, so they
+ * need no quorum. Writes replicate asynchronously, and the later of two concurrent ones wins.
+ *
+ * <pre>
+ * Write        Completes                            Suits
+ * put, delete  after the fsync                      a client's write
+ * putDeferred  after an fsync shared within 10 ms   a frequent write that must not be lost
+ * putBehind    at once; the fsync is within 100 ms  a frequent write that a later one repeats
+ * </pre>
+ *
+ * <ul>
+ *   <li>A node accepts no write before it has joined a cluster, because the write would not be replicated.
+ *   <li>A node reports a record as missing only once its replica is complete. A new node would otherwise deny them all.
+ *   <li>A read or a list first commits the deferred writes that it covers, so that a caller sees its own write.
+ * </ul>
+ *
+ * <p>Thread-safe; never blocks. Futures fail with
  * {@link io.nexus.api.error.ProblemException}.
  *
  * <p>Records outside the caller's scope look absent, and writing them fails with PERMISSION_DENIED. The scope does not

@@ -38,8 +38,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One HTTP request and its response. Routes use it to read validated parameters and the body, and to send a result or
- * an error.
+ * One HTTP request and its response. A route reads validated parameters and the body from it, calls one service, and
+ * passes the future to {@link #respond}. The <em>admission</em> is the result of access control, which has already run.
+ *
+ * <ul>
+ *   <li>A parameter that narrows a request is rejected if it is misspelt, empty or undecodable. Ignoring it would widen
+ *       the request: a release with {@code ?pool=homes} in place of {@code ?pool_id=homes} would cover every pool.
+ *   <li>An empty consistency token or a staleness bound of 0 is rejected, because the caller would take a stale read for a
+ *       fresh one.
+ *   <li>A response that completes later is rendered on the executor, so that it never occupies a Raft or network thread.
+ *   <li>An error has a body only if the client can be expected to read it; see {@link #error}.
+ * </ul>
  */
 public final class Exchange {
     static final String TOKEN_HEADER = "X-Nexus-Token";
