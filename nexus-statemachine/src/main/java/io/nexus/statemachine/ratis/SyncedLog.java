@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * truncation is on disk. The next sync covers later entries.
  *
  * <p>Ratis creates, renames and deletes log files without syncing their directory. This class syncs it before the first
- * entries in a new file count as durable. Thread-safe; only {@link #flush} blocks.
+ * entries in a new file count as durable.
+ *
+ * <p>Both workarounds can go when Ratis syncs the directory, and lowers its flush index as soon as it replaces entries.
+ * Thread-safe; only {@link #flush} blocks.
  */
 public class SyncedLog implements StateMachine.DataApi {
     private long end = Long.MAX_VALUE;
