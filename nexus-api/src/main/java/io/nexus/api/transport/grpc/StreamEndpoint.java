@@ -8,6 +8,7 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.lookup.LookupService;
+import io.nexus.api.transport.AllocationOperations;
 import io.nexus.api.v1.CallBatch;
 import io.nexus.api.v1.ReplyBatch;
 import io.nexus.api.v1.StreamServiceGrpc;
@@ -53,7 +54,7 @@ public final class StreamEndpoint extends StreamServiceGrpc.StreamServiceImplBas
     record Shared(Executor writer, Executor lookups, Limits limits, StreamMeters meters) {}
 
     public StreamEndpoint(AllocationService allocations, LookupService lookups, Limits limits, Meters meters) {
-        this.calls = new StreamedCalls(allocations, lookups);
+        this.calls = new StreamedCalls(new AllocationOperations(allocations, lookups));
         StreamMeters streamMeters = new StreamMeters(meters);
         this.shared = new Shared(writer, lookups::runBatch, limits, streamMeters);
         streamMeters.registerGauges(

@@ -6,26 +6,67 @@ import io.nexus.api.access.AuditDetails;
 import io.nexus.api.error.GrpcErrors;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
-import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.service.access.CallContext;
-import io.nexus.api.service.allocation.AllocationService;
-import io.nexus.api.service.lookup.LookupService;
-import io.nexus.api.v1.AllocationServiceGrpc;
+import io.nexus.api.transport.AllocationOperations;
+import io.nexus.api.transport.AllocationOperations.Operation;
 import io.nexus.api.v1.Call;
-import io.nexus.api.v1.LookupByIPRequest;
-import io.nexus.api.v1.LookupRequest;
 import io.nexus.api.v1.Reply;
 import io.nexus.api.v1.StreamServiceGrpc;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 
-/** Dispatches streamed calls to the services, as {@link AllocationEndpoint} does for unary calls. Thread-safe. */
+/** Admits each call of a stream, and runs its operation. Thread-safe. */
 final class StreamedCalls {
-    private final AllocationService allocations;
-    private final LookupService lookups;
+    private final Map<Call.RequestCase, Handler> handlers = new EnumMap<>(Call.RequestCase.class);
 
-    StreamedCalls(AllocationService allocations, LookupService lookups) {
-        this.allocations = allocations;
-        this.lookups = lookups;
+    /**
+     * Runs the calls with one kind of request.
+     *
+     * @param method the method whose access rule applies
+     */
+    private record Handler(
+            MethodDescriptor<?, ?> method, BiFunction<Call, CallContext, CompletableFuture<Reply.Builder>> run) {}
+
+    StreamedCalls(AllocationOperations operations) {
+        for (Call.RequestCase kind : Call.RequestCase.values()) {
+            handlers.put(kind, handler(kind, operations));
+        }
+    }
+
+    private static Handler handler(Call.RequestCase kind, AllocationOperations operations) {
+        return switch (kind) {
+            case ALLOCATE -> handler(operations.allocate, Call::getAllocate, Reply.Builder::setAllocated);
+            case OFFER -> handler(operations.offer, Call::getOffer, Reply.Builder::setAllocated);
+            case CONFIRM -> handler(operations.confirm, Call::getConfirm, Reply.Builder::setRenewed);
+            case RENEW -> handler(operations.renew, Call::getRenew, Reply.Builder::setRenewed);
+            case RELEASE -> handler(operations.release, Call::getRelease, Reply.Builder::setReleased);
+            case DECLINE -> handler(operations.decline, Call::getDecline, Reply.Builder::setReleased);
+            case LOOKUP_BY_SUBSCRIBER ->
+                handler(operations.lookupBySubscriber, Call::getLookupBySubscriber, Reply.Builder::setLookedUp);
+            case LOOKUP_BY_IP -> handler(operations.lookupByIp, Call::getLookupByIp, Reply.Builder::setLookedUp);
+            case REQUEST_NOT_SET ->
+                new Handler(StreamServiceGrpc.getCallsMethod(), (call, context) -> {
+                    throw Problem.field(
+                                    "request", "The call has no request. Set one of the requests of AllocationService.")
+                            .exception();
+                });
+        };
+    }
+
+    private static <Q, T, R> Handler handler(
+            Operation<Q, T, R> operation,
+            Function<Call, Q> request,
+            BiFunction<Reply.Builder, R, Reply.Builder> setResponse) {
+        Function<T, Reply.Builder> reply = result ->
+                setResponse.apply(Reply.newBuilder(), operation.response().apply(result));
+        return new Handler(
+                operation.method(),
+                (call, context) ->
+                        operation.call().apply(request.apply(call), context).thenApply(reply));
     }
 
     static boolean isLookup(Call call) {
@@ -38,10 +79,11 @@ final class StreamedCalls {
      * @param stream the admission of the stream that carries the call
      */
     CompletableFuture<Reply> reply(Call call, Admission stream, long deadlineNanos) {
-        Admission admission = stream.next(operation(call));
+        Handler handler = Objects.requireNonNull(handlers.get(call.getRequestCase()));
+        Admission admission = stream.next(handler.method.getFullMethodName());
         CompletableFuture<Reply.Builder> pending;
         try {
-            pending = dispatch(call, admission.context(deadlineNanos));
+            pending = handler.run.apply(call, admission.context(deadlineNanos));
         } catch (RuntimeException e) {
             pending = CompletableFuture.failedFuture(e);
         }
@@ -57,70 +99,6 @@ final class StreamedCalls {
                             .toMap());
             return error(problem).setId(call.getId()).build();
         });
-    }
-
-    /** Returns the name of the unary method whose access rule applies to the call. */
-    private static String operation(Call call) {
-        MethodDescriptor<?, ?> method = switch (call.getRequestCase()) {
-            case ALLOCATE -> AllocationServiceGrpc.getAllocateMethod();
-            case OFFER -> AllocationServiceGrpc.getOfferMethod();
-            case CONFIRM -> AllocationServiceGrpc.getConfirmMethod();
-            case RENEW -> AllocationServiceGrpc.getRenewMethod();
-            case RELEASE -> AllocationServiceGrpc.getReleaseMethod();
-            case DECLINE -> AllocationServiceGrpc.getDeclineMethod();
-            case LOOKUP_BY_SUBSCRIBER -> AllocationServiceGrpc.getLookupBySubscriberMethod();
-            case LOOKUP_BY_IP -> AllocationServiceGrpc.getLookupByIPMethod();
-            case REQUEST_NOT_SET -> StreamServiceGrpc.getCallsMethod();
-        };
-        return method.getFullMethodName();
-    }
-
-    private CompletableFuture<Reply.Builder> dispatch(Call call, CallContext context) {
-        return switch (call.getRequestCase()) {
-            case ALLOCATE ->
-                allocations
-                        .allocate(call.getAllocate(), context)
-                        .thenApply(granted -> Reply.newBuilder().setAllocated(ProtoMapper.response(granted)));
-            case OFFER ->
-                allocations
-                        .offer(call.getOffer(), context)
-                        .thenApply(granted -> Reply.newBuilder().setAllocated(ProtoMapper.response(granted)));
-            case CONFIRM ->
-                allocations
-                        .confirm(call.getConfirm(), context)
-                        .thenApply(renewed -> Reply.newBuilder().setRenewed(ProtoMapper.response(renewed)));
-            case RENEW ->
-                allocations
-                        .renew(call.getRenew(), context)
-                        .thenApply(renewed -> Reply.newBuilder().setRenewed(ProtoMapper.response(renewed)));
-            case RELEASE ->
-                allocations
-                        .release(call.getRelease(), context)
-                        .thenApply(released -> Reply.newBuilder().setReleased(ProtoMapper.response(released)));
-            case DECLINE ->
-                allocations
-                        .decline(call.getDecline(), context)
-                        .thenApply(released -> Reply.newBuilder().setReleased(ProtoMapper.response(released)));
-            case LOOKUP_BY_SUBSCRIBER -> bySubscriber(call.getLookupBySubscriber(), context);
-            case LOOKUP_BY_IP -> byAddress(call.getLookupByIp(), context);
-            case REQUEST_NOT_SET ->
-                CompletableFuture.failedFuture(Problem.field(
-                                "request", "The call has no request. Set one of the requests of AllocationService.")
-                        .exception());
-        };
-    }
-
-    private CompletableFuture<Reply.Builder> bySubscriber(LookupRequest request, CallContext context) {
-        String pool = request.getPoolId().isEmpty() ? null : request.getPoolId();
-        return lookups.bySubscriber(
-                        request.getSubscriberId(), pool, ProtoMapper.freshness(request.getConsistency()), context)
-                .thenApply(found -> Reply.newBuilder().setLookedUp(ProtoMapper.response(found)));
-    }
-
-    private CompletableFuture<Reply.Builder> byAddress(LookupByIPRequest request, CallContext context) {
-        return lookups.byAddress(
-                        request.getIp(), request.getSpace(), ProtoMapper.freshness(request.getConsistency()), context)
-                .thenApply(found -> Reply.newBuilder().setLookedUp(ProtoMapper.response(found)));
     }
 
     static Reply.Builder error(Problem problem) {

@@ -1,87 +1,77 @@
 package io.nexus.api.transport.http.route;
 
+import com.google.protobuf.Message;
 import io.nexus.api.error.Problem;
 import io.nexus.api.mapping.ProtoJson;
 import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.service.allocation.AllocationService;
+import io.nexus.api.service.allocation.AllocationService.Granted;
+import io.nexus.api.service.allocation.AllocationService.Released;
+import io.nexus.api.service.allocation.AllocationService.Renewed;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.lookup.LookupService.LookupView;
+import io.nexus.api.transport.AllocationOperations;
+import io.nexus.api.transport.AllocationOperations.Operation;
 import io.nexus.api.transport.http.json.JsonFields;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.ConfirmRequest;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.api.v1.RenewRequest;
+import io.nexus.crdt.Token;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the routes without the {@code /api/v1} prefix. Their bodies are the gRPC messages as JSON, with the same field
  * names.
  */
 public final class ShortRoutes {
-    private final AllocationService allocations;
+    private final AllocationOperations operations;
     private final LookupService lookups;
 
     public ShortRoutes(AllocationService allocations, LookupService lookups) {
-        this.allocations = allocations;
+        this.operations = new AllocationOperations(allocations, lookups);
         this.lookups = lookups;
     }
 
     public void register(Routes routes) {
-        routes.post("/allocate", this::allocate);
-        routes.post("/offer", this::offer);
-        routes.post("/confirm", this::confirm);
-        routes.post("/decline", this::decline);
-        routes.post("/release", this::release);
-        routes.post("/renew", this::renew);
+        routes.post("/allocate", write(operations.allocate, ShortRoutes::allocateRequest, Granted::token));
+        routes.post("/offer", write(operations.offer, ShortRoutes::allocateRequest, Granted::token));
+        routes.post("/confirm", write(operations.confirm, ShortRoutes::confirmRequest, Renewed::token));
+        routes.post("/decline", write(operations.decline, ShortRoutes::releaseRequest, Released::token));
+        routes.post("/release", write(operations.release, ShortRoutes::releaseRequest, Released::token));
+        routes.post("/renew", write(operations.renew, ShortRoutes::renewRequest, Renewed::token));
         routes.get("/lookup", this::lookup);
     }
 
-    private void allocate(Exchange exchange) {
-        AllocateRequest request = RequestParser.allocate(exchange, exchange.body(), "ttl_seconds", "prefix_length");
-        exchange.respond(allocations.allocate(request, exchange.context()), granted -> {
-            exchange.token(granted.token());
-            exchange.json(200, ProtoJson.of(ProtoMapper.response(granted)));
-        });
+    private static <Q, T, R extends Message> Consumer<Exchange> write(
+            Operation<Q, T, R> operation,
+            BiFunction<Exchange, JsonFields, Q> parser,
+            Function<T, @Nullable Token> token) {
+        return exchange -> exchange.respond(
+                operation.call().apply(parser.apply(exchange, exchange.body()), exchange.context()), result -> {
+                    exchange.token(token.apply(result));
+                    exchange.json(200, ProtoJson.of(operation.response().apply(result)));
+                });
     }
 
-    private void offer(Exchange exchange) {
-        AllocateRequest request = RequestParser.allocate(exchange, exchange.body(), "ttl_seconds", "prefix_length");
-        exchange.respond(allocations.offer(request, exchange.context()), granted -> {
-            exchange.token(granted.token());
-            exchange.json(200, ProtoJson.of(ProtoMapper.response(granted)));
-        });
+    private static AllocateRequest allocateRequest(Exchange exchange, JsonFields body) {
+        return RequestParser.allocate(exchange, body, "ttl_seconds", "prefix_length");
     }
 
-    private void confirm(Exchange exchange) {
-        JsonFields body = exchange.body();
-        ConfirmRequest request = RequestParser.confirm(exchange, body.text("subscriber_id"), body, "ttl_seconds");
-        exchange.respond(allocations.confirm(request, exchange.context()), confirmed -> {
-            exchange.token(confirmed.token());
-            exchange.json(200, ProtoJson.of(ProtoMapper.response(confirmed)));
-        });
+    private static ConfirmRequest confirmRequest(Exchange exchange, JsonFields body) {
+        return RequestParser.confirm(exchange, body.text("subscriber_id"), body, "ttl_seconds");
     }
 
-    private void decline(Exchange exchange) {
-        JsonFields body = exchange.body();
-        ReleaseRequest request = RequestParser.release(exchange, body.text("subscriber_id"), body);
-        exchange.respond(allocations.decline(request, exchange.context()), declined -> {
-            exchange.token(declined.token());
-            exchange.json(200, ProtoJson.of(ProtoMapper.response(declined)));
-        });
+    private static ReleaseRequest releaseRequest(Exchange exchange, JsonFields body) {
+        return RequestParser.release(exchange, body.text("subscriber_id"), body);
     }
 
-    private void release(Exchange exchange) {
-        JsonFields body = exchange.body();
-        ReleaseRequest request = RequestParser.release(exchange, body.text("subscriber_id"), body);
-        exchange.respond(allocations.release(request, exchange.context()), released -> {
-            exchange.token(released.token());
-            exchange.json(200, ProtoJson.of(ProtoMapper.response(released)));
-        });
-    }
-
-    private void renew(Exchange exchange) {
-        JsonFields body = exchange.body();
-        RenewRequest request = RenewRequest.newBuilder()
+    private static RenewRequest renewRequest(Exchange exchange, JsonFields body) {
+        return RenewRequest.newBuilder()
                 .setSubscriberId(body.text("subscriber_id"))
                 .setPoolId(body.text("pool_id"))
                 .setDuid(body.text("duid"))
@@ -93,12 +83,9 @@ public final class ShortRoutes {
                 .setCircuitId(body.text("circuit_id"))
                 .setRetryAgeMs(exchange.retryAgeMillis())
                 .build();
-        exchange.respond(allocations.renew(request, exchange.context()), renewed -> {
-            exchange.token(renewed.token());
-            exchange.json(200, ProtoJson.of(ProtoMapper.response(renewed)));
-        });
     }
 
+    /** Takes query parameters instead of a request message, so it calls the service itself. */
     private void lookup(Exchange exchange) {
         String subscriber = exchange.queryOrEmpty("subscriber_id");
         String ip = exchange.queryOrEmpty("ip");
