@@ -42,34 +42,6 @@ public final class Requests {
             Terms terms,
             long replicas,
             PoolOptions options) {
-        /** Uses the default options. */
-        public NewPool(
-                String id,
-                String cidr,
-                int prefixLength,
-                String gateway,
-                List<String> exclusions,
-                List<String> dns,
-                String space,
-                long defaultTtlSeconds,
-                Map<String, String> metadata,
-                Terms terms,
-                long replicas) {
-            this(
-                    id,
-                    cidr,
-                    prefixLength,
-                    gateway,
-                    exclusions,
-                    dns,
-                    space,
-                    defaultTtlSeconds,
-                    metadata,
-                    terms,
-                    replicas,
-                    PoolOptions.DEFAULT);
-        }
-
         /** Uses the default options, lease policy and replication factor. */
         public NewPool(
                 String id,
@@ -92,7 +64,8 @@ public final class Requests {
                     defaultTtlSeconds,
                     metadata,
                     Terms.DEFAULT,
-                    0);
+                    0,
+                    PoolOptions.DEFAULT);
         }
 
         public NewPool withDefaultReplicas() {

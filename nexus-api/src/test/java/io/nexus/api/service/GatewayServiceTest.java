@@ -32,6 +32,8 @@ final class GatewayServiceTest {
             cluster.pools
                     .create(
                             new Requests.NewPool("p" + i, cidr, 0, "", List.of(), List.of(), "", 900, Map.of()),
+                            "",
+                            Idempotency.NONE,
                             LocalCluster.deadline())
                     .join();
         }
@@ -40,7 +42,7 @@ final class GatewayServiceTest {
         cluster.router.drainSubmitted();
 
         assertThatThrownBy(() -> cluster.gateways
-                        .release("bng-1", "", "", LocalCluster.deadline())
+                        .release("bng-1", "", "", 0, LocalCluster.deadline())
                         .join())
                 .hasMessageContaining("no leader");
 
@@ -52,6 +54,8 @@ final class GatewayServiceTest {
         cluster.pools
                 .create(
                         new Requests.NewPool("p", "10.0.0.0/16", 0, "", List.of(), List.of(), "", 900, Map.of()),
+                        "",
+                        Idempotency.NONE,
                         LocalCluster.deadline())
                 .join();
         PoolEntry pool = cluster.directory.all().get(0);
@@ -83,6 +87,8 @@ final class GatewayServiceTest {
         cluster.pools
                 .create(
                         new Requests.NewPool("p", "10.0.0.0/24", 0, "", List.of(), List.of(), "", 900, Map.of()),
+                        "",
+                        Idempotency.NONE,
                         LocalCluster.deadline())
                 .join();
         PoolEntry pool = cluster.directory.all().get(0);
@@ -104,7 +110,7 @@ final class GatewayServiceTest {
             cluster.allocations.renew(renew, LocalCluster.deadline()).join();
         }
         assertThat(cluster.gateways
-                        .release("bng-1", "", "", LocalCluster.deadline())
+                        .release("bng-1", "", "", 0, LocalCluster.deadline())
                         .join()
                         .total())
                 .isZero();

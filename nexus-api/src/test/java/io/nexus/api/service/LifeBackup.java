@@ -64,7 +64,7 @@ final class LifeBackup {
             CountersRow counted = counters.getOrDefault(pool.instance(), new CountersRow(0, 0, 0, 0, 0));
             PoolRestorer.BackupPool backed = new PoolRestorer.BackupPool(ORIGIN, NUMBER, pool, counted, 0, false);
             calls.add(into.restoring
-                    .restorePool(backed, PoolRestorer.Precondition.NONE, into.context())
+                    .restorePool(backed, PoolRestorer.Precondition.NONE, Idempotency.NONE, into.context())
                     .thenCompose(placed -> rows(into, new PoolRestorer.PoolMapping(NUMBER, pool, placed.entry()))));
         }
         return calls;

@@ -46,11 +46,12 @@ final class LifeCallers {
         Pool pool = pools.computeIfAbsent(request.id(), id -> new Pool());
         int before = pool.ends;
         boolean wasEnding = pool.ending > 0;
-        return note("create", node.pools.create(request, node.context())).thenAccept(created -> {
-            if (pool.ends == before && !wasEnding) {
-                pool.isThere = true;
-            }
-        });
+        return note("create", node.pools.create(request, "", Idempotency.NONE, node.context()))
+                .thenAccept(created -> {
+                    if (pool.ends == before && !wasEnding) {
+                        pool.isThere = true;
+                    }
+                });
     }
 
     CompletableFuture<?> delete(LifeNode node, String id) {
@@ -58,7 +59,8 @@ final class LifeCallers {
         pool.isThere = false;
         pool.ends++;
         pool.ending++;
-        return note("delete", node.pools.delete(id, node.context())).whenComplete((done, failure) -> pool.ending--);
+        return note("delete", node.pools.delete(id, Idempotency.NONE, node.context()))
+                .whenComplete((done, failure) -> pool.ending--);
     }
 
     <T> CompletableFuture<T> note(String what, CompletableFuture<T> call) {

@@ -127,11 +127,11 @@ final class LifeWorld {
             return callers.delete(node, pool);
         } else if (kind < 16) {
             Requests.PoolChange wider = new Requests.PoolChange(pool(pool, "10.0.0.0/28"), Set.of("cidr"));
-            return callers.note("grow", node.pools.update(wider, node.context()));
+            return callers.note("grow", node.pools.update(wider, Idempotency.NONE, node.context()));
         } else if (kind < 18) {
             String part = "10.0.0." + 4 * random.nextInt(4) + "/30";
             Requests.PoolChange narrower = new Requests.PoolChange(pool(pool, part), Set.of("cidr"));
-            return callers.note("shrink", node.pools.update(narrower, node.context()));
+            return callers.note("shrink", node.pools.update(narrower, Idempotency.NONE, node.context()));
         } else if (kind < 31) {
             return callers.allocate(node, subscriber, pool);
         } else if (kind < 38) {

@@ -115,7 +115,7 @@ class RequestHashTest {
         check(cluster.allocations.release(release("p"), deadline()), "531d1e74899a71c8");
         check(cluster.allocations.decline(release("p"), deadline()), "3723248eb3ba2de0");
         check(
-                cluster.gateways.release("bng-1", "", REQUEST_ID, deadline()),
+                cluster.gateways.release("bng-1", "", REQUEST_ID, 0, deadline()),
                 "692ee059e641cd8f 00000000",
                 "a27e8029f3fa5bc9");
     }
@@ -128,7 +128,10 @@ class RequestHashTest {
         cluster.allocations
                 .allocate(AllocationRequests.allocate("john", "full").build(), deadline())
                 .join();
-        cluster.catalogue.groups().create("g", List.of("full", "p"), deadline()).join();
+        cluster.catalogue
+                .groups()
+                .create("g", List.of("full", "p"), Idempotency.NONE, deadline())
+                .join();
         check(offer("g"), "c826b0825dfd16a0 00000000", "c826b0825dfd16a0 a9861e65");
         check(confirm("g"), "3654ff9d6d8592fc 00000000", "d00dd8264fea270b 00000000");
         check(allocate("g"), "bf8f42b28c967d66 00000000", "bf8f42b28c967d66 a9861e65");
@@ -136,7 +139,7 @@ class RequestHashTest {
         check(cluster.allocations.release(release("g"), deadline()), "f5b2d201b3951d9c 00000000", "531d1e74899a71c8");
         check(cluster.allocations.decline(release("g"), deadline()), "78e7d5225447b035 00000000", "3723248eb3ba2de0");
         check(
-                cluster.gateways.release("bng-1", "g", REQUEST_ID, deadline()),
+                cluster.gateways.release("bng-1", "g", REQUEST_ID, 0, deadline()),
                 "267357b3e7236547 00000000",
                 "db87a1b629ff7997",
                 "a27e8029f3fa5bc9");
@@ -226,7 +229,11 @@ class RequestHashTest {
     }
 
     private PoolEntry createPool(String id, String cidr) {
-        return cluster.pools.create(pool(id, cidr), deadline()).join().pool().entry();
+        return cluster.pools
+                .create(pool(id, cidr), "", Idempotency.NONE, deadline())
+                .join()
+                .pool()
+                .entry();
     }
 
     private static Requests.NewPool pool(String id, String cidr) {

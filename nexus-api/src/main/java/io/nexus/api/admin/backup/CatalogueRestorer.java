@@ -50,11 +50,6 @@ public final class CatalogueRestorer {
 
     /** Restores the pool groups, then the ISPs, and returns those that were skipped. */
     public CompletableFuture<List<Conflict>> restoreGroupsAndIsps(
-            List<GroupEntry> backupGroups, List<IspEntry> backupIsps, CallContext context) {
-        return restoreGroupsAndIsps(backupGroups, backupIsps, Idempotency.NONE, context);
-    }
-
-    public CompletableFuture<List<Conflict>> restoreGroupsAndIsps(
             List<GroupEntry> backupGroups, List<IspEntry> backupIsps, Idempotency idempotency, CallContext context) {
         List<Conflict> conflicts = new ArrayList<>();
         CompletableFuture<Void> all = CompletableFuture.completedFuture(null);

@@ -101,18 +101,9 @@ public final class PoolRestorer {
 
     /**
      * Creates the pool unless it exists, and begins its restore. A new pool allocates nothing until its allocations are
-     * restored.
+     * restored. A retry gets the instance of its first attempt, so it cannot recreate a pool that was deleted since.
      *
      * @param precondition the call fails with {@code POOL_EXISTS} if this is not met
-     */
-    public CompletableFuture<TargetPool> restorePool(
-            BackupPool backupPool, Precondition precondition, CallContext context) {
-        return restorePool(backupPool, precondition, Idempotency.NONE, context);
-    }
-
-    /**
-     * Like the overload above, but a retry gets the instance of its first attempt, so it cannot recreate a pool that
-     * was deleted since.
      */
     public CompletableFuture<TargetPool> restorePool(
             BackupPool backupPool, Precondition precondition, Idempotency idempotency, CallContext context) {

@@ -76,16 +76,12 @@ public final class BngReleaseService {
 
     /**
      * Releases the BNG's allocations in a pool, a pool group, or all pools that this node knows. If the call fails
-     * after some pools, a retry with the same request id releases the rest.
+     * after some pools, a retry with the same request id releases the rest. A retry leaves out pools that were created,
+     * or added to the group, after its first attempt.
      *
      * @param poolId the id of a pool or a pool group; empty for all pools
      * @param requestId empty for none
      */
-    public CompletableFuture<Released> release(String bngId, String poolId, String requestId, CallContext context) {
-        return release(bngId, poolId, requestId, 0, context);
-    }
-
-    /** A retry leaves out pools that were created, or added to the group, after its first attempt. */
     public CompletableFuture<Released> release(
             String bngId, String poolId, String requestId, long retryAgeMillis, CallContext context) {
         return guarded(() -> {

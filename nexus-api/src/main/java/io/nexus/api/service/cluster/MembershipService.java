@@ -80,10 +80,6 @@ public final class MembershipService {
      *
      * @param ttlSeconds 0 for one hour
      */
-    public CompletableFuture<IssuedToken> createToken(long ttlSeconds, CallContext context) {
-        return createToken(ttlSeconds, Idempotency.NONE, context);
-    }
-
     public CompletableFuture<IssuedToken> createToken(long ttlSeconds, Idempotency idempotency, CallContext context) {
         Duration ttl = ttlSeconds == 0 ? TOKEN_TTL_DEFAULT : Duration.ofSeconds(ttlSeconds);
         if (ttl.isNegative() || ttl.compareTo(TOKEN_TTL_MAX) > 0) {
@@ -204,10 +200,6 @@ public final class MembershipService {
         }
     }
 
-    public CompletableFuture<StateChange> drain(String node, boolean undo, CallContext context) {
-        return drain(node, undo, Idempotency.NONE, context);
-    }
-
     public CompletableFuture<StateChange> drain(
             String node, boolean undo, Idempotency idempotency, CallContext context) {
         NodeEntry entry = find(node);
@@ -215,10 +207,6 @@ public final class MembershipService {
         return undo
                 ? changeState(call, entry, NodeStanding.DRAINING, NodeStanding.ACTIVE)
                 : changeState(call, entry, NodeStanding.ACTIVE, NodeStanding.DRAINING);
-    }
-
-    public CompletableFuture<StateChange> leave(String node, boolean undo, CallContext context) {
-        return leave(node, undo, Idempotency.NONE, context);
     }
 
     public CompletableFuture<StateChange> leave(
@@ -231,10 +219,6 @@ public final class MembershipService {
     }
 
     /** Removes a dead node. Fails while this node sees it as up. */
-    public CompletableFuture<StateChange> remove(String node, CallContext context) {
-        return remove(node, Idempotency.NONE, context);
-    }
-
     public CompletableFuture<StateChange> remove(String node, Idempotency idempotency, CallContext context) {
         NodeEntry entry = find(node);
         if (cluster.liveness(entry.nodeId()).state() == State.UP) {

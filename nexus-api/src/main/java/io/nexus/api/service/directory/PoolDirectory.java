@@ -101,19 +101,10 @@ public interface PoolDirectory {
      * @param toVacate the number of allocations outside the range to which the pool is shrinking
      */
     record PoolUsage(long allocated, long size, boolean sealed, long onHold, int crossedThreshold, long toVacate) {
-        /** Creates the usage of a pool that is not shrinking. */
-        public PoolUsage(long allocated, long size, boolean sealed, long onHold, int crossedThreshold) {
-            this(allocated, size, sealed, onHold, crossedThreshold, 0);
-        }
 
         /** Creates a usage with no units on hold. */
         public PoolUsage(long allocated, long size, boolean sealed) {
-            this(allocated, size, sealed, 0);
-        }
-
-        /** Creates a usage with no threshold crossed. */
-        public PoolUsage(long allocated, long size, boolean sealed, long onHold) {
-            this(allocated, size, sealed, onHold, 0);
+            this(allocated, size, sealed, 0, 0, 0);
         }
 
         /**

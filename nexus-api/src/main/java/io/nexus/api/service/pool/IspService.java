@@ -80,18 +80,7 @@ public final class IspService {
             List<String> dns,
             Map<String, String> radiusAttributes,
             String secondLine,
-            String partialLogin) {
-        /** Keeps the stored login policy. */
-        public Request(
-                String id,
-                String name,
-                String realm,
-                List<String> pools,
-                List<String> dns,
-                Map<String, String> radiusAttributes) {
-            this(id, name, realm, pools, dns, radiusAttributes, "", "");
-        }
-    }
+            String partialLogin) {}
 
     /**
      * The result of a write.
@@ -111,10 +100,6 @@ public final class IspService {
      *
      * @param ifRevision the expected revision; 0 if the ISP must not exist, null for an unconditional write
      */
-    public CompletableFuture<Written> put(Request request, @Nullable Integer ifRevision, CallContext context) {
-        return put(request, ifRevision, Idempotency.NONE, context);
-    }
-
     public CompletableFuture<Written> put(
             Request request, @Nullable Integer ifRevision, Idempotency idempotency, CallContext context) {
         return guard.run(context, () -> {
@@ -181,10 +166,6 @@ public final class IspService {
      * @param ifRevision the expected revision; null for any
      * @return the consistency token of the catalogue write
      */
-    public CompletableFuture<Token> delete(String id, @Nullable Integer ifRevision, CallContext context) {
-        return delete(id, ifRevision, Idempotency.NONE, context);
-    }
-
     public CompletableFuture<Token> delete(
             String id, @Nullable Integer ifRevision, Idempotency idempotency, CallContext context) {
         return guarded(() -> {

@@ -85,10 +85,6 @@ public final class PoolGroupService {
      */
     public record GroupListing(List<GroupView> groups, List<ReadPosition> asOf) {}
 
-    public CompletableFuture<Written> create(String id, List<String> poolIds, CallContext context) {
-        return create(id, poolIds, Idempotency.NONE, context);
-    }
-
     public CompletableFuture<Written> create(
             String id, List<String> poolIds, Idempotency idempotency, CallContext context) {
         return guard.run(context, () -> {
@@ -108,10 +104,6 @@ public final class PoolGroupService {
      *
      * @param revision the expected revision; -1 for any
      */
-    public CompletableFuture<Written> update(String id, List<String> poolIds, int revision, CallContext context) {
-        return update(id, poolIds, revision, Idempotency.NONE, context);
-    }
-
     public CompletableFuture<Written> update(
             String id, List<String> poolIds, int revision, Idempotency idempotency, CallContext context) {
         return guard.run(context, () -> {
@@ -131,10 +123,6 @@ public final class PoolGroupService {
      *
      * @return the consistency token of the catalogue write
      */
-    public CompletableFuture<Token> delete(String id, CallContext context) {
-        return delete(id, Idempotency.NONE, context);
-    }
-
     public CompletableFuture<Token> delete(String id, Idempotency idempotency, CallContext context) {
         return guard.run(
                 context,

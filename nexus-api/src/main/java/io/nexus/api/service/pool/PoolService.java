@@ -150,19 +150,11 @@ public final class PoolService {
      */
     public record ChangedPool(PoolView pool, Token token) {}
 
-    public CompletableFuture<CreatedPool> create(Requests.NewPool request, CallContext context) {
-        return create(request, "", context);
-    }
-
     /**
      * Creates a pool.
      *
      * @param node the name or id of the node for a single-replica pool; empty lets the cluster choose
      */
-    public CompletableFuture<CreatedPool> create(Requests.NewPool request, String node, CallContext context) {
-        return create(request, node, Idempotency.NONE, context);
-    }
-
     public CompletableFuture<CreatedPool> create(
             Requests.NewPool request, String node, Idempotency idempotency, CallContext context) {
         return guard.run(context, () -> {
@@ -205,10 +197,6 @@ public final class PoolService {
      * the pool allocates nothing more in the removed part, which other pools may use once it is empty. An update that
      * changes nothing succeeds.
      */
-    public CompletableFuture<ChangedPool> update(Requests.PoolChange change, CallContext context) {
-        return update(change, Idempotency.NONE, context);
-    }
-
     public CompletableFuture<ChangedPool> update(
             Requests.PoolChange change, Idempotency idempotency, CallContext context) {
         return guard.run(context, () -> {
@@ -330,15 +318,11 @@ public final class PoolService {
     }
 
     /**
-     * Deletes a pool. Fails with POOL_IN_USE if it has allocations, or if a pool group or an ISP refers to it.
+     * Deletes a pool. Fails with POOL_IN_USE if it has allocations, or if a pool group or an ISP refers to it. The
+     * catalogue remembers which instance the first attempt found, so a retry never deletes a later pool of the same id.
      *
      * @return the consistency token of the catalogue write
      */
-    public CompletableFuture<Token> delete(String id, CallContext context) {
-        return delete(id, Idempotency.NONE, context);
-    }
-
-    /** The catalogue remembers which instance the first attempt found, so a retry never deletes a later pool of the same id. */
     public CompletableFuture<Token> delete(String id, Idempotency idempotency, CallContext context) {
         return guard.run(
                 context,
@@ -380,10 +364,6 @@ public final class PoolService {
     public record Unreserved(boolean changed, Token token) {}
 
     /** Reserves an address or prefix for one claimant. */
-    public CompletableFuture<Reserved> reserve(Requests.Reserve request, CallContext context) {
-        return reserve(request, Idempotency.NONE, context);
-    }
-
     public CompletableFuture<Reserved> reserve(Requests.Reserve request, Idempotency idempotency, CallContext context) {
         return guarded(() -> {
             Claimant claimant = RequestValidator.claimant(request);
@@ -407,10 +387,6 @@ public final class PoolService {
     }
 
     /** Removes the reservation of an address or prefix. Its current holder keeps the allocation. */
-    public CompletableFuture<Unreserved> unreserve(String poolId, String ip, CallContext context) {
-        return unreserve(poolId, ip, Idempotency.NONE, context);
-    }
-
     public CompletableFuture<Unreserved> unreserve(
             String poolId, String ip, Idempotency idempotency, CallContext context) {
         return guarded(() -> commands.submitOnce(

@@ -65,13 +65,7 @@ public final class GrpcServer implements AutoCloseable {
             int callsPerConnection,
             Duration defaultDeadline,
             Duration maxDeadline,
-            @Nullable NodeTls tls) {
-        /** Creates the settings of a plaintext server. */
-        public Settings(
-                InetSocketAddress address, int callsPerConnection, Duration defaultDeadline, Duration maxDeadline) {
-            this(address, callsPerConnection, defaultDeadline, maxDeadline, null);
-        }
-    }
+            @Nullable NodeTls tls) {}
 
     public GrpcServer(Settings settings, List<BindableService> services, AccessControl access, Meters meters) {
         this.access = access;

@@ -106,12 +106,7 @@ public final class HttpServer implements AutoCloseable {
             int threadsMax,
             int connectionsMax,
             Duration timeout,
-            @Nullable NodeTls tls) {
-        /** Creates the settings of a plaintext server. */
-        public Settings(InetSocketAddress address, int threadsMax, int connectionsMax, Duration timeout) {
-            this(address, threadsMax, connectionsMax, timeout, null);
-        }
-    }
+            @Nullable NodeTls tls) {}
 
     /**
      * The services that the routes call.

@@ -116,7 +116,7 @@ public final class AllocationServiceTest {
     void allocate_poolThatWasRecreated_goesToTheNewInstance() {
         createPool("p", "10.0.0.0/24");
         cluster.directory.lag(true);
-        cluster.pools.delete("p", LocalCluster.deadline()).join();
+        cluster.pools.delete("p", Idempotency.NONE, LocalCluster.deadline()).join();
         createPool("p", "10.9.0.0/24");
         Granted granted = allocate("a", "p", "");
         assertThat(granted.view().allocation().prefix().address()).startsWith("10.9.0.");
@@ -127,7 +127,7 @@ public final class AllocationServiceTest {
     void allocate_deletedPoolOfAStaleDirectory_isNotFound() {
         createPool("p", "10.0.0.0/24");
         cluster.directory.lag(true);
-        cluster.pools.delete("p", LocalCluster.deadline()).join();
+        cluster.pools.delete("p", Idempotency.NONE, LocalCluster.deadline()).join();
         assertThat(problemOf(allocateAsync("a", "p", "")).reason()).isEqualTo(Reason.NO_SUCH_POOL);
     }
 
@@ -291,6 +291,8 @@ public final class AllocationServiceTest {
         cluster.pools
                 .create(
                         new Requests.NewPool(id, cidr, prefixLength, "", List.of(), List.of(), "", 0, Map.of()),
+                        "",
+                        Idempotency.NONE,
                         LocalCluster.deadline())
                 .join();
         cluster.router.drainSubmitted();

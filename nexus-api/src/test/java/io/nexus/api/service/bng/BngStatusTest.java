@@ -14,6 +14,7 @@ import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.metrics.PrometheusText;
 import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.access.CallContextFactory;
 import io.nexus.api.service.access.Scope;
@@ -261,6 +262,8 @@ final class BngStatusTest {
                 .create(
                         new Requests.NewPool(
                                 id, cidr, cidr.contains(":") ? 56 : 0, "", List.of(), List.of(), "", 180, Map.of()),
+                        "",
+                        Idempotency.NONE,
                         LocalCluster.deadline())
                 .join();
     }

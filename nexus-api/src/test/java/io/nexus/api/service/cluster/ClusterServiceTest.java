@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.metrics.PrometheusText;
 import io.nexus.api.service.AllocationRequests;
+import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.cluster.ClusterService.Hashring;
 import io.nexus.api.service.cluster.ClusterService.RingSegment;
@@ -24,6 +25,8 @@ final class ClusterServiceTest {
         cluster.pools
                 .create(
                         new Requests.NewPool("p", "10.0.0.0/30", 0, "", List.of(), List.of(), "", 0, Map.of()),
+                        "",
+                        Idempotency.NONE,
                         LocalCluster.deadline())
                 .join();
         cluster.allocations

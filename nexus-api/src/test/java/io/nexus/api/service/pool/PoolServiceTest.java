@@ -87,11 +87,13 @@ final class PoolServiceTest {
     void replicas_areOneOrTheClusters() {
         assertField("replicas", withReplicas("p", 2));
         assertField("replicas", withReplicas("p", 4));
-        assertThat(problemOf(cluster.pools.create(withReplicas("p", 0), LocalCluster.NODE, LocalCluster.deadline()))
+        assertThat(problemOf(cluster.pools.create(
+                                withReplicas("p", 0), LocalCluster.NODE, Idempotency.NONE, LocalCluster.deadline()))
                         .field())
                 .as("all members have it")
                 .isEqualTo("node");
-        assertThat(problemOf(cluster.pools.create(withReplicas("p", 1), "elsewhere", LocalCluster.deadline()))
+        assertThat(problemOf(cluster.pools.create(
+                                withReplicas("p", 1), "elsewhere", Idempotency.NONE, LocalCluster.deadline()))
                         .field())
                 .isEqualTo("node");
         create(withReplicas("p", 3)).join();
@@ -104,7 +106,18 @@ final class PoolServiceTest {
 
     private static Requests.NewPool withReplicas(String id, long replicas) {
         return new Requests.NewPool(
-                id, "10.0.0.0/24", 0, "", List.of(), List.of(), "", 0, Map.of(), Requests.Terms.DEFAULT, replicas);
+                id,
+                "10.0.0.0/24",
+                0,
+                "",
+                List.of(),
+                List.of(),
+                "",
+                0,
+                Map.of(),
+                Requests.Terms.DEFAULT,
+                replicas,
+                Requests.PoolOptions.DEFAULT);
     }
 
     @Test
@@ -143,7 +156,8 @@ final class PoolServiceTest {
         cluster.allocations
                 .allocate(AllocationRequests.allocate("a", "p").build(), LocalCluster.deadline())
                 .join();
-        assertThat(problemOf(cluster.pools.delete("p", LocalCluster.deadline())).reason())
+        assertThat(problemOf(cluster.pools.delete("p", Idempotency.NONE, LocalCluster.deadline()))
+                        .reason())
                 .isEqualTo(Reason.POOL_IN_USE);
         assertThat(cluster.pools
                         .get("p", LocalCluster.deadline())
@@ -154,10 +168,10 @@ final class PoolServiceTest {
         cluster.allocations
                 .releaseAll("a", null, Idempotency.NONE, LocalCluster.deadline())
                 .join();
-        cluster.pools.delete("p", LocalCluster.deadline()).join();
+        cluster.pools.delete("p", Idempotency.NONE, LocalCluster.deadline()).join();
         for (Problem problem : List.of(
                 problemOf(cluster.pools.get("p", LocalCluster.deadline())),
-                problemOf(cluster.pools.delete("p", LocalCluster.deadline())))) {
+                problemOf(cluster.pools.delete("p", Idempotency.NONE, LocalCluster.deadline())))) {
             assertThat(problem.reason()).isEqualTo(Reason.NO_SUCH_POOL);
             assertThat(problem.field()).isEqualTo("id");
         }
@@ -180,7 +194,7 @@ final class PoolServiceTest {
                         .reason())
                 .isEqualTo(Reason.POOL_SEALED);
         assertThat(problemOf(create(pool("p", "10.0.0.0/24"))).reason()).isEqualTo(Reason.POOL_SEALED);
-        cluster.pools.delete("p", LocalCluster.deadline()).join();
+        cluster.pools.delete("p", Idempotency.NONE, LocalCluster.deadline()).join();
         assertThat(create(pool("p", "10.0.0.0/24")).join().pool().entry().instance())
                 .isGreaterThan(entry.instance());
     }
@@ -189,11 +203,12 @@ final class PoolServiceTest {
     void delete_thatBrokeOffAfterThePoolWasSealed_isNotBlockedByAnIspSince() {
         create(pool("p", "10.0.0.0/24")).join();
         cluster.router.fail(command -> command instanceof Command.RemovePool);
-        assertThat(problemOf(cluster.pools.delete("p", LocalCluster.deadline())).reason())
+        assertThat(problemOf(cluster.pools.delete("p", Idempotency.NONE, LocalCluster.deadline()))
+                        .reason())
                 .isEqualTo(Reason.NO_LEADER);
         assertThat(problemOf(name("acme", "p")).reason()).isEqualTo(Reason.POOL_SEALED);
         cluster.router.fail(command -> false);
-        cluster.pools.delete("p", LocalCluster.deadline()).join();
+        cluster.pools.delete("p", Idempotency.NONE, LocalCluster.deadline()).join();
     }
 
     @Test
@@ -202,13 +217,15 @@ final class PoolServiceTest {
         cluster.allocations
                 .allocate(AllocationRequests.allocate("a", "p").build(), LocalCluster.deadline())
                 .join();
-        assertThat(problemOf(cluster.pools.delete("p", LocalCluster.deadline())).reason())
+        assertThat(problemOf(cluster.pools.delete("p", Idempotency.NONE, LocalCluster.deadline()))
+                        .reason())
                 .isEqualTo(Reason.POOL_IN_USE);
         name("acme", "p").join();
         cluster.allocations
                 .releaseAll("a", null, Idempotency.NONE, LocalCluster.deadline())
                 .join();
-        assertThat(problemOf(cluster.pools.delete("p", LocalCluster.deadline())).message())
+        assertThat(problemOf(cluster.pools.delete("p", Idempotency.NONE, LocalCluster.deadline()))
+                        .message())
                 .contains("acme");
         assertThat(cluster.pools
                         .get("p", LocalCluster.deadline())
@@ -222,7 +239,8 @@ final class PoolServiceTest {
     void delete_thatItsSegmentNeverGot_letsThePoolBeNamed() {
         create(pool("p", "10.0.0.0/24")).join();
         cluster.router.fail(command -> command instanceof Command.SealPool);
-        assertThat(problemOf(cluster.pools.delete("p", LocalCluster.deadline())).reason())
+        assertThat(problemOf(cluster.pools.delete("p", Idempotency.NONE, LocalCluster.deadline()))
+                        .reason())
                 .isEqualTo(Reason.NO_LEADER);
         name("acme", "p").join();
     }
@@ -231,7 +249,8 @@ final class PoolServiceTest {
     void delete_thatBeganWithoutItsKnowing_letsThePoolBeNamed() {
         create(pool("p", "10.0.0.0/24")).join();
         cluster.router.loseAnswers(command -> command instanceof BeginRemoval);
-        assertThat(problemOf(cluster.pools.delete("p", LocalCluster.deadline())).reason())
+        assertThat(problemOf(cluster.pools.delete("p", Idempotency.NONE, LocalCluster.deadline()))
+                        .reason())
                 .isEqualTo(Reason.OUTCOME_UNKNOWN);
         name("acme", "p").join();
     }
@@ -249,7 +268,8 @@ final class PoolServiceTest {
         });
         cluster.router.fail(command -> command instanceof GiveUpRemoval, lost);
         long soon = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(200);
-        assertThat(problemOf(cluster.pools.delete("p", LocalCluster.deadline().withDeadline(soon)))
+        assertThat(problemOf(cluster.pools.delete(
+                                "p", Idempotency.NONE, LocalCluster.deadline().withDeadline(soon)))
                         .reason())
                 .isEqualTo(Reason.OUTCOME_UNKNOWN);
         assertThat(problemOf(name("acme", "p")).reason()).isEqualTo(Reason.POOL_SEALED);
@@ -262,7 +282,8 @@ final class PoolServiceTest {
     void delete_thatMayHaveSealedThePool_letsNobodyNameIt() {
         create(pool("p", "10.0.0.0/24")).join();
         cluster.router.loseAnswers(command -> command instanceof Command.SealPool);
-        assertThat(problemOf(cluster.pools.delete("p", LocalCluster.deadline())).reason())
+        assertThat(problemOf(cluster.pools.delete("p", Idempotency.NONE, LocalCluster.deadline()))
+                        .reason())
                 .isEqualTo(Reason.OUTCOME_UNKNOWN);
         assertThat(problemOf(name("acme", "p")).reason()).isEqualTo(Reason.POOL_SEALED);
     }
@@ -271,7 +292,8 @@ final class PoolServiceTest {
     void delete_againWhileTheSegmentRecovers_letsNobodyNameAPoolThatWasSealedBefore() {
         PoolEntry entry = create(pool("p", "10.0.0.0/24")).join().pool().entry();
         cluster.router.fail(command -> command instanceof Command.RemovePool);
-        assertThat(problemOf(cluster.pools.delete("p", LocalCluster.deadline())).reason())
+        assertThat(problemOf(cluster.pools.delete("p", Idempotency.NONE, LocalCluster.deadline()))
+                        .reason())
                 .isEqualTo(Reason.NO_LEADER);
         cluster.router.fail(command -> false);
         cluster.passSeconds(3_600);
@@ -279,11 +301,12 @@ final class PoolServiceTest {
         Position parent = Position.start(segment, 1, 9);
         Incarnation next = new Incarnation(segment, 2, 5, parent, List.of(LocalCluster.NODE), true);
         decide(segment, new Command.BeginIncarnation(next));
-        assertThat(problemOf(cluster.pools.delete("p", LocalCluster.deadline())).reason())
+        assertThat(problemOf(cluster.pools.delete("p", Idempotency.NONE, LocalCluster.deadline()))
+                        .reason())
                 .isEqualTo(Reason.SEGMENT_RECOVERING);
         assertThat(problemOf(name("acme", "p")).reason()).isEqualTo(Reason.POOL_SEALED);
         decide(segment, new Command.AdoptOrphans(2, List.of(), true));
-        cluster.pools.delete("p", LocalCluster.deadline()).join();
+        cluster.pools.delete("p", Idempotency.NONE, LocalCluster.deadline()).join();
     }
 
     private void decide(int segment, Command command) {
@@ -294,8 +317,9 @@ final class PoolServiceTest {
         return cluster.catalogue
                 .isps()
                 .put(
-                        new IspService.Request(isp, "", "", List.of(pool), List.of(), Map.of()),
+                        new IspService.Request(isp, "", "", List.of(pool), List.of(), Map.of(), "", ""),
                         null,
+                        Idempotency.NONE,
                         LocalCluster.deadline());
     }
 
@@ -307,7 +331,7 @@ final class PoolServiceTest {
                 .submit(0, 9, new Command.CreatePool(spec), LocalCluster.deadlineNanos())
                 .join();
         PoolEntry entry = ((io.nexus.statemachine.command.Outcome.Accepted) decided.outcome()).pool();
-        cluster.pools.delete("q", LocalCluster.deadline()).join();
+        cluster.pools.delete("q", Idempotency.NONE, LocalCluster.deadline()).join();
         var late = cluster.router
                 .submit(entry.segment(), 10, new Command.OpenPool(entry), LocalCluster.deadlineNanos())
                 .join();
@@ -329,7 +353,7 @@ final class PoolServiceTest {
     }
 
     private CompletableFuture<CreatedPool> create(Requests.NewPool pool) {
-        return cluster.pools.create(pool, LocalCluster.deadline());
+        return cluster.pools.create(pool, "", Idempotency.NONE, LocalCluster.deadline());
     }
 
     private void assertField(String field, Requests.NewPool pool) {

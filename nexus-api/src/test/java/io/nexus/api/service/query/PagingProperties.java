@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.AllocationRequests;
 import io.nexus.api.service.AllocationView;
+import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.query.AllocationQueryService.Listing;
 import io.nexus.api.v1.AllocateRequest;
@@ -62,7 +63,9 @@ class PagingProperties {
             for (int pool = 0; pool < 5; pool++) {
                 Requests.NewPool spec = new Requests.NewPool(
                         "p" + pool, "10." + pool + ".0.0/26", 0, "", List.of(), List.of(), "", 0, Map.of());
-                cluster.pools.create(spec, LocalCluster.deadline()).join();
+                cluster.pools
+                        .create(spec, "", Idempotency.NONE, LocalCluster.deadline())
+                        .join();
             }
         }
 
@@ -149,7 +152,7 @@ class PagingProperties {
             if (random.nextInt(40) == 0) {
                 String gateway = gateway();
                 cluster.gateways
-                        .release(gateway, pool, "", LocalCluster.deadline())
+                        .release(gateway, pool, "", 0, LocalCluster.deadline())
                         .join();
                 held.values().removeIf(one -> one.pool.equals(pool) && one.gateway.equals(gateway));
             } else if (before != null) {

@@ -41,6 +41,8 @@ class QueriesTest {
         cluster.pools
                 .create(
                         new Requests.NewPool(id, cidr, 0, "", List.of(), List.of(), "", 0, Map.of()),
+                        "",
+                        Idempotency.NONE,
                         LocalCluster.deadline())
                 .join();
     }
@@ -146,7 +148,7 @@ class QueriesTest {
         cluster.allocations
                 .releaseAll("b", "other", Idempotency.NONE, LocalCluster.deadline())
                 .join();
-        cluster.pools.delete("other", LocalCluster.deadline()).join();
+        cluster.pools.delete("other", Idempotency.NONE, LocalCluster.deadline()).join();
         create("other");
         give("other", "new", "", "", 0);
 
@@ -198,7 +200,7 @@ class QueriesTest {
             give("v4", "s" + i, i % 2 == 0 ? "bng-1" : "bng-2", "", 0);
         }
         var released = cluster.gateways
-                .release("bng-1", "", "once", LocalCluster.deadline())
+                .release("bng-1", "", "once", 0, LocalCluster.deadline())
                 .join();
 
         assertThat(released.total()).isEqualTo(125);
@@ -207,7 +209,7 @@ class QueriesTest {
         assertThat(subscribers(ALL)).hasSize(125);
         give("v4", "again", "bng-1", "", 0);
         assertThat(cluster.gateways
-                        .release("bng-1", "", "once", LocalCluster.deadline())
+                        .release("bng-1", "", "once", 0, LocalCluster.deadline())
                         .join()
                         .total())
                 .isEqualTo(125);

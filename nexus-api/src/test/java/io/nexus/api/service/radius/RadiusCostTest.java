@@ -3,6 +3,7 @@ package io.nexus.api.service.radius;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.local.LocalCluster;
+import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.record.RecordKind;
 import java.util.List;
@@ -169,7 +170,7 @@ class RadiusCostTest {
     private void createGroup(List<String> poolIds) {
         cluster.catalogue
                 .groups()
-                .create("all", poolIds, LocalCluster.deadline())
+                .create("all", poolIds, Idempotency.NONE, LocalCluster.deadline())
                 .join();
         cluster.router.drainSubmitted();
     }

@@ -2,6 +2,7 @@ package io.nexus.api.service.radius;
 
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.AllocationView;
+import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.session.RadiusSessions;
@@ -41,13 +42,13 @@ final class RadiusNode implements AutoCloseable {
 
     void createPool(String id, String cidr, long ttlSeconds) {
         cluster.pools
-                .create(pool(id, cidr, ttlSeconds), LocalCluster.deadline())
+                .create(pool(id, cidr, ttlSeconds), "", Idempotency.NONE, LocalCluster.deadline())
                 .join();
     }
 
     void changeLeaseTime(String id, long ttlSeconds) {
         Requests.PoolChange change = new Requests.PoolChange(pool(id, "", ttlSeconds), Set.of("default_ttl_seconds"));
-        cluster.pools.update(change, LocalCluster.deadline()).join();
+        cluster.pools.update(change, Idempotency.NONE, LocalCluster.deadline()).join();
     }
 
     private static Requests.NewPool pool(String id, String cidr, long ttlSeconds) {

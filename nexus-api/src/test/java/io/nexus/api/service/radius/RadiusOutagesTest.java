@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.api.local.LocalCluster;
+import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.radius.level0.BaseLevelSessions;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.record.RecordKind;
@@ -177,7 +178,7 @@ class RadiusOutagesTest {
             String group = "all-" + pools.get(1);
             cluster.catalogue
                     .groups()
-                    .create(group, pools, LocalCluster.deadline())
+                    .create(group, pools, Idempotency.NONE, LocalCluster.deadline())
                     .join();
             List<String> subscribers =
                     IntStream.range(0, 4).mapToObj(i -> group + "-" + i).toList();

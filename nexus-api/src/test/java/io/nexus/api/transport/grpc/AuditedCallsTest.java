@@ -78,7 +78,7 @@ final class AuditedCallsTest {
         Duration deadline = Duration.ofSeconds(30);
         server = new GrpcServer(
                 new GrpcServer.Settings(
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 10, deadline, deadline),
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 10, deadline, deadline, null),
                 List.of(new FailingHistory(), new RevokingWatch()),
                 access,
                 meters);

@@ -18,7 +18,8 @@ public final class LoopbackGrpc {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 1_000,
                 Duration.ofSeconds(5),
-                Duration.ofSeconds(60));
+                Duration.ofSeconds(60),
+                null);
         GrpcServer server = new GrpcServer(settings, List.of(services), cluster.accessControl(), cluster.meters);
         server.start();
         return server;

@@ -60,7 +60,8 @@ final class StreamContractTest {
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         1_000,
                         TIMEOUT,
-                        Duration.ofSeconds(60)),
+                        Duration.ofSeconds(60),
+                        null),
                 List.of(endpoint, new PoolEndpoint(cluster.pools, cluster.lookupService)),
                 cluster.accessControl(),
                 cluster.meters);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.nexus.api.local.LocalCluster;
+import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Requests;
 import io.nexus.api.v1.Change;
 import io.nexus.api.v1.ReleaseRequest;
@@ -74,7 +75,20 @@ final class WatchContractTest extends GrpcFixture {
         cluster.pools
                 .create(
                         new Requests.NewPool(
-                                "small", "10.0.0.0/29", 0, "", List.of(), List.of(), "", 0, Map.of(), terms, 0),
+                                "small",
+                                "10.0.0.0/29",
+                                0,
+                                "",
+                                List.of(),
+                                List.of(),
+                                "",
+                                0,
+                                Map.of(),
+                                terms,
+                                0,
+                                Requests.PoolOptions.DEFAULT),
+                        "",
+                        Idempotency.NONE,
                         LocalCluster.deadline())
                 .join();
         Heard heard = watch(WatchRequest.newBuilder()
@@ -103,19 +117,21 @@ final class WatchContractTest extends GrpcFixture {
     @Test
     void groupsAndIsps_areToldWithEachChange() throws InterruptedException {
         var groups = cluster.catalogue.groups();
-        groups.create("city", List.of("homes"), LocalCluster.deadline()).join();
+        groups.create("city", List.of("homes"), Idempotency.NONE, LocalCluster.deadline())
+                .join();
         Heard heard = watch(
                 WatchRequest.newBuilder().addPrefixes("/nexus/groups/city").setSnapshot(true));
         assertThat(heard.entriesToTheEnd()).containsExactly("/nexus/groups/city");
         String token = heard.token;
 
-        groups.create("land", List.of("biz"), LocalCluster.deadline()).join();
-        groups.update("city", List.of("homes", "biz"), 0, LocalCluster.deadline())
+        groups.create("land", List.of("biz"), Idempotency.NONE, LocalCluster.deadline())
+                .join();
+        groups.update("city", List.of("homes", "biz"), 0, Idempotency.NONE, LocalCluster.deadline())
                 .join();
         Change put = heard.nextChange();
         assertThat(put.getEntry().getKey()).isEqualTo("/nexus/groups/city");
         assertThat(put.getEntry().getGroup().getPoolsList()).containsExactly("homes", "biz");
-        groups.delete("city", LocalCluster.deadline()).join();
+        groups.delete("city", Idempotency.NONE, LocalCluster.deadline()).join();
         assertThat(heard.nextChange().getType()).isEqualTo(Change.Type.DELETE);
 
         Heard resumed = watch(

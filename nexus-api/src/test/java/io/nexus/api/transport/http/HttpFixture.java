@@ -36,7 +36,7 @@ final class HttpFixture implements AutoCloseable {
     HttpFixture() {
         server = new HttpServer(
                 new HttpServer.Settings(
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 8, 64, Duration.ofSeconds(5)),
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 8, 64, Duration.ofSeconds(5), null),
                 new HttpServer.Services(
                         cluster.allocations,
                         cluster.lookupService,

@@ -1,5 +1,6 @@
 package io.nexus.api.service.radius.simulation;
 
+import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Requests;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -87,7 +88,7 @@ record Isp(
             String id = name + "-" + ids.size() + "-" + run.loop().between(0, 99);
             Requests.NewPool pool =
                     new Requests.NewPool(id, cidr, prefixLength, "", List.of(), List.of(), "", ttlSeconds, Map.of());
-            segments.add(cluster.await(node.pools.create(pool, node.context()))
+            segments.add(cluster.await(node.pools.create(pool, "", Idempotency.NONE, node.context()))
                     .pool()
                     .entry()
                     .segment());
@@ -99,7 +100,7 @@ record Isp(
         if (segments.size() > 1) {
             run.trace().reached(Scenario.GROUP_ACROSS_SEGMENTS);
         }
-        cluster.await(node.catalogue.groups().create(name, ids, node.context()));
+        cluster.await(node.catalogue.groups().create(name, ids, Idempotency.NONE, node.context()));
         return name;
     }
 }

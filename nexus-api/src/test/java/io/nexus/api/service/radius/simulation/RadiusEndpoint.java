@@ -1,6 +1,7 @@
 package io.nexus.api.service.radius.simulation;
 
 import io.nexus.api.error.Problems;
+import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.pool.IspService;
 import io.nexus.api.service.radius.LoginOptions;
@@ -61,7 +62,7 @@ final class RadiusEndpoint {
                 Map.of(),
                 isp.rejectsSecondLine() ? "reject" : "allow",
                 isp.admitsPartially() ? "admit" : "reject");
-        return node.catalogue.isps().put(request, null, node.context());
+        return node.catalogue.isps().put(request, null, Idempotency.NONE, node.context());
     }
 
     /** @param receivedMillis when FreeRADIUS received the packet */
