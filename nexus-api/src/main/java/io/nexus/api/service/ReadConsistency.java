@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ReadConsistency(@Nullable Token token, long maxStalenessMillis, boolean linearizable) {
     public static final ReadConsistency LOCAL = new ReadConsistency(null, 0, false);
+    public static final ReadConsistency LINEARIZABLE = new ReadConsistency(null, 0, true);
 
     /** Returns whether there is any requirement. Without one, a result from a lagging replica is acceptable. */
     public boolean isStrict() {

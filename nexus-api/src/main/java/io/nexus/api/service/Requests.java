@@ -141,5 +141,6 @@ public final class Requests {
      */
     public record Freshness(String token, long maxStalenessMillis, boolean linearizable) {
         public static final Freshness ANY = new Freshness("", 0, false);
+        public static final Freshness LINEARIZABLE = new Freshness("", 0, true);
     }
 }

@@ -68,8 +68,6 @@ public final class AllocationService {
     /** The metric label for every unknown pool id, so that callers cannot create unlimited label values. */
     private static final String UNKNOWN_POOL = "_unknown";
 
-    private static final ReadConsistency LINEARIZABLE = new ReadConsistency(null, 0, true);
-
     /**
      * Rejections that mean the allocation no longer exists. REQUEST_ID_REUSED means that the first attempt of the
      * request acted on an earlier allocation.
@@ -351,21 +349,28 @@ public final class AllocationService {
         String id = RequestValidator.subscriber(subscriber);
         String pool = poolId == null ? null : RequestValidator.pool("pool_id", poolId);
         long pinId = context.ids().of(kind + " in " + (pool == null ? "" : pool), id, idempotency.requestId());
-        return lookups.bySubscriber(id, pool, LINEARIZABLE, context).thenCompose(answer -> {
-            List<Allocation> selected = select.apply(answer.allocations());
-            return pins.retain(META_SEGMENT, pinId, idempotency, selected, TargetPins::key, context.deadlineNanos())
-                    .thenApply(pinned -> {
-                        if (answer.allocations().isEmpty() || (pinned.isEmpty() && !selected.isEmpty())) {
-                            throw Problem.of(
-                                            Reason.NO_SUCH_ALLOCATION,
-                                            "Subscriber %s holds no allocation%s.",
-                                            id,
-                                            selected.isEmpty() ? "" : " that the first attempt found")
-                                    .exception();
-                        }
-                        return pinned;
-                    });
-        });
+        return lookups.bySubscriber(id, pool, ReadConsistency.LINEARIZABLE, context)
+                .thenCompose(answer -> {
+                    List<Allocation> selected = select.apply(answer.allocations());
+                    return pins.retain(
+                                    META_SEGMENT,
+                                    pinId,
+                                    idempotency,
+                                    selected,
+                                    TargetPins::key,
+                                    context.deadlineNanos())
+                            .thenApply(pinned -> {
+                                if (answer.allocations().isEmpty() || (pinned.isEmpty() && !selected.isEmpty())) {
+                                    throw Problem.of(
+                                                    Reason.NO_SUCH_ALLOCATION,
+                                                    "Subscriber %s holds no allocation%s.",
+                                                    id,
+                                                    selected.isEmpty() ? "" : " that the first attempt found")
+                                            .exception();
+                                }
+                                return pinned;
+                            });
+                });
     }
 
     private static CompletableFuture<List<PoolCommands.Result>> submitForEach(

@@ -40,8 +40,6 @@ public final class LocalLookups implements Lookups {
     /** The catalogue alone determines that an address belongs to no pool. */
     private static final Set<Integer> CATALOGUE = Set.of(META_SEGMENT);
 
-    private static final ReadConsistency LINEARIZABLE = new ReadConsistency(null, 0, true);
-
     private final ReadSources sources;
     private final Executor executor;
     private final ReadCoordinator coordinator;
@@ -113,7 +111,7 @@ public final class LocalLookups implements Lookups {
         return first.thenCompose(result -> !result.allocations().isEmpty()
                 ? first
                 : coordinator
-                        .awaitConsistency(LINEARIZABLE, () -> CATALOGUE, context.deadlineNanos())
+                        .awaitConsistency(ReadConsistency.LINEARIZABLE, () -> CATALOGUE, context.deadlineNanos())
                         .thenCompose(caughtUpAt -> visible.equals(
                                         context.scope().poolSet())
                                 ? first

@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PoolGroupLookups {
     private static final Set<Integer> CATALOGUE = Set.of(META_SEGMENT);
-    private static final ReadConsistency LINEARIZABLE = new ReadConsistency(null, 0, true);
     /** Time to wait for the catalogue's leader when the lookup already has a result to fall back on. */
     private static final long FALLBACK_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -137,7 +136,7 @@ public final class PoolGroupLookups {
             long untilNanos =
                     now + Math.min(context.deadlineNanos() - now, foundAny ? FALLBACK_TIMEOUT_NANOS : Long.MAX_VALUE);
             CompletableFuture<LookupResult> confirmed = lookups.awaitConsistency(
-                            LINEARIZABLE, () -> CATALOGUE, untilNanos)
+                            ReadConsistency.LINEARIZABLE, () -> CATALOGUE, untilNanos)
                     .thenCompose(caughtUpAt -> {
                         GroupEntry latest = context.resolver().localGroup(id);
                         return Objects.equals(latest, group)

@@ -29,7 +29,6 @@ import java.util.function.Function;
  * older version would not find the row.
  */
 public final class SubscriberResolver {
-    private static final ReadConsistency LINEARIZABLE = new ReadConsistency(null, 0, true);
 
     /** After this time without a leader's confirmation, the write goes on with what the local replica has. */
     private static final long LOOKUP_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -115,7 +114,7 @@ public final class SubscriberResolver {
         return lookup(id, poolId, ReadConsistency.LOCAL, List.of(), step)
                 .thenCompose(local -> local.isEmpty() || holder(local).equals(id)
                         ? CompletableFuture.completedFuture(local)
-                        : lookup(id, poolId, LINEARIZABLE, local, step));
+                        : lookup(id, poolId, ReadConsistency.LINEARIZABLE, local, step));
     }
 
     /** A failed lookup does not fail the write, which has its own retries and reports its own error. */

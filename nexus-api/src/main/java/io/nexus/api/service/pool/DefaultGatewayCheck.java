@@ -25,7 +25,6 @@ import java.util.function.Supplier;
  * applied the change, so it cannot be allocated in between. Thread-safe; never blocks.
  */
 final class DefaultGatewayCheck {
-    private static final ReadConsistency LINEARIZABLE = new ReadConsistency(null, 0, true);
 
     /**
      * Errors after which the pool is certainly unchanged. After any other error the change may still be applied, so the
@@ -92,11 +91,12 @@ final class DefaultGatewayCheck {
     }
 
     private CompletableFuture<Void> requireFree(Prefix gateway, PoolSpec pool, CallContext context) {
-        return lookups.byAddress(pool.space(), gateway, LINEARIZABLE, context).thenAccept(answer -> {
-            if (!answer.allocations().isEmpty()) {
-                throw addressTaken(gateway, pool, answer);
-            }
-        });
+        return lookups.byAddress(pool.space(), gateway, ReadConsistency.LINEARIZABLE, context)
+                .thenAccept(answer -> {
+                    if (!answer.allocations().isEmpty()) {
+                        throw addressTaken(gateway, pool, answer);
+                    }
+                });
     }
 
     private static RuntimeException addressTaken(Prefix gateway, PoolSpec pool, LookupResult answer) {

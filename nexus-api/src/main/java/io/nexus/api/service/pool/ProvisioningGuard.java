@@ -14,7 +14,6 @@ import java.util.function.Supplier;
  * Thread-safe; never blocks.
  */
 final class ProvisioningGuard {
-    private static final Requests.Freshness LINEARIZABLE = new Requests.Freshness("", 0, true);
 
     private final ReplicaFreshness freshness;
 
@@ -30,7 +29,7 @@ final class ProvisioningGuard {
         if (context.scope().isUnlimited()) {
             return Futures.guarded(change);
         }
-        return Futures.guarded(() -> freshness.awaitCatalogue(LINEARIZABLE, context.deadlineNanos()))
+        return Futures.guarded(() -> freshness.awaitCatalogue(Requests.Freshness.LINEARIZABLE, context.deadlineNanos()))
                 .thenCompose(caughtUp -> change.get())
                 .exceptionally(thrown -> {
                     throw redacted(Problems.of(thrown)).exception();

@@ -50,7 +50,6 @@ import org.jspecify.annotations.Nullable;
  * so the fields need no lock.
  */
 final class ReportDelivery {
-    private static final Requests.Freshness LINEARIZABLE = new Requests.Freshness("", 0, true);
     private static final Reported NOTHING = new Reported(List.of(), List.of(), false, null);
 
     /** A session this new may have leases that the replica lacks, even if it names only a static address outside all pools. */
@@ -252,7 +251,7 @@ final class ReportDelivery {
         return lookups.bySubscriber(
                         report.subscriber(),
                         null,
-                        LINEARIZABLE,
+                        Requests.Freshness.LINEARIZABLE,
                         context.withDeadline(Futures.partialDeadline(context.deadlineNanos(), 4)))
                 .thenAccept(result -> sendAll(result.allocations().stream()
                         .collect(Collectors.toMap(

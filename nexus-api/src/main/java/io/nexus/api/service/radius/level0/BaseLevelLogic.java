@@ -45,7 +45,6 @@ import java.util.stream.Stream;
  * <p>Thread-safe, never blocks; futures fail with {@link io.nexus.api.error.ProblemException}.
  */
 public final class BaseLevelLogic implements SessionLogic {
-    private static final Requests.Freshness LINEARIZABLE = new Requests.Freshness("", 0, true);
     private static final long MILLIS_PER_SECOND = 1_000;
     private static final Set<Reason> ALREADY_RELEASED = Set.of(Reason.NO_SUCH_ALLOCATION, Reason.GENERATION_CHANGED);
 
@@ -247,7 +246,8 @@ public final class BaseLevelLogic implements SessionLogic {
                         pools.replicaFreshness().requireRecentCatalogue();
                     }
                     return Futures.all(poolIds.stream()
-                            .map(id -> lookups.bySubscriber(packet.subscriber(), id, LINEARIZABLE, context))
+                            .map(id -> lookups.bySubscriber(
+                                    packet.subscriber(), id, Requests.Freshness.LINEARIZABLE, context))
                             .toList());
                 })
                 .thenApply(found -> found.stream()

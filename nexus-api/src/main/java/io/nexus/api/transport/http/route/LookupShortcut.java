@@ -39,7 +39,6 @@ public final class LookupShortcut extends Handler.Wrapper {
 
     private static final String OPERATION = "GET " + ROUTE;
     private static final String PATH_PREFIX = "/api/v1/allocations/";
-    private static final Freshness ANY_FRESHNESS = new Freshness("", 0, false);
 
     /** Caches the encoded position, which lookups within the same millisecond share. */
     private final LastValueCache<List<ReadPosition>, String> positions = new LastValueCache<>(ReadPosition::position);
@@ -71,7 +70,7 @@ public final class LookupShortcut extends Handler.Wrapper {
         }
         long startNanos = System.nanoTime();
         CompletableFuture<LookupView> lookup = lookups.bySubscriber(
-                subscriber, null, ANY_FRESHNESS, admission.context(startNanos + timeout.toNanos()));
+                subscriber, null, Freshness.ANY, admission.context(startNanos + timeout.toNanos()));
         boolean isImmediate = lookup.isDone() && !lookup.isCompletedExceptionally();
         if (!isImmediate || lookup.join().allocations().isEmpty()) {
             request.setAttribute(LOOKUP_ATTRIBUTE, lookup);
