@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nexus.api.local.LocalCluster;
+import io.nexus.api.mapping.ApiV1Json;
 import io.nexus.api.service.directory.PoolForecast;
 import io.nexus.api.service.pool.PoolService.PoolView;
-import io.nexus.api.transport.http.json.ApiV1Json;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,7 @@
 package io.nexus.api.transport.http.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.nexus.api.mapping.ApiV1Json;
 import io.nexus.api.service.AllocationView;
 import io.nexus.api.watch.keyspace.ValueRenderer;
 import io.nexus.statemachine.model.PoolEntry;

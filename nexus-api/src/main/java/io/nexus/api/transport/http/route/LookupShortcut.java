@@ -2,6 +2,7 @@ package io.nexus.api.transport.http.route;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nexus.api.access.AccessControl.Admission;
+import io.nexus.api.mapping.ApiV1Json;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.service.AllocationView;
@@ -11,7 +12,6 @@ import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.lookup.LookupService.LookupView;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.read.ReadPosition;
-import io.nexus.api.transport.http.json.ApiV1Json;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.nexus.api.transport.http.json;
+package io.nexus.api.mapping;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
