@@ -41,7 +41,6 @@ import io.nexus.api.service.read.LookupThreads;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.read.UnusedSegmentView;
 import io.nexus.api.service.record.RecordService;
-import io.nexus.api.transport.http.json.JsonValues;
 import io.nexus.api.watch.keyspace.AllocationsSubtree;
 import io.nexus.api.watch.keyspace.CatalogueSubtrees;
 import io.nexus.api.watch.keyspace.ClusterSubtrees;
@@ -187,11 +186,9 @@ final class Services implements AutoCloseable {
     }
 
     private List<Subtree> subtrees() {
-        JsonValues values = new JsonValues();
         List<Subtree> subtrees = new ArrayList<>(List.of(
-                new PoolsSubtree(base.store(), base.pools(), values),
-                new AllocationsSubtree(
-                        base.store(), base.pools(), values, base.setup().maxSegments()),
+                new PoolsSubtree(base.store(), base.pools()),
+                new AllocationsSubtree(base.store(), base.pools(), base.setup().maxSegments()),
                 ClusterSubtrees.peers(cluster, InstantSource.system()),
                 ClusterSubtrees.hashring(cluster)));
         subtrees.addAll(CatalogueSubtrees.of(base.pools().catalogueDirectory()));

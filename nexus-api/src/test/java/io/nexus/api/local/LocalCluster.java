@@ -43,7 +43,6 @@ import io.nexus.api.service.pool.SingleReplicaPools;
 import io.nexus.api.service.query.AllocationQueryService;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.record.RecordService;
-import io.nexus.api.transport.http.json.JsonValues;
 import io.nexus.api.watch.WatchHub;
 import io.nexus.api.watch.Watches;
 import io.nexus.api.watch.keyspace.AllocationsSubtree;
@@ -203,11 +202,10 @@ public final class LocalCluster implements AutoCloseable {
         List<Subtree> recordSubtrees = RecordSubtrees.of(replica);
         watches = new Watches(
                 new Watches.Sources(changes, new SteadyCluster(NODE, plan()), recordSubtrees), WATCHERS_MAX, meters);
-        JsonValues values = new JsonValues();
         gateways = new BngReleaseService(router, () -> Instant.ofEpochMilli(clockMillis.get()));
         List<Subtree> subtrees = new ArrayList<>(List.of(
-                new PoolsSubtree(store, directory, values),
-                new AllocationsSubtree(store, directory, values, SEGMENTS),
+                new PoolsSubtree(store, directory),
+                new AllocationsSubtree(store, directory, SEGMENTS),
                 ClusterSubtrees.peers(cluster, InstantSource.fixed(Instant.EPOCH)),
                 ClusterSubtrees.hashring(cluster)));
         subtrees.addAll(CatalogueSubtrees.of(catalogueDirectory.catalogueDirectory()));

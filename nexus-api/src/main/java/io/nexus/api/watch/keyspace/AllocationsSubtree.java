@@ -5,6 +5,7 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.nexus.api.error.Problem;
+import io.nexus.api.mapping.ApiV1Json;
 import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.directory.PoolDirectory;
@@ -50,17 +51,15 @@ public final class AllocationsSubtree implements Subtree {
 
     private final NodeStore store;
     private final PoolDirectory pools;
-    private final ValueRenderer values;
     private final PoolRows rows;
     private final Set<Integer> allSegments;
 
     /**
      * @param segments the number of segments, excluding the meta group
      */
-    public AllocationsSubtree(NodeStore store, PoolDirectory pools, ValueRenderer values, int segments) {
+    public AllocationsSubtree(NodeStore store, PoolDirectory pools, int segments) {
         this.store = store;
         this.pools = pools;
-        this.values = values;
         this.rows = new PoolRows(store);
         this.allSegments = IntStream.rangeClosed(1, segments).boxed().collect(Collectors.toUnmodifiableSet());
     }
@@ -72,7 +71,7 @@ public final class AllocationsSubtree implements Subtree {
 
     @Override
     public Subtree within(Scope scope) {
-        return new AllocationsSubtree(store, scope.restrict(pools), values, allSegments.size());
+        return new AllocationsSubtree(store, scope.restrict(pools), allSegments.size());
     }
 
     /* --------------- get --------------- */
@@ -89,7 +88,7 @@ public final class AllocationsSubtree implements Subtree {
         } else if (index.equals(BY_SUBSCRIBER) && path.size() == 2) {
             List<AllocationView> allocations = ofSubscriber(path.get(1));
             ArrayNode list = JsonNodeFactory.instance.arrayNode();
-            allocations.forEach(view -> list.add(values.allocation(view)));
+            allocations.forEach(view -> list.add(ApiV1Json.allocation(view)));
             return new Value(allocations.isEmpty() ? null : list, allSegments);
         } else if (index.equals(BY_SUBSCRIBER) && path.size() == 4) {
             return ofSubscriber(path.get(1)).stream()
@@ -140,7 +139,7 @@ public final class AllocationsSubtree implements Subtree {
     }
 
     private Value value(@Nullable AllocationView view, Set<Integer> segments) {
-        return new Value(view == null ? null : values.allocation(view), segments);
+        return new Value(view == null ? null : ApiV1Json.allocation(view), segments);
     }
 
     private List<AllocationView> ofSubscriber(String subscriberId) {
@@ -197,9 +196,7 @@ public final class AllocationsSubtree implements Subtree {
 
     private Page pool(List<String> path, String after, int max) {
         PoolEntry pool = path.size() == 2 ? pools.byId(path.get(1)) : null;
-        return pool == null
-                ? new Page(List.of(), null, META)
-                : new SpacePager(rows, values).page(List.of(pool), after, max);
+        return pool == null ? new Page(List.of(), null, META) : new SpacePager(rows).page(List.of(pool), after, max);
     }
 
     private Page space(String space, String after, int max) {
@@ -207,7 +204,7 @@ public final class AllocationsSubtree implements Subtree {
                 .filter(pool -> pool.spec().space().equals(space))
                 .sorted(BY_ADDRESS)
                 .toList();
-        return new SpacePager(rows, values).page(ofSpace, after, max);
+        return new SpacePager(rows).page(ofSpace, after, max);
     }
 
     /**
@@ -269,7 +266,7 @@ public final class AllocationsSubtree implements Subtree {
                 ? List.of()
                 : allocations.stream()
                         .filter(view -> view.allocation().poolId().equals(path.get(2)))
-                        .map(view -> Child.leaf(address(view), values.allocation(view)))
+                        .map(view -> Child.leaf(address(view), ApiV1Json.allocation(view)))
                         .toList();
         return new Page(children, null, allSegments);
     }

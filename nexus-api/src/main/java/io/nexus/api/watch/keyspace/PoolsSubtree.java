@@ -5,6 +5,7 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nexus.api.error.Problem;
+import io.nexus.api.mapping.ApiV1Json;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
@@ -34,12 +35,10 @@ public final class PoolsSubtree implements Subtree {
 
     private final NodeStore store;
     private final PoolDirectory pools;
-    private final ValueRenderer values;
 
-    public PoolsSubtree(NodeStore store, PoolDirectory pools, ValueRenderer values) {
+    public PoolsSubtree(NodeStore store, PoolDirectory pools) {
         this.store = store;
         this.pools = pools;
-        this.values = values;
     }
 
     @Override
@@ -49,7 +48,7 @@ public final class PoolsSubtree implements Subtree {
 
     @Override
     public Subtree within(Scope scope) {
-        return new PoolsSubtree(store, scope.restrict(pools), values);
+        return new PoolsSubtree(store, scope.restrict(pools));
     }
 
     @Override
@@ -59,7 +58,7 @@ public final class PoolsSubtree implements Subtree {
             return new Value(null, Set.of(META_SEGMENT));
         }
         return switch (path.get(1)) {
-            case CONFIG -> new Value(values.pool(pool), Set.of(META_SEGMENT));
+            case CONFIG -> new Value(ApiV1Json.pool(pool), Set.of(META_SEGMENT));
             case THRESHOLD -> new Value(threshold(pool), Set.of(META_SEGMENT, pool.segment()));
             case BITMAP -> new Value(bitmap(pool), Set.of(META_SEGMENT, pool.segment()));
             default -> new Value(null, Set.of(META_SEGMENT));
@@ -75,7 +74,7 @@ public final class PoolsSubtree implements Subtree {
         List<Child> children = new ArrayList<>();
         if (pool != null) {
             children.add(Child.leaf(BITMAP, null));
-            children.add(Child.leaf(CONFIG, values.pool(pool)));
+            children.add(Child.leaf(CONFIG, ApiV1Json.pool(pool)));
             ObjectNode threshold = threshold(pool);
             if (threshold != null) {
                 children.add(Child.leaf(THRESHOLD, threshold));

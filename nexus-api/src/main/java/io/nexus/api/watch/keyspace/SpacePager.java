@@ -1,6 +1,7 @@
 package io.nexus.api.watch.keyspace;
 
 import io.nexus.api.error.Problem;
+import io.nexus.api.mapping.ApiV1Json;
 import io.nexus.api.watch.keyspace.Subtree.Child;
 import io.nexus.api.watch.keyspace.Subtree.Page;
 import io.nexus.statemachine.model.AddressRange;
@@ -21,11 +22,9 @@ final class SpacePager {
     private static final Pattern TOKEN = Pattern.compile("([0-9a-f.:]+(?:/[0-9]+|-[0-9a-f.:]+))_([0-9]{1,10})");
 
     private final PoolRows rows;
-    private final ValueRenderer values;
 
-    SpacePager(PoolRows rows, ValueRenderer values) {
+    SpacePager(PoolRows rows) {
         this.rows = rows;
-        this.values = values;
     }
 
     /** Returns the page after the token. The pools must be in address order. */
@@ -52,7 +51,7 @@ final class SpacePager {
             PoolRows.Page found = rows.page(pool, unit, max - children.size());
             found.allocations()
                     .forEach(view ->
-                            children.add(Child.leaf(view.allocation().prefix().address(), values.allocation(view))));
+                            children.add(Child.leaf(view.allocation().prefix().address(), ApiV1Json.allocation(view))));
             Long next = found.next();
             if (next != null) {
                 return new Page(children, token(pool, next), segments);

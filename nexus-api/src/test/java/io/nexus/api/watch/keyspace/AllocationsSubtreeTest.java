@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.service.TestLog;
 import io.nexus.api.service.directory.StorePoolDirectory;
-import io.nexus.api.transport.http.json.JsonValues;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.NexusIndexRule;
 import io.nexus.statemachine.storage.InMemoryNodeStore;
@@ -21,7 +20,7 @@ final class AllocationsSubtreeTest {
     private final TestLog meta = new TestLog(0, store, directory);
     private final TestLog one = new TestLog(1, store, directory);
     private final TestLog two = new TestLog(2, store, directory);
-    private final AllocationsSubtree subtree = new AllocationsSubtree(store, directory, new JsonValues(), 2);
+    private final AllocationsSubtree subtree = new AllocationsSubtree(store, directory, 2);
 
     /** The node has not heard yet that the old pool ended, or that the new one got the place of another. */
     @Test
