@@ -5,7 +5,6 @@ import io.nexus.api.raft.RaftGroupView.Condition;
 import io.nexus.api.raft.RaftGroupView.GroupState;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.storage.NodeStore;
-import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -14,11 +13,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param groups must return each Raft group's term as of the moment of the call, because leadership confirmation
  *     depends on it
- * @param intact false for a segment whose local replica is suspected to be corrupt or is being replaced
  * @param nanos {@link System#nanoTime}
  */
 public record LocalState(
-        String selfId, RaftGroupView groups, NodeStore store, IntPredicate intact, LongSupplier nanos) {
+        String selfId, RaftGroupView groups, NodeStore store, ReplicaIntegrity integrity, LongSupplier nanos) {
     public @Nullable Position position(int segment) {
         return store.segment(segment).position();
     }
@@ -30,6 +28,6 @@ public record LocalState(
     public boolean isUsable(GroupState group) {
         return group.condition() != Condition.INSTALLING
                 && (!group.hosted() || group.members().contains(selfId))
-                && intact.test(group.segment());
+                && integrity.isIntact(group.segment());
     }
 }

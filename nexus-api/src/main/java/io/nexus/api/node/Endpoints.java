@@ -58,7 +58,7 @@ final class Endpoints implements AutoCloseable {
                 new StreamEndpoint.Limits(settings.defaultDeadline(), settings.maxDeadline()),
                 base.meters());
         backups =
-                new BackupEndpoint(base.store(), services.readView, base.gate().intact(), base.records());
+                new BackupEndpoint(base.store(), services.readView, base.gate().integrity(), base.records());
         clusterEndpoint = ServerInterceptors.intercept(
                 new ClusterEndpoint(services.cluster, services.members),
                 new NamespaceCheck(base.setup().config().clset().namespace()));

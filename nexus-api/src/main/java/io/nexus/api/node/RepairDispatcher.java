@@ -1,5 +1,6 @@
 package io.nexus.api.node;
 
+import io.nexus.api.cluster.ReplicaIntegrity;
 import io.nexus.api.replication.CorruptionListener;
 import io.nexus.api.replication.FeedListener;
 import io.nexus.api.replication.FeedMetrics;
@@ -13,10 +14,10 @@ import java.util.function.Supplier;
 
 /**
  * Starts the repair of a corrupt replica in the component that writes it. The feed repairs a read replica, and a voting
- * replica fetches the whole segment again. As a predicate, it tells readers which replicas to avoid until then.
+ * replica fetches the whole segment again. It tells readers which replicas to avoid until then.
  * Thread-safe and non-blocking.
  */
-final class RepairDispatcher implements CorruptionListener, IntPredicate, FeedListener {
+final class RepairDispatcher implements CorruptionListener, ReplicaIntegrity, FeedListener {
     private final Dependencies dependencies;
     private final Set<Integer> corruptVotingReplicas = ConcurrentHashMap.newKeySet();
 
@@ -70,7 +71,7 @@ final class RepairDispatcher implements CorruptionListener, IntPredicate, FeedLi
 
     /** Returns whether the replica may serve reads: it is not known to be corrupt, or there is no alternative. */
     @Override
-    public boolean test(int segment) {
+    public boolean isIntact(int segment) {
         boolean corrupt = corruptVotingReplicas.contains(segment) && dependencies.hasOtherReplica.test(segment);
         return !corrupt && dependencies.feed.get().intact(segment);
     }

@@ -165,7 +165,7 @@ final class Services implements AutoCloseable {
                 base.pools(),
                 readiness,
                 gate.replicaStates(),
-                gate.intact());
+                gate.integrity());
         return new ClusterService(sources, version, System::nanoTime);
     }
 

@@ -3,6 +3,7 @@ package io.nexus.api.node;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.PeerReport;
 import io.nexus.api.cluster.PeerReports;
+import io.nexus.api.cluster.ReplicaIntegrity;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.peer.Peers;
@@ -37,7 +38,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +60,7 @@ final class StartupGate {
             CommandRouter router,
             Lookups lookups,
             ReplicaStates replicaStates,
-            IntPredicate intact,
+            ReplicaIntegrity integrity,
             TimestampSource timestamps,
             Peers peers,
             PeerReports reports) {}
@@ -311,11 +311,10 @@ final class StartupGate {
         };
     }
 
-    /** Returns a predicate that is false for a segment whose local replica is suspect or being replaced. */
-    IntPredicate intact() {
+    ReplicaIntegrity integrity() {
         return segment -> {
             Components running = components;
-            return running == null || running.intact.test(segment);
+            return running == null || running.integrity.isIntact(segment);
         };
     }
 }

@@ -1,6 +1,7 @@
 package io.nexus.api.watch;
 
 import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.cluster.ReplicaIntegrity;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.metrics.Meters;
@@ -15,7 +16,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +33,7 @@ public final class Watches implements AutoCloseable {
     private final WatchLoop loop;
     private final Map<String, AtomicInteger> watchers = new ConcurrentHashMap<>();
     private final AtomicInteger total = new AtomicInteger();
-    private volatile @Nullable IntPredicate intact;
+    private volatile @Nullable ReplicaIntegrity integrity;
     private volatile boolean stopping;
 
     /**
@@ -85,13 +85,12 @@ public final class Watches implements AutoCloseable {
     /**
      * Starts admitting watchers. Call it once the node has joined a cluster.
      *
-     * @param replicaIntact tests whether the local replica of a segment may be served. While any may not, new watchers
-     *     are rejected.
+     * @param replicas new watchers are rejected while any local replica is not intact
      */
-    public void start(IntPredicate replicaIntact) {
+    public void start(ReplicaIntegrity replicas) {
         loop.start();
         changeSources(sources.subtrees).forEach((subtree, source) -> source.addWakeCallback(loop::wakeSubtreeCursors));
-        intact = replicaIntact;
+        integrity = replicas;
     }
 
     /**
@@ -135,11 +134,11 @@ public final class Watches implements AutoCloseable {
     }
 
     private void requireServing() {
-        IntPredicate replicaIntact = intact;
+        ReplicaIntegrity replicas = integrity;
         if (stopping) {
             throw stopped().exception();
         }
-        if (replicaIntact == null) {
+        if (replicas == null) {
             throw Problem.retry(
                             Reason.NODE_STARTING,
                             RETRY_AFTER,
@@ -147,7 +146,7 @@ public final class Watches implements AutoCloseable {
                     .exception();
         }
         for (int stream = 0; stream < sources.cluster.plan().groupCount(); stream++) {
-            if (!replicaIntact.test(stream) || sources.hub.store(stream).position() == null) {
+            if (!replicas.isIntact(stream) || sources.hub.store(stream).position() == null) {
                 throw Problem.retry(
                                 Reason.STALE_READ,
                                 RETRY_AFTER,

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.cluster.ReplicaIntegrity;
 import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.error.GrpcErrors;
 import io.nexus.api.error.Problem;
@@ -37,7 +38,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.function.IntPredicate;
 
 /**
  * Implements {@code nexus.v1.BackupService}, which streams segments and records from store snapshots. At most
@@ -53,15 +53,14 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
     private final ClusterView cluster;
     private final Records records;
     private final ThreadPoolExecutor readers = Threads.named("backup").onDemandPool(MAX_STREAMS);
-    private final IntPredicate intact;
+    private final ReplicaIntegrity integrity;
 
     /**
      * @param cluster has no cluster id until the node has joined a cluster
-     * @param intact false for a segment whose local replica may be corrupt or is being replaced; such a replica is not
-     *     served
+     * @param integrity a replica that is not intact is not served
      */
-    public BackupEndpoint(NodeStore store, ClusterView cluster, IntPredicate intact, Records records) {
-        this.intact = intact;
+    public BackupEndpoint(NodeStore store, ClusterView cluster, ReplicaIntegrity integrity, Records records) {
+        this.integrity = integrity;
         this.store = store;
         this.cluster = cluster;
         this.records = records;
@@ -143,7 +142,7 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
     private void read(int segment, ServerCallStreamObserver<SegmentRows> out) {
         long stalenessMillis = cluster.stalenessMillis(segment);
         try (StoreSnapshot snapshot =
-                intact.test(segment) ? store.segment(segment).snapshot() : null) {
+                integrity.isIntact(segment) ? store.segment(segment).snapshot() : null) {
             if (snapshot == null) {
                 throw Problem.retry(
                                 Reason.STALE_READ,

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.nexus.api.admin.recovery.replay.RecoveryFiles;
 import io.nexus.api.cluster.PeerReport;
 import io.nexus.api.cluster.PeerReports;
+import io.nexus.api.cluster.ReplicaIntegrity;
 import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.raft.RaftGroupView.Condition;
@@ -23,7 +24,6 @@ import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.storage.NodeStore;
 import io.nexus.statemachine.storage.Rows;
 import io.nexus.statemachine.storage.SegmentStore;
-import java.util.function.IntPredicate;
 
 /** Describes this node's replicas to the node that coordinates a recovery. Thread-safe; blocks on disk. */
 final class LocalReplicaInspector {
@@ -32,7 +32,7 @@ final class LocalReplicaInspector {
     private final NodeStore store;
     private final RaftGroupView groups;
     private final RecoveryGroupAccess logs;
-    private final IntPredicate intact;
+    private final ReplicaIntegrity integrity;
     private final PeerReports reports;
     private final RecoveryFiles files;
 
@@ -42,7 +42,7 @@ final class LocalReplicaInspector {
         this.store = context.store();
         this.groups = context.groups();
         this.logs = context.logs();
-        this.intact = context.intact();
+        this.integrity = context.integrity();
         this.reports = context.reports();
         this.files = context.files();
     }
@@ -69,7 +69,7 @@ final class LocalReplicaInspector {
         boolean isVoter = group.members().contains(selfId) && group.condition() != Condition.STOPPED;
         InspectedCopy.Builder replica = InspectedCopy.newBuilder()
                 .setSegment(segment)
-                .setIntact(intact.test(segment))
+                .setIntact(integrity.isIntact(segment))
                 .setHosted(isVoter ? logs.incarnation(segment) : 0)
                 .setReady(group.leaderReady())
                 .setLogEnd(logs.lastLogIndex(segment));

@@ -2,6 +2,7 @@ package io.nexus.api.admin.recovery;
 
 import io.nexus.api.admin.recovery.replay.RecoveryFiles;
 import io.nexus.api.cluster.PeerReports;
+import io.nexus.api.cluster.ReplicaIntegrity;
 import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.peer.Peers;
 import io.nexus.api.raft.CommandRouter;
@@ -13,7 +14,6 @@ import io.nexus.crdt.Position;
 import io.nexus.statemachine.storage.NodeStore;
 import java.nio.file.Path;
 import java.util.function.IntFunction;
-import java.util.function.IntPredicate;
 
 /**
  * The components of a node that recovery uses.
@@ -21,7 +21,6 @@ import java.util.function.IntPredicate;
  * @param control creates and removes Raft groups, and stops the feed from writing to a segment before its group starts
  * @param router submits commands to the leader of a segment
  * @param reports the last heartbeat of each peer, including peers that have since failed
- * @param intact false for a segment whose local replica may be corrupt or is being replaced
  * @param raftDirectory holds the directories of the Raft groups
  * @param genesis the position of a segment before its first log entry
  * @param listener is notified when a staged copy replaces the rows of a segment
@@ -36,7 +35,7 @@ public record RecoveryContext(
         RaftGroupControl control,
         CommandRouter router,
         PeerReports reports,
-        IntPredicate intact,
+        ReplicaIntegrity integrity,
         Incarnations incarnations,
         RecoveryFiles files,
         Path raftDirectory,

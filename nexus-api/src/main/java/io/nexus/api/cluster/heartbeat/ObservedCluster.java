@@ -36,7 +36,7 @@ public record ObservedCluster(
     @Override
     public long stalenessMillis(int segment) {
         GroupState state = self.groups().group(segment);
-        if (state.condition() == Condition.INSTALLING || !self.intact().test(segment)) {
+        if (state.condition() == Condition.INSTALLING || !self.integrity().isIntact(segment)) {
             // The position may be current while the rows do not match it, or while listeners have not seen them.
             return -1;
         }

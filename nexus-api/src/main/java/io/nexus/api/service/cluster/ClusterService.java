@@ -2,6 +2,7 @@ package io.nexus.api.service.cluster;
 
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.ClusterView.Liveness;
+import io.nexus.api.cluster.ReplicaIntegrity;
 import io.nexus.api.cluster.ring.SegmentArcs;
 import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.raft.RaftGroupView.Condition;
@@ -20,7 +21,6 @@ import io.nexus.statemachine.model.SeatMove;
 import io.nexus.statemachine.storage.NodeStore;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,11 +38,7 @@ public final class ClusterService {
     private final LongSupplier nanoClock;
     private final long startNanos;
 
-    /**
-     * The components that the status is read from.
-     *
-     * @param intact false for a segment whose local replica is suspect or being replaced
-     */
+    /** The components that the status is read from. */
     public record Sources(
             ClusterView cluster,
             RaftGroupView raftGroups,
@@ -50,7 +46,7 @@ public final class ClusterService {
             PoolDirectory pools,
             Readiness readiness,
             ReplicaStates replicas,
-            IntPredicate intact) {}
+            ReplicaIntegrity integrity) {}
 
     /**
      * Creates the service.
@@ -233,8 +229,8 @@ public final class ClusterService {
         @Nullable FollowState followState = sources.replicas().state(segment);
         List<String> members =
                 group.members().isEmpty() ? sources.cluster().plan().voters(segment) : group.members();
-        String condition =
-                condition(group.condition(), followState, sources.intact().test(segment), position != null, staleness);
+        String condition = condition(
+                group.condition(), followState, sources.integrity().isIntact(segment), position != null, staleness);
         return new SegmentStatus(
                 segment,
                 sources.raftGroups().leader(segment),

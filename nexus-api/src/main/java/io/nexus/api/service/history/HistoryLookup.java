@@ -81,7 +81,7 @@ public final class HistoryLookup {
     /** Returns whether the replica has every entry before the time. Timestamps in a segment's log never decrease. */
     private boolean hasAllBefore(int segment, long millis) {
         Position position = sources.store().segment(segment).position();
-        return sources.intact().test(segment) && position != null && position.clockMillis() >= millis;
+        return sources.integrity().isIntact(segment) && position != null && position.clockMillis() >= millis;
     }
 
     private StoredHistory read(HistoryQuery query, PoolDirectory directory) {

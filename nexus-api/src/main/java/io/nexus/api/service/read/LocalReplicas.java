@@ -1,6 +1,7 @@
 package io.nexus.api.service.read;
 
 import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.cluster.ReplicaIntegrity;
 import io.nexus.api.raft.RaftGroupView;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.ClusterPlan;
@@ -13,7 +14,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +33,7 @@ final class LocalReplicas {
 
     private final ClusterView cluster;
     private final RaftGroupView raftGroups;
-    private final IntPredicate intact;
+    private final ReplicaIntegrity integrity;
     private final StoreReader reader;
     private final Map<Integer, CachedState> cachedStates = new ConcurrentHashMap<>();
     private volatile @Nullable CachedSegments cachedSegments;
@@ -46,10 +46,10 @@ final class LocalReplicas {
     /** The state of all replicas. The staleness in {@code positions} is computed for the time when it expires. */
     private record Summary(Set<Integer> segments, long takenAtNanos, boolean allIntact, List<ReadPosition> positions) {}
 
-    LocalReplicas(ClusterView cluster, RaftGroupView raftGroups, IntPredicate intact, StoreReader reader) {
+    LocalReplicas(ClusterView cluster, RaftGroupView raftGroups, ReplicaIntegrity integrity, StoreReader reader) {
         this.cluster = cluster;
         this.raftGroups = raftGroups;
-        this.intact = intact;
+        this.integrity = integrity;
         this.reader = reader;
     }
 
@@ -69,7 +69,7 @@ final class LocalReplicas {
 
     /** Returns false while the replica is suspected to be corrupt or is being replaced. */
     boolean isIntact(int segment) {
-        return intact.test(segment);
+        return integrity.isIntact(segment);
     }
 
     boolean areIntact(Set<Integer> segments) {

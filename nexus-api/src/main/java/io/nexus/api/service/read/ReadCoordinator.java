@@ -51,7 +51,7 @@ public final class ReadCoordinator implements ConsistencyWaiter {
         this.executor = executor;
         StoreReader reader = new StoreReader(sources.store(), sources.directory());
         this.replicas = new LocalReplicas(
-                new UnusedSegmentView(cluster, sources.directory()), sources.raftGroups(), sources.intact(), reader);
+                new UnusedSegmentView(cluster, sources.directory()), sources.raftGroups(), sources.integrity(), reader);
         LinearizableReader localLeader =
                 new LinearizableReader(reader, sources.raftGroups(), sources.leadershipCheck(), executor);
         LeaderReads leaders = new LeaderReads(

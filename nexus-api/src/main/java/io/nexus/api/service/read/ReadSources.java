@@ -2,18 +2,17 @@ package io.nexus.api.service.read;
 
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.LeadershipCheck;
+import io.nexus.api.cluster.ReplicaIntegrity;
 import io.nexus.api.peer.Peers;
 import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.statemachine.storage.NodeStore;
-import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
 
 /**
  * The node components that reads depend on. {@code directory} and {@code waiters} must receive every change set.
  *
- * @param intact returns false for a segment whose local replica is suspected to be corrupt or is being replaced; reads
- *     of that segment go to its leader
+ * @param integrity the reads of a segment whose local replica is not intact go to its leader
  * @param outageTimeoutNanos see {@link io.nexus.api.raft.CommandRouter#outageTimeoutNanos}
  */
 public record ReadSources(
@@ -24,5 +23,5 @@ public record ReadSources(
         RaftGroupView raftGroups,
         LeadershipCheck leadershipCheck,
         Peers peers,
-        IntPredicate intact,
+        ReplicaIntegrity integrity,
         IntToLongFunction outageTimeoutNanos) {}
