@@ -21,8 +21,8 @@ public final class ClusterMapper {
                 .setVersion(status.version())
                 .setReady(status.ready())
                 .addAllNotReadyBecause(status.notReadyBecause())
-                .setUptimeSeconds(status.uptimeSeconds())
-                .addAllWarnings(status.warnings());
+                .setUptimeSeconds(status.uptimeSeconds());
+        status.warnings().forEach(warning -> response.addWarnings(warning.message()));
         status.moves().forEach(move -> response.addMoves(move(move)));
         status.nodes().forEach(node -> response.addNodes(node(node)));
         status.segments().forEach(segment -> response.addSegments(segment(segment)));

@@ -31,6 +31,8 @@ import io.nexus.api.cluster.heartbeat.QuorumLeadershipCheck;
 import io.nexus.api.cluster.identity.DiskMarks;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.cluster.placement.ReplicaReconciler;
+import io.nexus.api.common.Warning;
+import io.nexus.api.common.Warning.Kind;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.RaftGroupControl;
 import io.nexus.statemachine.model.ClusterPlan;
@@ -249,7 +251,7 @@ public final class MembershipSubsystem implements AutoCloseable {
         List<String> all = new ArrayList<>(reconciler.problems());
         addresses.problem().ifPresent(all::add);
         if (!hasCaughtUp()) {
-            all.addAll(failureDetector.tlsFailures());
+            failureDetector.tlsFailures().forEach(failure -> all.add(failure.message()));
         }
         if (!topology.isRecorded()) {
             all.add("the cluster bootstrap is not committed yet; it needs a majority of the initial nodes");
@@ -263,9 +265,10 @@ public final class MembershipSubsystem implements AutoCloseable {
     }
 
     /** Returns messages for the operator about conditions that do not affect readiness. */
-    public List<String> warnings() {
-        List<String> all = new ArrayList<>(reconciler.warnings());
-        addresses.warning().ifPresent(all::add);
+    public List<Warning> warnings() {
+        List<Warning> all = new ArrayList<>();
+        reconciler.warnings().forEach(text -> all.add(Kind.RECONFIGURATION_FAILED.of(text)));
+        addresses.warning().ifPresent(text -> all.add(Kind.ADDRESS_NOT_RECORDED.about(view.selfId(), text)));
         all.addAll(failureDetector.stalledDisks());
         if (hasCaughtUp()) {
             all.addAll(failureDetector.tlsFailures());

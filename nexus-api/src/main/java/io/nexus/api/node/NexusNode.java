@@ -10,6 +10,8 @@ import io.nexus.api.cluster.bootstrap.JoinRefusedException;
 import io.nexus.api.cluster.bootstrap.PeerServer;
 import io.nexus.api.cluster.identity.DataDirectoryException;
 import io.nexus.api.cluster.placement.PlacementMetrics;
+import io.nexus.api.common.Warning;
+import io.nexus.api.common.Warning.Kind;
 import io.nexus.api.common.concurrent.ShutdownSequence;
 import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.config.NodeConfig;
@@ -29,12 +31,12 @@ import io.nexus.api.tls.NodeTls;
 import io.nexus.statemachine.model.ClusterPlan;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -236,24 +238,27 @@ public final class NexusNode implements AutoCloseable {
         }
     }
 
-    private List<String> warnings(NodeBase base, AccessControl access) {
+    private List<Warning> warnings(NodeBase base, AccessControl access) {
+        String self = base.identity().nodeId();
         RunningNode node = running;
-        Endpoints servers = endpoints;
+        List<Warning> all = new ArrayList<>(node == null ? List.of() : node.warnings());
+        base.recordScrubber().warnings().forEach(text -> all.add(Kind.RECORDS_CORRUPT.about(self, text)));
         NodeTls tls = base.tls();
+        if (tls != null) {
+            tls.warnings().forEach(warning -> all.add(warning.kind().about(self, warning.message())));
+        }
+        Endpoints servers = endpoints;
+        if (servers != null) {
+            servers.warnings().forEach(text -> all.add(Kind.BNG_REPORTS.of(text)));
+        }
         PeerTls peerTls = base.peerTls();
-        return Stream.<List<String>>of(
-                        node == null ? List.of() : node.warnings(),
-                        base.recordScrubber().warnings(),
-                        tls == null ? List.of() : tls.warnings(),
-                        servers == null ? List.of() : servers.warnings(),
-                        peerTls == null
-                                ? List.of()
-                                : PeerTlsSetup.warnings(
-                                        peerTls, setup.self(base.identity().nodeId())),
-                        SecurityWarnings.of(setup.config(), access),
-                        base.auditLog().warning().stream().toList())
-                .flatMap(List::stream)
-                .toList();
+        if (peerTls != null) {
+            all.addAll(PeerTlsSetup.warnings(peerTls, setup.self(self)));
+        }
+        SecurityWarnings.of(setup.config(), access)
+                .forEach(text -> all.add(Kind.INSECURE_CONFIGURATION.about(self, text)));
+        base.auditLog().warning().ifPresent(text -> all.add(Kind.AUDIT_LOG_FAILED.about(self, text)));
+        return all;
     }
 
     private List<String> problems() {

@@ -2,6 +2,8 @@ package io.nexus.api.node;
 
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.identity.FormerMembership;
+import io.nexus.api.common.Warning;
+import io.nexus.api.common.Warning.Kind;
 import io.nexus.api.node.NodeCondition.Phase;
 import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.raft.group.DiskStallDetector;
@@ -35,7 +37,7 @@ final class NodeReadiness implements Readiness {
     private final ClusterView cluster;
     private final RaftGroupView groups;
     private final Supplier<List<String>> membershipProblems;
-    private final Supplier<List<String>> warnings;
+    private final Supplier<List<Warning>> warnings;
     private final FormerMembership formerMembership;
     private final BitSet caughtUpOnce = new BitSet();
     private volatile boolean stopping;
@@ -45,7 +47,7 @@ final class NodeReadiness implements Readiness {
      *
      * @param membershipProblems supplies the problems of a node that has joined
      */
-    NodeReadiness(NodeBase base, Supplier<List<String>> membershipProblems, Supplier<List<String>> warnings) {
+    NodeReadiness(NodeBase base, Supplier<List<String>> membershipProblems, Supplier<List<Warning>> warnings) {
         this.base = base;
         this.gate = base.gate();
         this.formerMembership = base.bootstrap().formerMembership();
@@ -70,15 +72,17 @@ final class NodeReadiness implements Readiness {
     }
 
     @Override
-    public List<String> warnings() {
-        List<String> all = new ArrayList<>(warnings.get());
+    public List<Warning> warnings() {
+        List<Warning> all = new ArrayList<>(warnings.get());
         List<Integer> lost = replicatedGroups()
                 .filter(segment -> cluster.stalenessMillis(segment) > CONTACT_LIMIT.toMillis())
                 .boxed()
                 .toList();
         if (!lost.isEmpty() && ready()) {
-            all.add("this node has lost contact with the leaders of segments " + lost
-                    + " (0 is the meta group), so its writes to them fail and its lookups grow stale");
+            all.add(Kind.LEADER_CONTACT_LOST.about(
+                    cluster.selfId(),
+                    "this node has lost contact with the leaders of segments " + lost
+                            + " (0 is the meta group), so its writes to them fail and its lookups grow stale"));
         }
         return all;
     }

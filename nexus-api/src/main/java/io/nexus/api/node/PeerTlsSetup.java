@@ -6,6 +6,8 @@ import io.nexus.api.access.AuditEvent;
 import io.nexus.api.access.AuditLog;
 import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.cluster.identity.NodeIdentity;
+import io.nexus.api.common.Warning;
+import io.nexus.api.common.Warning.Kind;
 import io.nexus.api.peer.tls.Members;
 import io.nexus.api.peer.tls.PeerTls;
 import io.nexus.api.peer.tls.RefusalListener;
@@ -75,15 +77,19 @@ final class PeerTlsSetup {
                         Map.of("port", port)));
     }
 
-    static List<String> warnings(PeerTls tls, NodeEntry self) {
-        List<String> warnings = new ArrayList<>();
+    static List<Warning> warnings(PeerTls tls, NodeEntry self) {
+        List<Warning> warnings = new ArrayList<>();
         if (tls.acceptsPlaintext()) {
-            warnings.add("The peer and Raft ports accept plaintext, so anyone who reaches them can act as a node. "
-                    + (tls.dialsTls()
-                            ? "Once every node has security.peer_tls: dial, set it to require."
-                            : "Once every node has security.peer_tls: accept, set it to dial."));
+            warnings.add(Kind.INSECURE_CONFIGURATION.about(
+                    self.nodeId(),
+                    "The peer and Raft ports accept plaintext, so anyone who reaches them can act as a node. "
+                            + (tls.dialsTls()
+                                    ? "Once every node has security.peer_tls: dial, set it to require."
+                                    : "Once every node has security.peer_tls: accept, set it to dial.")));
         }
-        OwnCertificateCheck.check(tls, self).ifPresent(problem -> warnings.add(String.valueOf(problem.getMessage())));
+        OwnCertificateCheck.check(tls, self)
+                .ifPresent(problem ->
+                        warnings.add(Kind.TLS_FILES.about(self.nodeId(), String.valueOf(problem.getMessage()))));
         return warnings;
     }
 }

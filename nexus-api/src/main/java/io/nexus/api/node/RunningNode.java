@@ -19,6 +19,8 @@ import io.nexus.api.cluster.clock.ClockGuard;
 import io.nexus.api.cluster.clock.LeaseClock;
 import io.nexus.api.cluster.placement.PlacementMetrics;
 import io.nexus.api.cluster.placement.Rebalancer;
+import io.nexus.api.common.Warning;
+import io.nexus.api.common.Warning.Kind;
 import io.nexus.api.common.concurrent.ShutdownSequence;
 import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.config.HostPort;
@@ -54,6 +56,7 @@ import io.nexus.statemachine.storage.NodeStore;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -352,20 +355,19 @@ final class RunningNode implements AutoCloseable {
     }
 
     /** Returns messages for the operator about conditions that do not affect readiness. */
-    List<String> warnings() {
+    List<Warning> warnings() {
         if (membership.isFormerMember()) {
             return List.of(); // The peers refuse this node, so it would report a healthy cluster as lost.
         }
-        return Stream.of(
-                        UpgradeService.warning(topology.current()).stream(),
-                        clock.warning().stream(),
-                        leaseClock.warning().stream(),
-                        membership.warnings().stream(),
-                        rebalancer.warnings().stream(),
-                        incarnationReconciler.warnings().stream(),
-                        auditor.warnings().stream())
-                .flatMap(warnings -> warnings)
-                .toList();
+        List<Warning> all = new ArrayList<>();
+        UpgradeService.warning(topology.current()).ifPresent(text -> all.add(Kind.UPGRADE_NOT_FINALIZED.of(text)));
+        clock.warning().ifPresent(text -> all.add(Kind.CLOCK_OFFSET.about(self, text)));
+        leaseClock.warning().ifPresent(text -> all.add(Kind.LEASE_CLOCK_LAG.about(self, text)));
+        all.addAll(membership.warnings());
+        all.addAll(rebalancer.warnings());
+        incarnationReconciler.warnings().forEach(text -> all.add(Kind.RECOVERY_INCOMPLETE.of(text)));
+        auditor.warnings().forEach(text -> all.add(Kind.VERIFICATION_FAILED.about(self, text)));
+        return all;
     }
 
     /** Transfers leadership while the node still serves requests. Blocks for a few seconds at most. */

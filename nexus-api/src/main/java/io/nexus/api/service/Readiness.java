@@ -1,5 +1,6 @@
 package io.nexus.api.service;
 
+import io.nexus.api.common.Warning;
 import java.util.List;
 
 /**
@@ -30,6 +31,6 @@ public interface Readiness {
         return writeObstacles().isEmpty();
     }
 
-    /** Returns one sentence for each problem that does not prevent the node from serving. */
-    List<String> warnings();
+    /** Returns the problems that do not prevent the node from serving. */
+    List<Warning> warnings();
 }

@@ -1,5 +1,7 @@
 package io.nexus.api.tls;
 
+import io.nexus.api.common.Warning;
+import io.nexus.api.common.Warning.Kind;
 import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
@@ -50,7 +52,7 @@ public final class NodeTls implements AutoCloseable {
 
     private volatile TlsMaterial material;
     private volatile @Nullable String reloadFailure;
-    private volatile List<String> warnings = List.of();
+    private volatile List<Warning> warnings = List.of();
     private List<ByteBuffer> loadedContent;
     private List<ByteBuffer> polledContent;
 
@@ -90,7 +92,8 @@ public final class NodeTls implements AutoCloseable {
         TlsMaterial material = TlsMaterial.load(settings, clock, null);
         return Stream.concat(
                         TlsWarnings.forKeyPermissions(settings).stream(),
-                        TlsWarnings.forStatus(settings, material, clock.instant()).stream())
+                        TlsWarnings.forStatus(settings, material, clock.instant()).stream()
+                                .map(Warning::message))
                 .toList();
     }
 
@@ -168,8 +171,8 @@ public final class NodeTls implements AutoCloseable {
         return material.crls();
     }
 
-    /** Returns the warnings for the node's status, as of the last poll. */
-    public List<String> warnings() {
+    /** Returns the warnings for the node's status, as of the last poll. They name no node. */
+    public List<Warning> warnings() {
         return warnings;
     }
 
@@ -214,12 +217,15 @@ public final class NodeTls implements AutoCloseable {
 
     /** Recomputes the warnings, and logs each one when it first appears. */
     private synchronized void updateWarnings() {
-        List<String> previous = warnings;
+        List<Warning> previous = warnings;
         warnings = Stream.concat(
-                        Stream.ofNullable(reloadFailure),
+                        Stream.ofNullable(reloadFailure).map(Kind.TLS_FILES::of),
                         TlsWarnings.forStatus(settings, material, clock.instant()).stream())
                 .toList();
-        warnings.stream().filter(warning -> !previous.contains(warning)).forEach(LOG::warn);
+        warnings.stream()
+                .filter(warning -> !previous.contains(warning))
+                .map(Warning::message)
+                .forEach(LOG::warn);
     }
 
     /** Returns the content of each file. An unreadable file counts as empty, and loading it reports the cause. */

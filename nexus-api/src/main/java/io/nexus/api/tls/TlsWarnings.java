@@ -1,5 +1,7 @@
 package io.nexus.api.tls;
 
+import io.nexus.api.common.Warning;
+import io.nexus.api.common.Warning.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,8 +25,8 @@ final class TlsWarnings {
     private TlsWarnings() {}
 
     /** Returns the warnings about expiry and revocation. */
-    static List<String> forStatus(TlsSettings settings, TlsMaterial material, Instant now) {
-        Set<String> warnings = new LinkedHashSet<>();
+    static List<Warning> forStatus(TlsSettings settings, TlsMaterial material, Instant now) {
+        Set<Warning> warnings = new LinkedHashSet<>();
         addExpiry(warnings, settings.node().certificate(), material.node().chain(), now);
         addExpiry(warnings, settings.api().certificate(), material.api().chain(), now);
         addExpiry(warnings, settings.ca(), material.peers().authorities(), now);
@@ -32,32 +34,33 @@ final class TlsWarnings {
         try {
             material.peers().verifyNotRevoked(material.node().chain());
         } catch (CertificateException e) {
-            warnings.add("Other nodes reject " + settings.node().certificate() + ", because " + e.getMessage()
-                    + ". Replace it.");
+            warnings.add(Kind.TLS_FILES.of("Other nodes reject "
+                    + settings.node().certificate() + ", because " + e.getMessage() + ". Replace it."));
         }
         for (X509CRL crl : material.crls()) {
             String subject = "The CRL of " + crl.getIssuerX500Principal().getName() + " in " + settings.crl();
             if (material.knownIssuers(crl).isEmpty()) {
-                warnings.add(subject + " is from an issuer that is in no CA file. Remove the CRL, or add its issuer.");
+                warnings.add(Kind.TLS_FILES.of(
+                        subject + " is from an issuer that is in no CA file. Remove the CRL, or add its issuer."));
             } else if (crl.getNextUpdate() != null
                     && now.isAfter(crl.getNextUpdate().toInstant())) {
-                warnings.add(subject + " has been outdated since "
-                        + crl.getNextUpdate().toInstant() + ". It still applies. Replace it with a current one.");
+                warnings.add(Kind.TLS_FILES.of(subject + " has been outdated since "
+                        + crl.getNextUpdate().toInstant() + ". It still applies. Replace it with a current one."));
             }
         }
         return List.copyOf(warnings);
     }
 
-    private static void addExpiry(Set<String> warnings, Path file, List<X509Certificate> certificates, Instant now) {
+    private static void addExpiry(Set<Warning> warnings, Path file, List<X509Certificate> certificates, Instant now) {
         List<X509Certificate> expiring = certificates.stream()
                 .filter(certificate -> isExpiring(certificate, now))
                 .toList();
         if (!expiring.isEmpty()) {
             X509Certificate first = Certificates.firstToExpire(expiring);
             Instant expiry = Certificates.expiry(first);
-            warnings.add("In " + file + ", " + Certificates.describe(first)
+            warnings.add(Kind.CERTIFICATE_EXPIRY.of("In " + file + ", " + Certificates.describe(first)
                     + (now.isAfter(expiry) ? " expired at " : " expires at ") + expiry
-                    + ". Replace it; the node reloads the file.");
+                    + ". Replace it; the node reloads the file."));
         }
     }
 

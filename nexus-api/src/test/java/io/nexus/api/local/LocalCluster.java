@@ -8,6 +8,7 @@ import io.nexus.api.admin.verify.Auditor;
 import io.nexus.api.admin.verify.ClusterAudit;
 import io.nexus.api.admin.verify.Verifications;
 import io.nexus.api.cluster.SteadyCluster;
+import io.nexus.api.common.Warning;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.raft.RaftGroupView;
@@ -307,8 +308,8 @@ public final class LocalCluster implements AutoCloseable {
         }
 
         @Override
-        public List<String> warnings() {
-            return List.copyOf(warnings);
+        public List<Warning> warnings() {
+            return warnings.stream().map(Warning.Kind.CLOCK_OFFSET::of).toList();
         }
     }
 

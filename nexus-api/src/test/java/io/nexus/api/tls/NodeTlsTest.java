@@ -4,6 +4,7 @@ import static io.nexus.api.tls.TlsFixture.LIFETIME;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nexus.api.common.Warning;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.tls.CertificateAuthority.Validity;
@@ -172,6 +173,7 @@ final class NodeTlsTest {
         assertThat(tls.isStillTrusted(chain(files.ca.issueNode("n2", List.of(), LIFETIME)), true))
                 .isTrue();
         assertThat(tls.warnings())
+                .extracting(Warning::message)
                 .anyMatch(warning -> warning.contains("outdated"))
                 .anyMatch(warning -> warning.contains("CN=n1 is revoked"));
     }

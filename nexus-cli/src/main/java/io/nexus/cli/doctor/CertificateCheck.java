@@ -2,6 +2,7 @@ package io.nexus.cli.doctor;
 
 import static io.nexus.cli.doctor.Finding.Check.CERTIFICATES;
 
+import io.nexus.api.common.Warning.Kind;
 import io.nexus.api.v1.CertificateSummary;
 import io.nexus.api.v1.NodeReport;
 import io.nexus.cli.doctor.Finding.Severity;
@@ -68,7 +69,8 @@ final class CertificateCheck {
                 (certificate.isAuthority()
                                 ? "Replace it with `nexus cert rotate-ca`"
                                 : "Renew it with `nexus cert renew`")
-                        + " or your own CA's tools, and copy the files. Nodes reload them without a restart.");
+                        + " or your own CA's tools, and copy the files. Nodes reload them without a restart.",
+                Kind.CERTIFICATE_EXPIRY);
     }
 
     private static Stream<String> authorities(NodeReport report, String usage) {

@@ -3,6 +3,7 @@ package io.nexus.cli.doctor;
 import static io.nexus.cli.doctor.Finding.Check.CLOCKS;
 
 import io.nexus.api.common.DurationText;
+import io.nexus.api.common.Warning.Kind;
 import io.nexus.api.config.ConfigKey;
 import io.nexus.cli.doctor.Finding.Severity;
 import io.nexus.cli.doctor.NodeSurvey.ClockOffset;
@@ -47,7 +48,8 @@ final class ClockCheck {
                         CLOCKS,
                         List.of(node.name()),
                         "The clock of " + node.name() + " is " + describe(offset) + " the median of the nodes.",
-                        "Synchronize all nodes with NTP, and check with `timedatectl` or `chronyc tracking`."));
+                        "Synchronize all nodes with NTP, and check with `timedatectl` or `chronyc tracking`.",
+                        Kind.CLOCK_OFFSET));
             }
         }
         if (Math.abs(median.millis()) - median.errorMillis() > CALLER_WARNING_MILLIS) {

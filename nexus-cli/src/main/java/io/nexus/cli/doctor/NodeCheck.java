@@ -2,6 +2,7 @@ package io.nexus.cli.doctor;
 
 import static io.nexus.cli.doctor.Finding.Check.NODES;
 
+import io.nexus.api.common.Warning.Kind;
 import io.nexus.api.v1.PortProbe;
 import io.nexus.api.v1.StatusResponse;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ final class NodeCheck {
         List<Finding> findings = new ArrayList<>();
         for (NodeSurvey node : survey.nodes()) {
             if (survey.isDown(node)) {
-                findings.add(down(node));
+                findings.add(down(node).covering(Kind.NODE_UNREACHABLE));
             }
             NodeSurvey.CallError error = node.error();
             if (error != null) {

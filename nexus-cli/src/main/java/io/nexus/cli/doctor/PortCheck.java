@@ -2,6 +2,7 @@ package io.nexus.cli.doctor;
 
 import static io.nexus.cli.doctor.Finding.Check.PORTS;
 
+import io.nexus.api.common.Warning.Kind;
 import io.nexus.api.v1.PortProbe;
 import io.nexus.api.v1.PortProbe.Port;
 import io.nexus.api.v1.PortProbe.Result;
@@ -63,11 +64,12 @@ final class PortCheck {
                         .findFirst())
                 .map(NodeSurvey::name);
         String from = Phrases.list(sources);
-        return Finding.failure(
+        Finding finding = Finding.failure(
                 PORTS,
                 target.map(List::of).orElse(sources),
                 problem(from, probe, target.map(name -> " of " + name).orElse("")),
                 action(probe, from));
+        return probe.getResult() == Result.TLS_FAILED ? finding.covering(Kind.PEER_TLS_FAILED) : finding;
     }
 
     private static String problem(String source, PortProbe probe, String owner) {

@@ -4,6 +4,7 @@ import static io.nexus.cli.doctor.Finding.Check.QUORUM;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
+import io.nexus.api.common.Warning.Kind;
 import io.nexus.api.service.cluster.ClusterService;
 import io.nexus.api.v1.SegmentStatus;
 import io.nexus.api.v1.StatusResponse;
@@ -59,12 +60,13 @@ final class QuorumCheck {
         });
         if (!withoutQuorum.isEmpty()) {
             findings.add(Finding.failure(
-                    QUORUM,
-                    List.copyOf(missing),
-                    "Writes fail, because " + segments(withoutQuorum, viewsBySegment.size()) + " no quorum without "
-                            + Phrases.list(List.copyOf(missing)) + ".",
-                    "Bring the missing nodes back. Only if their data is lost for good, follow"
-                            + " docs/operations/disaster-recovery.md."));
+                            QUORUM,
+                            List.copyOf(missing),
+                            "Writes fail, because " + segments(withoutQuorum, viewsBySegment.size())
+                                    + " no quorum without " + Phrases.list(List.copyOf(missing)) + ".",
+                            "Bring the missing nodes back. Only if their data is lost for good, follow"
+                                    + " docs/operations/disaster-recovery.md.")
+                    .covering(Kind.NO_MAJORITY));
         }
         if (!withoutLeader.isEmpty()) {
             findings.add(

@@ -3,6 +3,7 @@ package io.nexus.cli.doctor;
 import static io.nexus.cli.doctor.Finding.Check.SECURITY;
 import static io.nexus.cli.doctor.Finding.Check.VERSIONS;
 
+import io.nexus.api.common.Warning.Kind;
 import io.nexus.api.v1.NodeReport;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,13 +63,13 @@ final class VersionCheck {
                 .max()
                 .orElse(0);
         if (level < supported) {
-            findings.add(
-                    Finding.warning(
+            findings.add(Finding.warning(
                             VERSIONS,
                             List.of(),
                             "The upgrade is not finalized: the cluster is at feature level " + level + " of "
                                     + supported + ".",
-                            "Once every node is upgraded, run `nexus upgrade finalize`. No node can be rolled back after that."));
+                            "Once every node is upgraded, run `nexus upgrade finalize`. No node can be rolled back after that.")
+                    .covering(Kind.UPGRADE_NOT_FINALIZED));
         }
         return findings;
     }

@@ -1,46 +1,41 @@
 package io.nexus.cli.doctor;
 
+import io.nexus.api.common.Warning.Kind;
+import io.nexus.api.v1.StatusResponse;
 import io.nexus.cli.doctor.Finding.Check;
 import io.nexus.cli.doctor.Finding.Severity;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /**
- * Quotes the nodes' own warnings. Those are free text, so this class recognizes some by a phrase, to file them under
- * their check and to omit those that repeat another finding. Any other warning is quoted under {@link Check#WARNINGS}.
+ * Quotes the nodes' own warnings, each under the check that its kind belongs to. It omits a warning that repeats another
+ * finding: if n3 is down, its peers' NODE_UNREACHABLE warnings about n3 are omitted, but those about n2 are not.
  */
 final class WarningCheck {
-    private static final Topic OTHER = new Topic("", Check.WARNINGS, Severity.WARNING, "");
-    private static final List<Topic> TOPICS = List.of(
-            new Topic("have no majority", Check.QUORUM, Severity.FAILURE, "no quorum"),
-            new Topic("^node \\S+ does not answer", Check.NODES, Severity.WARNING, "is down"),
-            new Topic("median of the cluster's clocks", Check.CLOCKS, Severity.WARNING, "The clock of"),
-            new Topic("upgrade is not finalized", Check.VERSIONS, Severity.WARNING, "not finalized"),
-            new Topic("TLS handshake failed", Check.PORTS, Severity.WARNING, "TLS handshake failed"),
-            new Topic("^In .* expire[sd] at ", Check.CERTIFICATES, Severity.WARNING, " expire"),
-            new Topic("certificate|CRL|TLS files", Check.CERTIFICATES, Severity.WARNING, ""),
-            new Topic("security\\.(md|auth|client_tls|peer_tls)", Check.SECURITY, Severity.WARNING, ""));
+    /** The checks by the name of a kind. Any other kind, such as a newer node's, belongs to {@link Check#WARNINGS}. */
+    private static final Map<String, Check> CHECKS = Map.of(
+            Kind.NO_MAJORITY.name(), Check.QUORUM,
+            Kind.NODE_UNREACHABLE.name(), Check.NODES,
+            Kind.CLOCK_OFFSET.name(), Check.CLOCKS,
+            Kind.UPGRADE_NOT_FINALIZED.name(), Check.VERSIONS,
+            Kind.PEER_TLS_FAILED.name(), Check.PORTS,
+            Kind.CERTIFICATE_EXPIRY.name(), Check.CERTIFICATES,
+            Kind.TLS_FILES.name(), Check.CERTIFICATES,
+            Kind.INSECURE_CONFIGURATION.name(), Check.SECURITY);
 
     private WarningCheck() {}
 
-    /**
-     * A kind of warning.
-     *
-     * @param repeats a phrase of the findings that make such a warning redundant; empty if none does
-     */
-    private record Topic(Predicate<String> matches, Check check, Severity severity, String repeats) {
-        Topic(String regex, Check check, Severity severity, String repeats) {
-            this(Pattern.compile(regex).asPredicate(), check, severity, repeats);
-        }
-
-        boolean isCoveredBy(Finding finding, NodeSurvey node) {
-            boolean isAboutOneNode = check == Check.CLOCKS || check == Check.CERTIFICATES;
-            return !repeats.isEmpty()
-                    && finding.check() == check
-                    && finding.problem().contains(repeats)
-                    && (!isAboutOneNode || finding.nodes().contains(node.name()));
+    /** Nodes that report the same text share one finding. */
+    private record Quote(Check check, String message) {
+        Finding finding(List<String> reporters) {
+            return new Finding(
+                    check == Check.QUORUM ? Severity.FAILURE : Severity.WARNING,
+                    check,
+                    reporters,
+                    "Reported by " + Phrases.list(reporters) + ": " + Phrases.sentence(message),
+                    "");
         }
     }
 
@@ -48,22 +43,26 @@ final class WarningCheck {
         List<Finding> findings = new ArrayList<>();
         Phrases.namesBy(
                         survey.responding(),
-                        node -> node.requireStatus().getWarningsList().stream()
-                                .filter(warning -> others.stream()
-                                        .noneMatch(other -> topic(warning).isCoveredBy(other, node))))
-                .forEach((warning, names) -> findings.add(new Finding(
-                        topic(warning).severity(),
-                        topic(warning).check(),
-                        names,
-                        "Reported by " + Phrases.list(names) + ": " + Phrases.sentence(warning),
-                        "")));
+                        node -> warnings(node)
+                                .filter(warning -> others.stream().noneMatch(other -> covers(other, warning, survey)))
+                                .map(warning -> new Quote(
+                                        CHECKS.getOrDefault(warning.kind(), Check.WARNINGS), warning.message())))
+                .forEach((quote, reporters) -> findings.add(quote.finding(reporters)));
         return findings;
     }
 
-    private static Topic topic(String warning) {
-        return TOPICS.stream()
-                .filter(topic -> topic.matches().test(warning))
-                .findFirst()
-                .orElse(OTHER);
+    private static Stream<NodeWarning> warnings(NodeSurvey node) {
+        StatusResponse status = node.requireStatus();
+        return status.getWarningsList().stream().map(text -> UntypedWarnings.classify(text, node.id()));
+    }
+
+    private static boolean covers(Finding finding, NodeWarning warning, Survey survey) {
+        Kind kind = finding.covers();
+        return kind != null
+                && kind.name().equals(warning.kind())
+                && (warning.nodeId().isEmpty()
+                        || survey.byId(warning.nodeId())
+                                .filter(node -> finding.nodes().contains(node.name()))
+                                .isPresent());
     }
 }

@@ -4,8 +4,11 @@ import io.nexus.api.cluster.ClusterView.Liveness;
 import io.nexus.api.cluster.ClusterView.State;
 import io.nexus.api.cluster.PeerReport;
 import io.nexus.api.cluster.PeerReports;
+import io.nexus.api.common.Warning;
+import io.nexus.api.common.Warning.Kind;
 import io.nexus.api.peer.tls.TlsFailures;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -135,20 +138,23 @@ public final class FailureDetector implements PeerReports {
     }
 
     /** Describes each peer whose latest heartbeat failed because of a certificate or a TLS setting. */
-    public List<String> tlsFailures() {
+    public List<Warning> tlsFailures() {
         return peers.entrySet().stream()
                 .filter(peer -> TlsFailures.isTlsFailure(peer.getValue().failure))
-                .map(peer -> "cannot call node " + names.apply(peer.getKey()) + ": " + peer.getValue().failure)
-                .sorted()
+                .map(peer -> Kind.PEER_TLS_FAILED.about(
+                        peer.getKey(),
+                        "cannot call node " + names.apply(peer.getKey()) + ": " + peer.getValue().failure))
+                .sorted(Comparator.comparing(Warning::message))
                 .toList();
     }
 
     /** Describes each peer that refused its latest heartbeat because its disk is stalled. */
-    public List<String> stalledDisks() {
+    public List<Warning> stalledDisks() {
         return peers.entrySet().stream()
                 .filter(peer -> peer.getValue().failure.endsWith(HeartbeatResponder.DISK_STALLED))
-                .map(peer -> "the disk of node " + names.apply(peer.getKey()) + " is stalled")
-                .sorted()
+                .map(peer -> Kind.DISK_STALLED.about(
+                        peer.getKey(), "the disk of node " + names.apply(peer.getKey()) + " is stalled"))
+                .sorted(Comparator.comparing(Warning::message))
                 .toList();
     }
 

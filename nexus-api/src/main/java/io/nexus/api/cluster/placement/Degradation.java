@@ -1,6 +1,8 @@
 package io.nexus.api.cluster.placement;
 
 import io.nexus.api.cluster.ClusterView.State;
+import io.nexus.api.common.Warning;
+import io.nexus.api.common.Warning.Kind;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.model.NodeStanding;
 import java.util.ArrayList;
@@ -24,7 +26,7 @@ import java.util.stream.Stream;
  * @param segments the segments with a missing or unhealthy voting replica, in ascending order
  * @param warnings one warning per cause
  */
-public record Degradation(List<Integer> segments, List<String> warnings) {
+public record Degradation(List<Integer> segments, List<Warning> warnings) {
     private static final String META_GROUP_NOTE = " (0 is the meta group)";
     static final Degradation NONE = new Degradation(List.of(), List.of());
 
@@ -54,15 +56,18 @@ public record Degradation(List<Integer> segments, List<String> warnings) {
                 missingBySegment.put(segment, missing);
             }
         }
-        List<String> warnings = new ArrayList<>();
+        List<Warning> warnings = new ArrayList<>();
         if (!withoutMajority.isEmpty()) {
-            warnings.add(noMajorityWarning(snapshot, withoutMajority));
+            warnings.add(Kind.NO_MAJORITY.of(noMajorityWarning(snapshot, withoutMajority)));
         }
         for (NodeEntry entry : snapshot.plan().nodes()) {
             if (snapshot.excluded().contains(entry.nodeId())) {
-                warnings.add("node " + entry.name()
-                        + " answers heartbeats, but no Raft group can add it: check that the other nodes can reach"
-                        + " its Raft port, " + entry.raftAddr() + ". It gets no new replicas for a few minutes");
+                warnings.add(Kind.RAFT_PORT_UNREACHABLE.about(
+                        entry.nodeId(),
+                        "node " + entry.name()
+                                + " answers heartbeats, but no Raft group can add it: check that the other nodes can reach"
+                                + " its Raft port, " + entry.raftAddr()
+                                + ". It gets no new replicas for a few minutes"));
             }
             List<Integer> unserved = notServed(snapshot, entry, impaired);
             if (!unserved.isEmpty()) {
@@ -80,18 +85,20 @@ public record Degradation(List<Integer> segments, List<String> warnings) {
                     .filter(segment -> !isUnused.test(segment))
                     .toList();
             if (!used.isEmpty()) {
-                warnings.add(singleReplicaWarning(snapshot.node(entry.nodeId()).up(), entry.name(), used));
+                warnings.add(singleReplicaWarning(snapshot.node(entry.nodeId()).up(), entry, used));
             } else if (!unservedSingleReplica.isEmpty()
                     && snapshot.membershipState(entry.nodeId()) != NodeStanding.ACTIVE) {
-                warnings.add("node " + entry.name() + " cannot hand over segments " + unservedSingleReplica
-                        + ", which have no pools. If the node's disk is lost, run `nexus segment recover`");
+                warnings.add(Kind.REPLICA_MISSING.about(
+                        entry.nodeId(),
+                        "node " + entry.name() + " cannot hand over segments " + unservedSingleReplica
+                                + ", which have no pools. If the node's disk is lost, run `nexus segment recover`"));
             }
         }
         if (!missingBySegment.isEmpty()) {
-            warnings.add("segments " + missingBySegment.keySet() + META_GROUP_NOTE
+            warnings.add(Kind.REPLICA_MISSING.of("segments " + missingBySegment.keySet() + META_GROUP_NOTE
                     + " have fewer voting replicas than configured; missing: "
                     + names(snapshot, missingBySegment.values().stream().flatMap(List::stream))
-                    + ". If a node is permanently lost, run `nexus remove --dead` and add a new node");
+                    + ". If a node is permanently lost, run `nexus remove --dead` and add a new node"));
         }
         List<Integer> segments = Stream.of(withoutMajority, impaired, missingBySegment.keySet())
                 .flatMap(Collection::stream)
@@ -150,19 +157,22 @@ public record Degradation(List<Integer> segments, List<String> warnings) {
                 + ". Restore the missing nodes. Run `nexus segment recover` only if they are permanently lost";
     }
 
-    private static String singleReplicaWarning(boolean isUp, String name, List<Integer> segments) {
-        return "node " + name + (isUp ? " is up but does not serve " : " does not answer, and only it serves ")
-                + "segments " + segments
-                + ": their single-replica pools cannot allocate addresses. If the node's disk is lost, run"
-                + " `nexus segment recover`";
+    private static Warning singleReplicaWarning(boolean isUp, NodeEntry entry, List<Integer> segments) {
+        String message =
+                "node " + entry.name() + (isUp ? " is up but does not serve " : " does not answer, and only it serves ")
+                        + "segments " + segments
+                        + ": their single-replica pools cannot allocate addresses. If the node's disk is lost, run"
+                        + " `nexus segment recover`";
+        return (isUp ? Kind.REPLICA_MISSING : Kind.NODE_UNREACHABLE).about(entry.nodeId(), message);
     }
 
-    private static String underReplicatedWarning(
+    private static Warning underReplicatedWarning(
             PlacementSnapshot snapshot, TargetPlacement target, NodeEntry entry, List<Integer> unserved) {
         PlacementSnapshot.NodeView node = snapshot.node(entry.nodeId());
         String effect = "segments " + unserved + META_GROUP_NOTE + " are under-replicated";
         if (node.state() == State.UP) {
-            return "node " + entry.name() + " is up but not ready: " + effect;
+            return Kind.REPLICA_MISSING.about(
+                    entry.nodeId(), "node " + entry.name() + " is up but not ready: " + effect);
         }
         long remainingMillis = target.settings().rebalanceDelay().toMillis() - node.unreachableMillis();
         boolean hasSpareNode = snapshot.plan().nodes().stream()
@@ -176,6 +186,7 @@ public record Degradation(List<Integer> segments, List<String> warnings) {
                 : remainingMillis > 0
                         ? "; its replicas move to other nodes in " + (remainingMillis + 999) / 1000 + " s"
                         : "";
-        return "node " + entry.name() + " does not answer: " + effect + nextStep;
+        return Kind.NODE_UNREACHABLE.about(
+                entry.nodeId(), "node " + entry.name() + " does not answer: " + effect + nextStep);
     }
 }

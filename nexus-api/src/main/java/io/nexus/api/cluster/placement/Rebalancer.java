@@ -5,6 +5,7 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.LocalState;
 import io.nexus.api.cluster.PeerReports;
+import io.nexus.api.common.Warning;
 import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.CommandRouter;
@@ -160,7 +161,7 @@ public final class Rebalancer implements AutoCloseable {
     }
 
     /** Returns the status warnings of {@link #degraded}. */
-    public List<String> warnings() {
+    public List<Warning> warnings() {
         return degraded.warnings();
     }
 }

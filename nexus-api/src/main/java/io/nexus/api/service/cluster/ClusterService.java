@@ -4,6 +4,7 @@ import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.ClusterView.Liveness;
 import io.nexus.api.cluster.ReplicaIntegrity;
 import io.nexus.api.cluster.ring.SegmentArcs;
+import io.nexus.api.common.Warning;
 import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.raft.RaftGroupView.Condition;
 import io.nexus.api.raft.RaftGroupView.GroupState;
@@ -81,7 +82,7 @@ public final class ClusterService {
             List<NodeStatus> nodes,
             List<SegmentStatus> segments,
             long uptimeSeconds,
-            List<String> warnings,
+            List<Warning> warnings,
             List<SeatMove> moves) {}
 
     public record NodeStatus(

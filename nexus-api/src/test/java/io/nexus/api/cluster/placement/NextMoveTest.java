@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.ClusterView.State;
 import io.nexus.api.cluster.placement.PlacementSnapshot.NodeView;
+import io.nexus.api.common.Warning;
 import io.nexus.statemachine.command.Command.AdvanceMove;
 import io.nexus.statemachine.command.Command.BeginMove;
 import io.nexus.statemachine.command.Command.MarkNode;
@@ -114,6 +115,7 @@ final class NextMoveTest {
         nodes.put("c", new NodeView(State.UP, 0, Set.of(0, 1), Map.of(0, 5_000L)));
         assertThat(degraded().segments()).containsExactly(0, 1);
         assertThat(degraded().warnings())
+                .extracting(Warning::message)
                 .hasSize(2)
                 .anySatisfy(text -> assertThat(text).contains("node c is up but not ready", "[1]"))
                 .noneMatch(text -> text.contains("no majority"));
@@ -127,10 +129,12 @@ final class NextMoveTest {
         nodes.remove("d");
         assertThat(degraded().segments()).containsExactly(0, 1);
         assertThat(degraded().warnings())
+                .extracting(Warning::message)
                 .anySatisfy(text -> assertThat(text)
                         .contains("segments [1]", "fewer voting replicas", "b, c", "nexus remove --dead"));
         up("b", 0);
         assertThat(degraded().warnings())
+                .extracting(Warning::message)
                 .as("its turn comes")
                 .noneMatch(text -> text.contains("fewer voting replicas"));
     }

@@ -67,7 +67,7 @@ public final class OperationsRoutes {
         ArrayNode warnings = json.putArray("warnings");
         // This route needs no credentials, and a warning may name pools, addresses or weaknesses.
         if (authentication != Authentication.REQUIRE) {
-            cluster.readiness().warnings().forEach(warnings::add);
+            cluster.readiness().warnings().forEach(warning -> warnings.add(warning.message()));
         }
         exchange.json(reasons.isEmpty() ? 200 : 503, json);
     }

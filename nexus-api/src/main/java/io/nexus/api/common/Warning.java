@@ -1,0 +1,53 @@
+package io.nexus.api.common;
+
+/**
+ * A problem that a node reports to the operator, but that does not keep the node from serving.
+ *
+ * @param nodeId the node that has the problem, which need not be the node that reports it; empty if the problem belongs
+ *     to no single node
+ * @param message the problem and its remedy, in a wording that may change between releases
+ */
+public record Warning(Kind kind, String nodeId, String message) {
+    /** The kinds of warnings. */
+    public enum Kind {
+        NO_MAJORITY,
+        /** A node does not answer heartbeats, so its segments are under-replicated or unavailable. */
+        NODE_UNREACHABLE,
+        /** A node does not serve a replica that is assigned to it, or a Raft group has too few voters. */
+        REPLICA_MISSING,
+        RAFT_PORT_UNREACHABLE,
+        /** A call to a node fails in the TLS handshake, or that node refuses the caller's identity. */
+        PEER_TLS_FAILED,
+        LEADER_CONTACT_LOST,
+        RECONFIGURATION_FAILED,
+        ADDRESS_NOT_RECORDED,
+        DISK_STALLED,
+        CLOCK_OFFSET,
+        LEASE_CLOCK_LAG,
+        UPGRADE_NOT_FINALIZED,
+        RECOVERY_INCOMPLETE,
+        VERIFICATION_FAILED,
+        RECORDS_CORRUPT,
+        CERTIFICATE_EXPIRY,
+        /** A certificate, key or CRL file has a problem other than the expiry of a certificate. */
+        TLS_FILES,
+        INSECURE_CONFIGURATION,
+        AUDIT_LOG_FAILED,
+        /** A BNG is silent, or sends too few Interim-Updates. */
+        BNG_REPORTS;
+
+        /** Returns a warning of this kind that names no node. */
+        public Warning of(String message) {
+            return about("", message);
+        }
+
+        public Warning about(String nodeId, String message) {
+            return new Warning(this, nodeId, message);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return message;
+    }
+}
