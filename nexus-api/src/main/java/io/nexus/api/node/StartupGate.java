@@ -13,32 +13,20 @@ import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.raft.TimestampSource;
 import io.nexus.api.replication.FollowState;
 import io.nexus.api.replication.ReplicaStates;
-import io.nexus.api.service.HistoryQuery;
-import io.nexus.api.service.ReadConsistency;
-import io.nexus.api.service.access.CallContext;
-import io.nexus.api.service.history.HistoryResult;
-import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.lookup.Lookups;
-import io.nexus.api.service.read.LookupResult;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.model.PoolEntry;
-import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,9 +34,10 @@ import org.jspecify.annotations.Nullable;
  * Lets the endpoints start before the node has joined a cluster. A node that waits for its peers can then explain why,
  * instead of refusing connections.
  *
- * <p>Each accessor returns a stand-in that delegates to the real component once {@link #open} has been called. Until
- * then, commands and lookups fail with NODE_STARTING, and the status views describe a node without replicas.
- * Thread-safe.
+ * <p>The gate holds one reference to the running components, which {@link #open} sets. Until then, commands, lookups
+ * and calls to peers fail with NODE_STARTING. The status views describe a node without replicas instead, because
+ * routes such as {@code /cluster/status} and {@code /hashring} must respond before the node has joined.
+ * {@code StartingNodeIntegrationTest} records these responses. Thread-safe.
  */
 final class StartupGate {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
@@ -83,6 +72,18 @@ final class StartupGate {
 
     boolean isOpen() {
         return components != null;
+    }
+
+    /** Returns null until the node has joined a cluster. */
+    @Nullable
+    Components components() {
+        return components;
+    }
+
+    /** Runs a call on the components, or returns a future that has failed with NODE_STARTING. */
+    <T> CompletableFuture<T> whenOpen(Function<Components, CompletableFuture<T>> call) {
+        Components running = components;
+        return running == null ? CompletableFuture.failedFuture(starting()) : call.apply(running);
     }
 
     private Components requireOpen() {
@@ -184,10 +185,7 @@ final class StartupGate {
             @Override
             public CompletableFuture<CommandResult> submit(
                     int segment, long commandId, Command command, long deadline) {
-                Components running = components;
-                return running == null
-                        ? CompletableFuture.failedFuture(starting())
-                        : running.router.submit(segment, commandId, command, deadline);
+                return whenOpen(running -> running.router.submit(segment, commandId, command, deadline));
             }
 
             @Override
@@ -211,88 +209,7 @@ final class StartupGate {
     }
 
     Lookups lookups() {
-        return new GatedLookups();
-    }
-
-    private final class GatedLookups implements Lookups {
-
-        @Override
-        public CompletableFuture<LookupResult> bySubscriber(
-                String subscriber, @Nullable String poolId, ReadConsistency consistency, CallContext context) {
-            return whenOpen(lookups -> lookups.bySubscriber(subscriber, poolId, consistency, context));
-        }
-
-        @Override
-        public Optional<LookupResult> bySubscriberCached(String subscriber, List<String> poolIds, CallContext context) {
-            Components running = components;
-            return running == null
-                    ? Optional.empty()
-                    : running.lookups.bySubscriberCached(subscriber, poolIds, context);
-        }
-
-        @Override
-        public CompletableFuture<LookupResult> byAddress(
-                String space, Prefix address, ReadConsistency consistency, CallContext context) {
-            return whenOpen(lookups -> lookups.byAddress(space, address, consistency, context));
-        }
-
-        @Override
-        public CompletableFuture<LookupResult> bySubscriberLocal(String subscriber, CallContext context) {
-            return whenOpen(lookups -> lookups.bySubscriberLocal(subscriber, context));
-        }
-
-        @Override
-        public CompletableFuture<String> spellingInUse(String subscriber, List<String> poolIds, CallContext context) {
-            return whenOpen(lookups -> lookups.spellingInUse(subscriber, poolIds, context));
-        }
-
-        @Override
-        public boolean leads(List<String> poolIds) {
-            Components running = components;
-            return running != null && running.lookups.leads(poolIds);
-        }
-
-        @Override
-        public CompletableFuture<HistoryResult> history(
-                HistoryQuery query, ReadConsistency consistency, CallContext context) {
-            return whenOpen(lookups -> lookups.history(query, consistency, context));
-        }
-
-        @Override
-        public CompletableFuture<Map<Integer, Long>> awaitConsistency(
-                ReadConsistency consistency, Supplier<Set<Integer>> segments, long deadlineNanos) {
-            return whenOpen(lookups -> lookups.awaitConsistency(consistency, segments, deadlineNanos));
-        }
-
-        @Override
-        public CompletableFuture<Explanation> explain(String space, Prefix address, CallContext context) {
-            return whenOpen(lookups -> lookups.explain(space, address, context));
-        }
-
-        @Override
-        public CompletableFuture<Explanation> explain(String subscriber, CallContext context) {
-            return whenOpen(lookups -> lookups.explain(subscriber, context));
-        }
-
-        @Override
-        public CompletableFuture<List<UnitReader.Reservation>> reservations(PoolEntry pool, CallContext context) {
-            return whenOpen(lookups -> lookups.reservations(pool, context));
-        }
-
-        @Override
-        public void runBatch(Runnable lookups) {
-            Components running = components;
-            if (running == null) {
-                lookups.run(); // each lookup fails with NODE_STARTING
-            } else {
-                running.lookups.runBatch(lookups);
-            }
-        }
-
-        private <T> CompletableFuture<T> whenOpen(Function<Lookups, CompletableFuture<T>> query) {
-            Components running = components;
-            return running == null ? CompletableFuture.failedFuture(starting()) : query.apply(running.lookups);
-        }
+        return new GatedLookups(this);
     }
 
     ReplicaStates replicaStates() {
