@@ -15,7 +15,6 @@ import io.nexus.api.admin.backup.RestoreEndpoint;
 import io.nexus.api.client.call.Failure;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.local.LocalCluster;
-import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.access.CatalogueCalls;
 import io.nexus.api.service.access.CredentialDirectory;
 import io.nexus.api.service.access.CredentialService;
@@ -69,7 +68,6 @@ final class RetryCluster implements AutoCloseable {
     }
 
     RetryCluster() {
-        CommandIds ids = new CommandIds();
         ClusterView roster = new Roster(List.of(LocalCluster.plan().nodes().get(0), admit("n1"), admit("n2")));
         PoolGroupReader reader = new PoolGroupReader(cluster.store, Runnable::run);
         BindableService[] services = {
