@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 /**
  * Checks that a lease ends within about 1.5 lease times after its last use, for example after a lost Stop, provided that
  * its BNG is healthy. A BNG is healthy while Interim-Updates of any of its sessions reach the cluster in every interval.
+ * A session's first Interim-Update does not count, because an event may have caused it at a BNG that sends no further ones.
  */
 final class AbandonedLeases implements SimulatedCluster.LeaseListener {
     private static final int CHECK_PERIOD_MILLIS = 20_000;
@@ -33,10 +34,11 @@ final class AbandonedLeases implements SimulatedCluster.LeaseListener {
     private final Map<String, Lease> leases = new TreeMap<>();
     private final Map<String, Set<String>> addressesByClass = new HashMap<>();
     private final Map<String, Set<String>> addressesBySession = new HashMap<>();
+    private final Map<String, Long> firstUpdateMillisBySession = new HashMap<>();
     private final HeardBngs heard;
 
-    AbandonedLeases(Run run, Predicate<String> isInUse, HeardBngs heard) {
-        this.heard = heard;
+    AbandonedLeases(Run run, Predicate<String> isInUse) {
+        this.heard = new HeardBngs(run);
         this.run = run;
         this.loop = run.loop();
         this.isInUse = isInUse;
@@ -94,6 +96,12 @@ final class AbandonedLeases implements SimulatedCluster.LeaseListener {
             return;
         }
         useReportedLeases(packet);
+        if (!packet.isInterimUpdate()) {
+            firstUpdateMillisBySession.remove(session(packet));
+        } else if (loop.now() - firstUpdateMillisBySession.computeIfAbsent(session(packet), first -> loop.now())
+                > Bng.DRAIN_MILLIS) {
+            heard.answered(packet, answer);
+        }
         if (packet.isStop()) {
             addressesBySession.getOrDefault(session(packet), Set.of()).forEach(address -> use(address, packet));
         }

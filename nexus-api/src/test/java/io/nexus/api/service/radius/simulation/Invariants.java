@@ -71,7 +71,7 @@ final class Invariants implements SimulatedCluster.LeaseListener {
         this.heard = new HeardBngs(run);
         this.lookalikes = new Lookalikes(run.isp(), heard);
         this.refusals = new Refusals(run, capacities, heard);
-        this.abandoned = new AbandonedLeases(run, users::containsKey, heard);
+        this.abandoned = new AbandonedLeases(run, users::containsKey);
         this.loop = run.loop();
         this.trace = run.trace();
         this.isp = run.isp();
