@@ -92,6 +92,17 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
     }
 
     /**
+     * True if the match depends on the name having no other lease. A leader sees only its own pools of a group, so a node
+     * that sees further leases of the name would never offer this lease's identity.
+     */
+    boolean needsUnsharedName(AllocationRow lease, boolean acceptsLikely) {
+        return login.featureLevel() >= FeatureLevel.LEVEL_2
+                && !login.rejectsSecondLine()
+                && new LineMatcher(login, attachment, true, liveness).occupancy(lease, acceptsLikely)
+                        != LineOccupancy.SAME_LINE;
+    }
+
+    /**
      * True if the lease counts against the one-line policy. An overdue lease only keeps its address: a gateway that has lost
      * the Stop of its last session would otherwise lock the subscriber out for days.
      */
@@ -121,10 +132,10 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
                 || !(differ(line.nasPort(), other.nasPort())
                         || differ(line.caller(), other.caller())
                         || differ(line.endpoint(), other.endpoint()));
-        // Default circuit ids repeat across access nodes, so all else must agree too.
+        // Default circuit ids repeat across access nodes, so the device and the port must agree too.
         boolean isSameCircuit = agree(line.agentCircuit(), other.agentCircuit())
                 && line.hasSameDevice(other)
-                && line.isSameButForRemoteId(other);
+                && (agree(line.portId(), other.portId()) || line.isSameButForRemoteId(other));
         return mayBeLine
                 && users.stream()
                         .anyMatch(session -> session.isUser()
@@ -187,7 +198,7 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
         }
         boolean isSamePort = (agree(line.nasPort(), other.nasPort())
                         || (agree(line.portId(), other.portId()) && agree(line.caller(), other.caller())))
-                && users.stream().anyMatch(session -> session.isAt(login.bng()))
+                && users.stream().anyMatch(session -> session.isAt(login.bng()) && !isSuperseded(session, users))
                 && !line.isContradictedBy(other)
                 && !differ(line.endpoint(), other.endpoint());
         return isSamePort || (agree(line.imsi(), other.imsi()) && !differ(line.bearer(), other.bearer()));

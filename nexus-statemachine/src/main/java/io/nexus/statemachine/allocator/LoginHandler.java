@@ -176,7 +176,9 @@ final class LoginHandler {
                 otherListsSession |= listsSession;
                 lineHasOtherIdentity |= occupancy == LineOccupancy.SAME_LINE
                         && isWanted
-                        && (requested != null || !matcher.isAnonymous());
+                        && (requested != null
+                                || !(matcher.isAnonymous()
+                                        || matcher.needsUnsharedName(unitState.row(), isFixed(unitState))));
             }
         }
         // A lagging node may pick a lease that an earlier doubt has left, although the session has a newer one.

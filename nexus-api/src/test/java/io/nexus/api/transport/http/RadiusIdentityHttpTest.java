@@ -327,6 +327,20 @@ class RadiusIdentityHttpTest extends RadiusHttpTestBase {
         assertThat(second.ip()).isEqualTo(level == FeatureLevel.LEVEL_2 ? reported : "");
     }
 
+    /** The first line's abandoned login stays listed, but the port in the lease is now one of the second BNG. */
+    @Test
+    void staticAddress_isRefusedToAnEqualPortOfAnotherBng() {
+        String[] alike = {"NAS-Port", "1", "reply:Framed-IP-Address", "10.0.0.5"};
+        RadiusLine first = bare(1, alike).login();
+        http.cluster.passSeconds(60);
+        bare(2, alike)
+                .with("NAS-Identifier", "bng-2", "NAS-IP-Address", "192.0.2.2")
+                .login()
+                .report("Start", "Framed-IP-Address", "10.0.0.5");
+
+        assertThat(first.access(ID, "R1").text("reason")).isEqualTo("ADDRESS_TAKEN");
+    }
+
     @Test
     void requestThatShowsNothing_doesNotRepeatTheLoginOfAnotherPort() {
         RadiusLine waiting = bare(1, "NAS-Port", "2").login(ID, "");
