@@ -266,9 +266,8 @@ final class LineLogin implements LoginTransaction {
                                         && session.id().equals(identity.sessionId())
                                         && session.isAt(identity.bng())
                                 ? SAME_SESSION_RANK
-                                        + Math.min(
-                                                session.seenAtMillis(),
-                                                session.loginAtMillis() + RETRANSMISSION_MILLIS_MAX)
+                                        + session.loginAtMillis()
+                                        + (session.isPending() ? 0 : RETRANSMISSION_MILLIS_MAX)
                                 : session.seenAtMillis())
                         .max()
                         .orElse(0);

@@ -243,7 +243,8 @@ final class ReportDelivery {
                 ? sent.isEmpty()
                         && (packet.addresses.entries().isEmpty() || packet.sessionSeconds < NEW_SESSION_SECONDS)
                         && !subscriber.id().isEmpty()
-                : found.size() < anchor.binding().leases() && (anchor.isFirstReport() || packet.report.is(Flag.STOP));
+                : (found.size() < anchor.binding().leases() && (anchor.isFirstReport() || packet.report.is(Flag.STOP)))
+                        || (anchor.isFirstReport() && mayHaveMatchedALeftover());
         if (!mayLag) {
             return CompletableFuture.completedFuture(null);
         }
@@ -253,13 +254,28 @@ final class ReportDelivery {
                         null,
                         Requests.Freshness.LINEARIZABLE,
                         context.withDeadline(Futures.partialDeadline(context.deadlineNanos(), 4)))
-                .thenAccept(result -> sendAll(result.allocations().stream()
-                        .collect(Collectors.toMap(
-                                view -> view.allocation().poolId(),
-                                view -> report,
-                                (first, next) -> first,
-                                LinkedHashMap::new))))
+                .thenAccept(result -> {
+                    Map<String, SessionReport> reportsByPool = new LinkedHashMap<>();
+                    result.allocations()
+                            .forEach(view -> reportsByPool.put(view.allocation().poolId(), report));
+                    if (report.line().mac() == 0 && report.line().agentCircuit() == 0) {
+                        sendAll(reportsByPool);
+                    } else {
+                        reportsByPool.forEach(this::send); // the leases of the name's other lines do not fit the report
+                    }
+                })
                 .exceptionally(thrown -> null);
+    }
+
+    /**
+     * A report that names no lease may match one that the line has left behind, while the replica lacks the lease of its
+     * login. That login would then look as if it had never started.
+     */
+    private boolean mayHaveMatchedALeftover() {
+        return packet.report.timing() != null
+                && !packet.report.is(Flag.SERVICE)
+                && packet.addresses.entries().isEmpty()
+                && packet.classAttribute.leases().isEmpty();
     }
 
     private SessionReport resolved(LeaseMatch anchor) {
