@@ -286,6 +286,17 @@ final class Invariants implements SimulatedCluster.LeaseListener {
                     && visible.portId().isEmpty()) {
                 trace.reached(Scenario.LOOKALIKES_ON_TWO_LIVE_LINES);
             }
+            VisibleLine otherVisible = other.connection().login().visible();
+            if (isExtended
+                    && cloned
+                    && !other.equals(line)
+                    && visible.portId().equals(otherVisible.portId())
+                    && visible.circuit().equals(otherVisible.circuit())) {
+                // The reports of a clone on an equal port look like those of a standby BNG, so they keep both lines'
+                // leases.
+                line.disturb();
+                other.disturb();
+            }
             // Two lines that have passed the policy in a doubt may both redial. An overdue line does not count.
             boolean hadLease = addresses.values().stream()
                     .anyMatch(own -> isLeased(own) && leases.get(own).beganMillis < login.sentMillis());
