@@ -8,7 +8,7 @@ package io.nexus.api.common;
  * @param message the problem and its remedy, in a wording that may change between releases
  */
 public record Warning(Kind kind, String nodeId, String message) {
-    /** The kinds of warnings. */
+    /** The kinds of warnings. The status sends their names, which are stable; see docs/operations/monitoring.md. */
     public enum Kind {
         NO_MAJORITY,
         /** A node does not answer heartbeats, so its segments are under-replicated or unavailable. */

@@ -1,5 +1,6 @@
 package io.nexus.api.mapping;
 
+import io.nexus.api.common.Warning;
 import io.nexus.api.service.cluster.ClusterService.Hashring;
 import io.nexus.api.service.cluster.ClusterService.Status;
 import io.nexus.api.v1.HashringResponse;
@@ -8,6 +9,7 @@ import io.nexus.api.v1.NodeStatus;
 import io.nexus.api.v1.RingSegment;
 import io.nexus.api.v1.SegmentStatus;
 import io.nexus.api.v1.StatusResponse;
+import io.nexus.api.v1.WarningDetail;
 import io.nexus.statemachine.model.SeatMove;
 
 /** Converts the cluster status and the hash ring to {@code nexus.v1} messages. Stateless. */
@@ -22,7 +24,13 @@ public final class ClusterMapper {
                 .setReady(status.ready())
                 .addAllNotReadyBecause(status.notReadyBecause())
                 .setUptimeSeconds(status.uptimeSeconds());
-        status.warnings().forEach(warning -> response.addWarnings(warning.message()));
+        for (Warning warning : status.warnings()) {
+            response.addWarnings(warning.message())
+                    .addWarningDetails(WarningDetail.newBuilder()
+                            .setKind(warning.kind().name())
+                            .setNodeId(warning.nodeId())
+                            .setMessage(warning.message()));
+        }
         status.moves().forEach(move -> response.addMoves(move(move)));
         status.nodes().forEach(node -> response.addNodes(node(node)));
         status.segments().forEach(segment -> response.addSegments(segment(segment)));

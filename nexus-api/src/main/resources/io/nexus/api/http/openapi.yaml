@@ -3003,7 +3003,7 @@ components:
     StatusResponse:
       type: object
       required: [node_id, cluster_id, version, ready, not_ready_because, nodes, segments, uptime_seconds, warnings,
-        moves]
+        moves, warning_details]
       properties:
         node_id: {type: string}
         cluster_id: {type: string}
@@ -3015,6 +3015,7 @@ components:
         uptime_seconds: {type: integer}
         warnings: {type: array, items: {type: string}}
         moves: {type: array, items: {$ref: '#/components/schemas/MoveStatus'}}
+        warning_details: {type: array, items: {$ref: '#/components/schemas/WarningDetail'}}
 
     SubscriberRecord:
       type: object
@@ -3154,6 +3155,14 @@ components:
       properties:
         kind: {type: string}
         detail: {type: string}
+
+    WarningDetail:
+      type: object
+      required: [kind, node_id, message]
+      properties:
+        kind: {type: string, description: 'The kind of problem, such as NO_MAJORITY. Releases may add kinds.'}
+        node_id: {type: string, description: The node that has the problem; empty if it belongs to no single node.}
+        message: {type: string}
 
     WhoHad:
       type: object

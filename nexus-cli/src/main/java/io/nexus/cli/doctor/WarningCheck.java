@@ -53,7 +53,10 @@ final class WarningCheck {
 
     private static Stream<NodeWarning> warnings(NodeSurvey node) {
         StatusResponse status = node.requireStatus();
-        return status.getWarningsList().stream().map(text -> UntypedWarnings.classify(text, node.id()));
+        return status.getWarningDetailsCount() > 0
+                ? status.getWarningDetailsList().stream()
+                        .map(detail -> new NodeWarning(detail.getKind(), detail.getNodeId(), detail.getMessage()))
+                : status.getWarningsList().stream().map(text -> UntypedWarnings.classify(text, node.id()));
     }
 
     private static boolean covers(Finding finding, NodeWarning warning, Survey survey) {

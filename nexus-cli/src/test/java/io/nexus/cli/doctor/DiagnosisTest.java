@@ -4,6 +4,7 @@ import static io.nexus.cli.doctor.Finding.Severity.FAILURE;
 import static io.nexus.cli.doctor.Finding.Severity.WARNING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.common.Warning.Kind;
 import io.nexus.api.v1.CertificateSummary;
 import io.nexus.api.v1.DiskProbe;
 import io.nexus.api.v1.NodeReport;
@@ -13,6 +14,7 @@ import io.nexus.api.v1.PortProbe.Port;
 import io.nexus.api.v1.PortProbe.Result;
 import io.nexus.api.v1.SegmentStatus;
 import io.nexus.api.v1.StatusResponse;
+import io.nexus.api.v1.WarningDetail;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.doctor.Finding.Check;
 import io.nexus.cli.doctor.Finding.Severity;
@@ -22,6 +24,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each test damages the survey of a healthy three-node cluster. */
 final class DiagnosisTest {
@@ -232,6 +236,85 @@ final class DiagnosisTest {
 
         nodes.forEach(node -> node.error = new CallError(true, "unknown key"));
         assertThat(diagnose().survey().denial()).contains("unknown key");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            NO_MAJORITY            | FAILURE | QUORUM       | as seen from this node, segments [1] have no majority
+            NODE_UNREACHABLE       | WARNING | NODES        | node n2 does not answer: segments [1] are under-replicated
+            CLOCK_OFFSET           | WARNING | CLOCKS       | this node's clock is 1 ms behind the median of the cluster's clocks
+            UPGRADE_NOT_FINALIZED  | WARNING | VERSIONS     | The upgrade is not finalized
+            PEER_TLS_FAILED        | WARNING | PORTS        | cannot call node n2: the TLS handshake failed: bad certificate
+            CERTIFICATE_EXPIRY     | WARNING | CERTIFICATES | In node.crt, CN=n1 expired at 2029-01-01T00:00:00Z
+            TLS_FILES              | WARNING | CERTIFICATES | The node keeps its previous TLS files
+            INSECURE_CONFIGURATION | WARNING | SECURITY     | security.auth is optional
+            DISK_STALLED           | WARNING | WARNINGS     | the disk of node n2 is stalled
+            """)
+    void warning_isFiledByItsKind_orByTheTextOfAnOlderNode(Kind kind, Severity severity, Check check, String oldText) {
+        n1.status.addWarnings(oldText);
+        assertThat(only(severity, check).problem()).contains(oldText);
+
+        n1.status.clearWarnings();
+        warn(n1, kind.name(), "", "another wording");
+        assertThat(only(severity, check).problem()).isEqualTo("Reported by n1: another wording.");
+    }
+
+    @Test
+    void warningOfAnUnknownKind_isQuotedWithoutMatchingItsText() {
+        warn(n1, "FROM_A_NEWER_NODE", "", "segments [1] have no majority");
+
+        assertThat(only(WARNING, Check.WARNINGS).problem()).contains("have no majority");
+    }
+
+    @Test
+    void typedWarning_isOmittedOnlyIfAFindingNamesItsNode() {
+        stop(n3);
+        warn(n1, "NODE_UNREACHABLE", "n3", "about the stopped node");
+        assertThat(only(FAILURE, Check.NODES).nodes()).containsExactly("n3");
+
+        warn(n1, "NODE_UNREACHABLE", "n2", "about a running node");
+        assertThat(diagnose().findings())
+                .hasSize(2)
+                .last()
+                .extracting(Finding::problem)
+                .isEqualTo("Reported by n1: about a running node.");
+    }
+
+    @Test
+    void typedWarningsThatRepeatFindings_areOmitted() {
+        stop(n3);
+        n1.status.getSegmentsBuilder(0).clearMembers().addAllMembers(List.of("n1", "n3"));
+        n2.status.getSegmentsBuilder(0).clearMembers().addAllMembers(List.of("n1", "n3"));
+        n1.probe(Port.PEER, n2).setResult(Result.TLS_FAILED);
+        n2.report.addCertificates(certificate("node", "leaf", 13));
+        n2.clock = new ClockOffset(9_000, 5);
+        nodes.forEach(node -> node.report.setFeatureLevel(0));
+        List<Finding> withoutWarnings = diagnose().findings();
+
+        warn(n1, "NO_MAJORITY", "", "majority");
+        warn(n1, "UPGRADE_NOT_FINALIZED", "", "upgrade");
+        warn(n1, "PEER_TLS_FAILED", "n2", "handshake");
+        warn(n2, "CERTIFICATE_EXPIRY", "n2", "expiry");
+        warn(n2, "CLOCK_OFFSET", "n2", "clock");
+
+        assertThat(diagnose().findings()).isEqualTo(withoutWarnings);
+    }
+
+    @Test
+    void olderAndNewerNode_shareTheFindingOfOneWarning() {
+        n1.status.addWarnings("security.auth is off");
+        warn(n2, "INSECURE_CONFIGURATION", "n2", "security.auth is off");
+
+        assertThat(only(WARNING, Check.SECURITY).nodes()).containsExactly("n1", "n2");
+    }
+
+    private static void warn(Node reporter, String kind, String nodeId, String message) {
+        reporter.status
+                .addWarnings(message)
+                .addWarningDetails(WarningDetail.newBuilder()
+                        .setKind(kind)
+                        .setNodeId(nodeId)
+                        .setMessage(message));
     }
 
     private Diagnosis diagnose() {
