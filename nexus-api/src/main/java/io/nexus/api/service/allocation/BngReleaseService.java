@@ -12,7 +12,6 @@ import io.nexus.api.service.TargetPins;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.bng.BngStatus;
 import io.nexus.api.service.bng.BngSurvey;
-import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
@@ -26,14 +25,14 @@ import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.BngRow;
 import java.time.InstantSource;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Releases the allocations that were made through one BNG. A full release is one command per pool, so it is atomic
@@ -45,7 +44,6 @@ public final class BngReleaseService {
 
     private final TargetPins pins;
     private final PoolCommands commands;
-    private final CommandRouter router;
     private final InstantSource clock;
 
     /** @param clock the lease clock */
@@ -53,7 +51,6 @@ public final class BngReleaseService {
         this.clock = clock;
         this.pins = new TargetPins(router);
         this.commands = new PoolCommands(router);
-        this.router = router;
     }
 
     /** The number of allocations released in one pool. */
@@ -86,9 +83,9 @@ public final class BngReleaseService {
             String bngId, String poolId, String requestId, long retryAgeMillis, CallContext context) {
         return guarded(() -> {
             requireBngId(bngId);
-            requireUnambiguousName(bngId, poolId, context);
+            Set<Bng> silent = silentBngs(bngId, poolId, context);
             Idempotency idempotency = Idempotency.of(requestId, retryAgeMillis);
-            Call call = new Call(bngId, idempotency, 0, context);
+            Call call = new Call(bngId, silent, idempotency, 0, context);
             long pinId = context.ids().of("pools of gateway release in " + poolId, bngId, idempotency.requestId());
             if (poolId.isEmpty()) {
                 // Instance numbers only grow, so the highest one stands for all pools that exist.
@@ -124,7 +121,8 @@ public final class BngReleaseService {
     public CompletableFuture<Released> releaseIdle(String bngId, long restartedMillis, CallContext context) {
         return guarded(() -> {
             requireBngId(bngId);
-            return new Call(bngId, Idempotency.NONE, restartedMillis, context).releaseInAllPools(Long.MAX_VALUE);
+            return new Call(bngId, Set.of(), Idempotency.NONE, restartedMillis, context)
+                    .releaseInAllPools(Long.MAX_VALUE);
         });
     }
 
@@ -136,40 +134,40 @@ public final class BngReleaseService {
     }
 
     /**
-     * Refuses a name that a silent BNG shares with one that reports, such as a factory default. The caller means the silent
-     * one, and the release would also free the addresses that the other has in use.
+     * Returns the identities of the BNGs that have this name or NAS address and are silent in all their pools.
+     *
+     * <p>It refuses an id that such a BNG shares with one that reports, such as a factory default. The caller means the
+     * silent one, and the release would also free the addresses that the other has in use.
      */
-    private void requireUnambiguousName(String bngId, String poolId, CallContext context) {
-        PoolDirectory directory = context.directory();
+    private Set<Bng> silentBngs(String bngId, String poolId, CallContext context) {
         GroupEntry group = poolId.isEmpty() ? null : context.resolver().localGroup(poolId);
         List<String> poolIds = group == null ? List.of(poolId) : group.pools();
-        Map<Boolean, List<Bng>> bySilence =
-                BngSurvey.of(List.copyOf(directory.all()), directory, Map.of(), clock.millis()).stream()
-                        .filter(bng -> bng.pools().stream()
-                                .anyMatch(part -> part.leases() > 0
-                                        && (poolId.isEmpty()
-                                                || poolIds.contains(
-                                                        part.pool().spec().id()))))
-                        .collect(Collectors.partitioningBy(
-                                bng -> bng.state() == BngStatus.State.SILENT,
-                                Collectors.flatMapping(bng -> bng.identities().stream(), Collectors.toList())));
-        List<Bng> reporting = bySilence.getOrDefault(false, List.of());
-        Optional<Bng> silent = bySilence.getOrDefault(true, List.of()).stream()
-                .filter(bng -> bng.hasLabel(bngId))
-                .findFirst();
-        if (silent.isPresent() && reporting.stream().anyMatch(bng -> labelsItsLeases(bng, bngId))) {
-            String remedy = Stream.of(
-                            silent.get().ipv4(),
-                            silent.get().ipv6(),
-                            silent.get().source())
-                    .filter(address ->
-                            !address.isEmpty() && reporting.stream().noneMatch(bng -> labelsItsLeases(bng, address)))
-                    .findFirst()
-                    .map(address -> "Release the silent one by its address " + address + ".")
-                    .orElse("Release the silent one's subscribers one by one.");
-            throw Problem.field("gateway_id", "also names a BNG that is reporting. %s", remedy)
+        long now = clock.millis();
+        Set<Bng> silent = new HashSet<>();
+        boolean namesReportingBng = false;
+        for (BngStatus bng : BngSurvey.of(List.copyOf(context.directory().all()), context.directory(), Map.of(), now)) {
+            if (!poolId.isEmpty()
+                    && bng.pools().stream()
+                            .noneMatch(
+                                    part -> poolIds.contains(part.pool().spec().id()))) {
+                continue;
+            }
+            if (bng.isSilentInAllPools(now)) {
+                bng.identities().stream()
+                        .filter(identity -> identity.hasLabel(bngId))
+                        .forEach(silent::add);
+            } else {
+                namesReportingBng |= bng.identities().stream().anyMatch(identity -> labelsItsLeases(identity, bngId));
+            }
+        }
+        if (namesReportingBng && !silent.isEmpty()) {
+            throw Problem.field(
+                            "gateway_id",
+                            "also names a BNG that is reporting. Release the silent one by its NAS address, which"
+                                    + " `nexus bng show` prints, or release its subscribers one by one.")
                     .exception();
         }
+        return silent;
     }
 
     /** A lease records the name of its BNG, or the NAS address if there is no name. */
@@ -186,11 +184,13 @@ public final class BngReleaseService {
 
     private final class Call {
         private final String bngId;
+        private final Set<Bng> silent;
         private final Idempotency idempotency;
         private final long idleSinceMillis; // 0 releases all allocations
         private final CallContext context;
 
-        Call(String bngId, Idempotency idempotency, long idleSinceMillis, CallContext context) {
+        Call(String bngId, Set<Bng> silent, Idempotency idempotency, long idleSinceMillis, CallContext context) {
+            this.silent = silent;
             this.bngId = bngId;
             this.idempotency = idempotency;
             this.idleSinceMillis = idleSinceMillis;
@@ -218,7 +218,7 @@ public final class BngReleaseService {
             long now = clock.millis();
             CompletableFuture<PoolRelease> total = CompletableFuture.completedFuture(released);
             for (BngRow row : context.directory().bngsIn(pool.instance())) {
-                if ((row.bng().hasLabel(bngId) || row.bng().source().equals(bngId)) && row.isSilent(now)) {
+                if (silent.contains(row.bng())) {
                     total = total.thenCompose(earlier -> releaseInParts(
                                     pool.spec().id(),
                                     0,

@@ -54,7 +54,7 @@ public final class BngQueryService {
     public record Listing(
             List<BngStatus> bngs, int total, boolean withPools, List<ReadPosition> asOf, String answeredBy) {}
 
-    /** @param nameOrAddress empty for all BNGs */
+    /** Lists the BNGs with this name or address, or all of them if it is empty. */
     public CompletableFuture<Listing> list(String nameOrAddress, Requests.Freshness freshness, CallContext context) {
         return guarded(() -> replicas.await(freshness, true, () -> segments(context), context.deadlineNanos())
                 .thenApplyAsync(caughtUp -> list(nameOrAddress, caughtUp.positions(), context), executor));

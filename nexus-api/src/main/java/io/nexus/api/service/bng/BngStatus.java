@@ -71,6 +71,14 @@ public record BngStatus(List<Bng> identities, State state, List<InPool> pools) {
         return pools.stream().mapToLong(InPool::reportedAtMillis).max().orElse(0);
     }
 
+    /** A BNG is {@link State#SILENT} as soon as the pool with the shortest interval misses its reports. */
+    public boolean isSilentInAllPools(long nowMillis) {
+        long silenceMillis = nowMillis - reportedAtMillis();
+        return state == State.SILENT
+                && pools.stream()
+                        .allMatch(part -> silenceMillis > 2 * Math.max(part.requestedMillis, part.observedMillis));
+    }
+
     /** Returns the pool whose intervals stand for the BNG: the one whose reports are latest for what it requests. */
     public InPool slowestPool() {
         return Collections.max(

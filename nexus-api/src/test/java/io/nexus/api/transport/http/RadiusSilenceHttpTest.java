@@ -287,14 +287,8 @@ class RadiusSilenceHttpTest extends RadiusHttpTestBase {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "bng-1, 192.0.2.2, bng-1, 192.0.2.1",
-        "bng-1, 192.0.2.1, bng-1, 192.0.2.1",
-        "bng-1, '', bng-1, 192.0.2.1",
-        "'', 192.0.2.1, 192.0.2.1, 203.0.113.1"
-    })
-    void releaseOfANameThatASilentAndAReportingBngShare_isRefused(
-            String name, String otherAddress, String shared, String remedy) {
+    @CsvSource({"bng-1, 192.0.2.2, bng-1", "bng-1, 192.0.2.1, bng-1", "bng-1, '', bng-1", "'', 192.0.2.1, 192.0.2.1"})
+    void releaseOfANameThatASilentAndAReportingBngShare_isRefused(String name, String otherAddress, String shared) {
         RadiusLine gone = user(1).with("NAS-Identifier", name, "Packet-Src-IP-Address", "203.0.113.1")
                 .up();
         RadiusLine online = user(2).with(
@@ -302,20 +296,50 @@ class RadiusSilenceHttpTest extends RadiusHttpTestBase {
                 .up();
         pass(4, 60, online);
 
-        HttpFixture.Answer byName = http.post("/api/v1/gateways/" + shared + "/release", "{}");
-
-        assertThat(byName.text("reason")).isEqualTo("INVALID_FIELD");
-        assertThat(byName.body()).contains("by its address " + remedy);
-        assertThat(http.post("/api/v1/gateways/" + shared + "/release", "{\"pool_id\":\"pd\"}")
-                        .status())
-                .isEqualTo(200);
-        assertThat(http.post("/api/v1/gateways/" + remedy + "/release", "{}").status())
-                .isEqualTo(200);
-        assertThat(gone.leased()).containsExactly(false);
+        assertThat(release(shared, "{}").text("reason")).isEqualTo("INVALID_FIELD");
+        assertThat(release(shared, "{\"pool_id\":\"pd\"}").status()).isEqualTo(200);
+        assertThat(gone.leased()).containsExactly(true);
         assertThat(online.leased()).containsExactly(true);
-        assertThat(http.post("/api/v1/gateways/" + shared + "/release", "{}").status())
+    }
+
+    /** The reporting BNG has too many leases in the second pool for its other reports to count there. */
+    @Test
+    void releaseByNasAddress_sparesEveryPoolOfABngThatReports() {
+        http.pool("big", "10.2.0.0/24", "\"ttl\":180");
+        RadiusLine gone = user(1).with("Packet-Src-IP-Address", "203.0.113.1").up();
+        RadiusLine online = user(2).with("Packet-Src-IP-Address", "203.0.113.2").up();
+        List<RadiusLine> unheard = IntStream.range(10, 50)
+                .mapToObj(number -> user(number)
+                        .query("pool_id=big")
+                        .with("Packet-Src-IP-Address", "203.0.113.2")
+                        .up())
+                .toList();
+        pass(4, 60, online);
+
+        assertThat(release("192.0.2.1", "{}").status()).isEqualTo(200);
+
+        assertThat(gone.leased()).containsExactly(false);
+        assertThat(unheard.get(0).leased()).containsExactly(true);
+        assertThat(release("bng-1", "{}").status())
+                .as("the name is no longer shared")
                 .isEqualTo(200);
         assertThat(online.leased()).containsExactly(false);
+    }
+
+    @Test
+    void bngThatIsLateOnlyInItsPoolWithTheShortestLease_countsAsReportingForARelease() {
+        user(1).up();
+        RadiusLine online =
+                user(2).query("pool_id=v4").with("NAS-IP-Address", "192.0.2.2").up();
+        RadiusLine lostStop = user(3).with("NAS-IP-Address", "192.0.2.2").up();
+        pass(1, 60, online, lostStop);
+        http.cluster.passSeconds(130);
+
+        assertThat(release("bng-1", "{}").text("reason")).isEqualTo("INVALID_FIELD");
+    }
+
+    private HttpFixture.Answer release(String bng, String body) {
+        return http.post("/api/v1/gateways/" + bng + "/release", body);
     }
 
     @Test

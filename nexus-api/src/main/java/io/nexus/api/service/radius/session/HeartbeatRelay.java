@@ -28,7 +28,7 @@ public final class HeartbeatRelay {
 
     private final Map<Origin, Long> checkedAtMillis = new ConcurrentHashMap<>();
 
-    /** @param instance the pool in which the report was on time */
+    /** Relays the heartbeat of a report that was on time in the pool with this instance number. */
     public void relay(
             LineLeaseService leases, int instance, Bng bng, Heartbeat heartbeat, long nowMillis, CallContext context) {
         Origin origin = new Origin(instance, bng);
