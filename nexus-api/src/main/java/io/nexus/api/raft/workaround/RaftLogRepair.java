@@ -165,8 +165,13 @@ public final class RaftLogRepair {
     }
 
     /** Also sets the marker, because the operator may cut the log. */
-    private IOException damaged(LogFile file, String why) throws IOException {
-        DurableFile.replace(tornAppendMarker(group), new byte[0]);
+    private IOException damaged(LogFile file, String why) {
+        try {
+            DurableFile.replace(tornAppendMarker(group), new byte[0]);
+        } catch (IOException e) {
+            return new IOException(
+                    file.path + " is damaged, and its disk cannot be written. Repair the disk first.", e);
+        }
         String cut = file.open
                 ? "run 'truncate -s " + file.length + " " + file.path + "'"
                 : "delete the files " + file.path.resolveSibling("log_*");
