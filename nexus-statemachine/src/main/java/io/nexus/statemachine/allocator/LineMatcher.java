@@ -132,15 +132,18 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
                 || !(differ(line.nasPort(), other.nasPort())
                         || differ(line.caller(), other.caller())
                         || differ(line.endpoint(), other.endpoint()));
-        // Default circuit ids repeat across access nodes, so the device and the port must agree too.
-        boolean isSameCircuit = agree(line.agentCircuit(), other.agentCircuit())
-                && line.hasSameDevice(other)
-                && (agree(line.portId(), other.portId()) || line.isSameButForRemoteId(other));
+        // A late duplicate of an earlier login supersedes nothing. Default circuit ids repeat across access nodes, so
+        // all
+        // else must agree too, or the session must have reported since that login.
+        boolean isSameCircuit = agree(line.agentCircuit(), other.agentCircuit()) && line.hasSameDevice(other);
         return mayBeLine
                 && users.stream()
                         .anyMatch(session -> session.isUser()
                                 && session.isAt(login.bng())
-                                && (isSameCircuit || !isSuperseded(session, users))
+                                && (!isSuperseded(session, users)
+                                        || (isSameCircuit
+                                                && (line.isSameButForRemoteId(other)
+                                                        || hasReportedSinceAllLogins(session, users))))
                                 && (login.sessionId().isEmpty()
                                         ? session.login() == login.login()
                                         : session.id().equals(login.sessionId())));
@@ -155,6 +158,10 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
                 .anyMatch(other -> other.loginAtMillis() > session.loginAtMillis()
                         && !(other.isAt(session.bng())
                                 && (other.id().isEmpty() || other.id().equals(session.id()))));
+    }
+
+    private static boolean hasReportedSinceAllLogins(AccountingSession session, List<AccountingSession> users) {
+        return !session.isPending() && users.stream().allMatch(other -> other.loginAtMillis() < session.seenAtMillis());
     }
 
     private boolean isProven(AccessLine line, List<AccountingSession> users, boolean isSameBng) {

@@ -29,6 +29,7 @@ import io.nexus.statemachine.rows.LineKeys;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -189,28 +191,39 @@ final class ReportDelivery {
 
     private void sendToOtherLeases(Subscriber holder, List<LeaseMatch> anchors) {
         Map<String, SessionReport> reportsByPool = new LinkedHashMap<>();
+        Set<String> poolsOfLine = new HashSet<>();
+        AccessLine reported = packet.report.line();
         for (StoredUnit unit : holder.leases()) {
             LeaseUsage.Binding binding =
                     Objects.requireNonNull(unit.lineLease()).usage().binding();
-            SessionReport report = reportFor(binding == null ? AccessLine.UNKNOWN : binding.line(), anchors);
+            AccessLine line = binding == null ? AccessLine.UNKNOWN : binding.line();
+            SessionReport report = reportFor(line, anchors);
             if (report != null) {
                 reportsByPool.putIfAbsent(unit.pool().spec().id(), report);
+                if (line.hasSameDevice(reported) || AccessLine.agree(line.agentCircuit(), reported.agentCircuit())) {
+                    poolsOfLine.add(unit.pool().spec().id());
+                }
             }
         }
-        sendAll(reportsByPool);
+        sendAll(reportsByPool, poolId -> poolsOfLine.contains(poolId) && isOnlyOfItsKind(poolId, poolsOfLine));
     }
 
     /**
      * A session has one lease of a kind. If the report fits leases of one kind in several pools, it keeps them all, but
      * claims none of their waiting logins, because its Stop would then free another session's address.
+     *
+     * @param isOfLine tests whether a MAC address or circuit id singles out the line's lease in a pool
      */
-    private void sendAll(Map<String, SessionReport> reportsByPool) {
+    private void sendAll(Map<String, SessionReport> reportsByPool, Predicate<String> isOfLine) {
         reportsByPool.forEach((poolId, report) -> {
-            boolean isAmbiguous = report.timing() != null
-                    && reportsByPool.keySet().stream()
-                            .anyMatch(other -> !other.equals(poolId) && mayBeOfOneKind(poolId, other));
-            send(poolId, isAmbiguous ? report.continued() : report);
+            boolean mayClaim =
+                    report.timing() == null || isOfLine.test(poolId) || isOnlyOfItsKind(poolId, reportsByPool.keySet());
+            send(poolId, mayClaim ? report : report.continued());
         });
+    }
+
+    private boolean isOnlyOfItsKind(String poolId, Set<String> poolIds) {
+        return poolIds.stream().noneMatch(other -> !other.equals(poolId) && mayBeOfOneKind(poolId, other));
     }
 
     private boolean mayBeOfOneKind(String poolId, String otherId) {
@@ -258,11 +271,9 @@ final class ReportDelivery {
                     Map<String, SessionReport> reportsByPool = new LinkedHashMap<>();
                     result.allocations()
                             .forEach(view -> reportsByPool.put(view.allocation().poolId(), report));
-                    if (report.line().mac() == 0 && report.line().agentCircuit() == 0) {
-                        sendAll(reportsByPool);
-                    } else {
-                        reportsByPool.forEach(this::send); // the leases of the name's other lines do not fit the report
-                    }
+                    sendAll(
+                            reportsByPool,
+                            poolId -> report.line().mac() != 0 || report.line().agentCircuit() != 0);
                 })
                 .exceptionally(thrown -> null);
     }

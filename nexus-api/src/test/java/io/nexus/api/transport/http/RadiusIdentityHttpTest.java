@@ -235,7 +235,7 @@ class RadiusIdentityHttpTest extends RadiusHttpTestBase {
     @ParameterizedTest
     @CsvSource({"'', true", "'', false", "02-AA-00-00-00-01, true", "02-AA-00-00-00-01, false"})
     void lineWithADefaultCircuitId_doesNotGetAnothersAddressByAReusedSessionId(String mac, boolean hasStarted) {
-        String[] alike = {"Calling-Station-Id", mac, "NAS-Port-Id", "", "ADSL-Agent-Circuit-Id", "eth 1/1/1"};
+        String[] alike = {"Calling-Station-Id", mac, "NAS-Port-Id", "ether2", "ADSL-Agent-Circuit-Id", "eth 1/1/1"};
         RadiusLine first = line("cpe", 1)
                 .with(alike)
                 .with("ADSL-Agent-Remote-Id", "dslam-a")
