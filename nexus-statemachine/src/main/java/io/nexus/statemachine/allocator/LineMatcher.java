@@ -132,10 +132,11 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
                 || !(differ(line.nasPort(), other.nasPort())
                         || differ(line.caller(), other.caller())
                         || differ(line.endpoint(), other.endpoint()));
-        // A late duplicate of an earlier login supersedes nothing. Default circuit ids repeat across access nodes, so
-        // all
-        // else must agree too, or the session must have reported since that login.
-        boolean isSameCircuit = agree(line.agentCircuit(), other.agentCircuit()) && line.hasSameDevice(other);
+        // A late duplicate of an earlier login supersedes nothing. Default circuit ids repeat across access nodes,
+        // so all else must agree too, or the session must have sent a report since that login.
+        boolean isSameCircuit = agree(line.agentCircuit(), other.agentCircuit())
+                && line.hasSameDevice(other)
+                && !differ(line.portId(), other.portId());
         return mayBeLine
                 && users.stream()
                         .anyMatch(session -> session.isUser()
@@ -161,7 +162,10 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
     }
 
     private static boolean hasReportedSinceAllLogins(AccountingSession session, List<AccountingSession> users) {
-        return !session.isPending() && users.stream().allMatch(other -> other.loginAtMillis() < session.seenAtMillis());
+        return !session.isPending()
+                && users.stream()
+                        .allMatch(other ->
+                                other.loginAtMillis() < session.timing().measuredAtMillis());
     }
 
     private boolean isProven(AccessLine line, List<AccountingSession> users, boolean isSameBng) {

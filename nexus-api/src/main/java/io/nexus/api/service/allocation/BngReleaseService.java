@@ -24,6 +24,7 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.BngRow;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -136,15 +137,16 @@ public final class BngReleaseService {
     /**
      * Returns the identities of the BNGs that have this name or NAS address and are silent in all their pools.
      *
-     * <p>It refuses an id that such a BNG shares with one that reports, such as a factory default. The caller means the
-     * silent one, and the release would also free the addresses that the other has in use.
+     * <p>It refuses an id that a BNG which is silent in any pool shares with another that may still report, such as a
+     * factory default. The caller means the silent one, and the release would also free the addresses that the other has in use.
      */
     private Set<Bng> silentBngs(String bngId, String poolId, CallContext context) {
         GroupEntry group = poolId.isEmpty() ? null : context.resolver().localGroup(poolId);
         List<String> poolIds = group == null ? List.of(poolId) : group.pools();
         long now = clock.millis();
         Set<Bng> silent = new HashSet<>();
-        boolean namesReportingBng = false;
+        List<BngStatus> late = new ArrayList<>();
+        List<BngStatus> reporting = new ArrayList<>();
         for (BngStatus bng : BngSurvey.of(List.copyOf(context.directory().all()), context.directory(), Map.of(), now)) {
             if (!poolId.isEmpty()
                     && bng.pools().stream()
@@ -152,15 +154,19 @@ public final class BngReleaseService {
                                     part -> poolIds.contains(part.pool().spec().id()))) {
                 continue;
             }
+            if (bng.state() == BngStatus.State.SILENT
+                    && bng.identities().stream().anyMatch(identity -> identity.hasLabel(bngId))) {
+                late.add(bng);
+            }
             if (bng.isSilentInAllPools(now)) {
                 bng.identities().stream()
                         .filter(identity -> identity.hasLabel(bngId))
                         .forEach(silent::add);
-            } else {
-                namesReportingBng |= bng.identities().stream().anyMatch(identity -> labelsItsLeases(identity, bngId));
+            } else if (bng.identities().stream().anyMatch(identity -> labelsItsLeases(identity, bngId))) {
+                reporting.add(bng);
             }
         }
-        if (namesReportingBng && !silent.isEmpty()) {
+        if (late.stream().anyMatch(one -> reporting.stream().anyMatch(other -> !other.equals(one)))) {
             throw Problem.field(
                             "gateway_id",
                             "also names a BNG that is reporting. Release the silent one by its NAS address, which"

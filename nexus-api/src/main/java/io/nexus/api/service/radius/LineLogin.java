@@ -257,20 +257,29 @@ final class LineLogin implements LoginTransaction {
 
     private long lastUseMillis(StoredUnit unit) {
         AllocationRow lease = unit.lineLease();
-        return lease == null
-                ? 0
+        List<AccountingSession> users = lease == null
+                ? List.of()
                 : lease.usage().sessions().stream()
                         .filter(AccountingSession::isUser)
-                        .mapToLong(session -> session.loginAtMillis() != 0
-                                        && !session.id().isEmpty()
-                                        && session.id().equals(identity.sessionId())
-                                        && session.isAt(identity.bng())
-                                ? SAME_SESSION_RANK
-                                        + session.loginAtMillis()
-                                        + (session.isPending() ? 0 : RETRANSMISSION_MILLIS_MAX)
-                                : session.seenAtMillis())
-                        .max()
-                        .orElse(0);
+                        .toList();
+        return users.stream().mapToLong(session -> rank(session, users)).max().orElse(0);
+    }
+
+    private long rank(AccountingSession session, List<AccountingSession> users) {
+        long loginAt = session.loginAtMillis();
+        if (loginAt == 0
+                || session.id().isEmpty()
+                || !session.id().equals(identity.sessionId())
+                || !session.isAt(identity.bng())) {
+            return session.seenAtMillis();
+        }
+        boolean isReported = !session.isPending()
+                && users.stream()
+                        .allMatch(other ->
+                                other.loginAtMillis() <= loginAt || other.id().equals(session.id()));
+        long retransmittedUntil = loginAt + RETRANSMISSION_MILLIS_MAX;
+        return SAME_SESSION_RANK
+                + (isReported ? retransmittedUntil : Math.min(session.seenAtMillis(), retransmittedUntil));
     }
 
     @Override

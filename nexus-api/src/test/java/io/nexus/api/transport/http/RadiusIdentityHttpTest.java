@@ -341,6 +341,25 @@ class RadiusIdentityHttpTest extends RadiusHttpTestBase {
         assertThat(first.access(ID, "R1").text("reason")).isEqualTo("ADDRESS_TAKEN");
     }
 
+    @ParameterizedTest
+    @CsvSource({"eth 1/1/1, 20", "eth 1/1/2, 0"})
+    void lateReportOfAnEarlierSession_doesNotGiveTheAddressToALineThatReusesItsId(String portId, String delay) {
+        String[] alike = {CALLER, "02-AA-00-00-00-01", "ADSL-Agent-Circuit-Id", "eth 0/1"};
+        RadiusLine first = line("cpe", 1)
+                .with(alike)
+                .with("ADSL-Agent-Remote-Id", "dslam-a")
+                .up();
+        http.cluster.passSeconds(300);
+        first.with(ID, "R1").up();
+        http.cluster.passSeconds(10);
+        first.report("Interim-Update", ID, "S1", "Acct-Delay-Time", delay);
+
+        RadiusLine second =
+                line("cpe", 2).with(alike).with("ADSL-Agent-Remote-Id", "dslam-b", "NAS-Port-Id", portId, ID, "S1");
+
+        assertThat(second.login().ip()).isNotEqualTo(first.ip());
+    }
+
     @Test
     void requestThatShowsNothing_doesNotRepeatTheLoginOfAnotherPort() {
         RadiusLine waiting = bare(1, "NAS-Port", "2").login(ID, "");

@@ -338,6 +338,16 @@ class RadiusSilenceHttpTest extends RadiusHttpTestBase {
         assertThat(release("bng-1", "{}").text("reason")).isEqualTo("INVALID_FIELD");
     }
 
+    @Test
+    void bngThatIsSilentOnlyInItsPoolWithTheShortestLease_alreadyMakesItsNameAmbiguous() {
+        user(1).up();
+        user(2).query("pool_id=v4").up();
+        RadiusLine online = user(3).with("NAS-IP-Address", "192.0.2.2").up();
+        pass(3, 60, online);
+
+        assertThat(release("bng-1", "{}").text("reason")).isEqualTo("INVALID_FIELD");
+    }
+
     private HttpFixture.Answer release(String bng, String body) {
         return http.post("/api/v1/gateways/" + bng + "/release", body);
     }
