@@ -57,6 +57,7 @@ final class ScopedLookupsTest extends LookupFixture {
         one.allocate(V4, DASHES);
         a.copy(two.allocate(V6, COLONS));
         lab.owners.put(2, "a");
+        lab.owners.put(0, "a"); // after a slow reply, the meta group stands in for the segment without visible pools
 
         assertThat(poolsOf(COLONS)).containsExactly("v4");
     }
