@@ -86,6 +86,11 @@ final class Refusals implements SimulatedCluster.LeaseListener {
     void answered(Packet packet, Answer answer) {
         if (packet.isAccessRequest()) {
             leasesOf(answer.addresses().values()).forEach(lease -> hold(lease, packet));
+            String fixed = packet.line().staticAddress();
+            if (fixed != null
+                    && answer.isTransient()) { // the login may have reached the lease, and its rollback failed
+                leasesOf(List.of(fixed)).forEach(lease -> hold(lease, packet));
+            }
         } else if (answer.refusal() != null) {
             leasesOf(packet.attributes().values()).forEach(lease -> lease.hasUnknownHolder |= !answer.isTransient());
         }
