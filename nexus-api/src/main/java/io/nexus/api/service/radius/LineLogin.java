@@ -225,8 +225,11 @@ final class LineLogin implements LoginTransaction {
     private List<Identity> identities(LeaseSource source) {
         List<StoredUnit> units =
                 subscriber.units().stream().filter(unit -> isIn(source, unit)).toList();
-        Set<Identity> ordered =
-                new IdentityOrder(subscriber.id(), identity, attempt(1), this::is).of(source, latestFirst(units));
+        // In a single pool, the leader sees the other line under any identity.
+        boolean needsPlainFirst = rejectsSecondLine
+                && (featureLevel < FeatureLevel.LEVEL_2 || source.poolIds().size() > 1);
+        Set<Identity> ordered = new IdentityOrder(subscriber.id(), identity, attempt(1), this::is)
+                .of(source, latestFirst(units), needsPlainFirst);
         // Lines that send no stable attribute all derive the same IAID. A retransmission finds its lease by the login
         // number.
         if (login != 0 && featureLevel >= FeatureLevel.LEVEL_2) {

@@ -35,8 +35,12 @@ public record IdentityOrder(
     /** Identities that one line tries beyond the plain one. Two lines share a 31-bit IAID only by chance. */
     public static final int PROBES = 3;
 
-    /** Returns a modifiable set, given the user name's leases and held addresses in the source. */
-    public Set<Identity> of(LeaseSource source, List<StoredUnit> units) {
+    /**
+     * Returns a modifiable set, given the user name's leases and held addresses in the source.
+     *
+     * @param needsPlainFirst skips rule 3, so that the one-line policy finds the other line's lease
+     */
+    public Set<Identity> of(LeaseSource source, List<StoredUnit> units, boolean needsPlainFirst) {
         Identity plain = Identity.of(subscriber);
         Identity own = identity.line().identity(subscriber, identity.bng(), 0);
         Set<Identity> ordered = new LinkedHashSet<>();
@@ -56,7 +60,7 @@ public record IdentityOrder(
         boolean isPlainVacant = units.stream()
                 .anyMatch(unit -> unit.row().holder().equals(plain) && has.test(LineOccupancy.VACANT, unit));
         if (!isPlainVacant
-                && !login.rejectsSecondLine()
+                && !needsPlainFirst
                 && units.stream().anyMatch(unit -> unit.row().holder().equals(own))) {
             ordered.add(own); // the line returns to its former address
         }

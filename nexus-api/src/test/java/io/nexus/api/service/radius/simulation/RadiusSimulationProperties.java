@@ -38,7 +38,7 @@ class RadiusSimulationProperties {
     @ValueSource(
             longs = {
                 41, 313, 10059, 10293, 10361, 10412, 10507, 10590, 10598, 10634, 10888, 10970, 11040, 11097, 11125,
-                11493, 11654, 11803, 12039, 12184, 12573, 12708
+                11493, 11654, 11803, 12039, 12184, 12573, 12708, 13192, 13346
             })
     void extendedModel_holdsInRareRuns(long seed) {
         assertThat(RadiusSimulation.run(seed, FeatureLevel.HIGHEST, Model::random, Faults::random)
