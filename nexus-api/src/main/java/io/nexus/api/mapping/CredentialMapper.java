@@ -8,6 +8,7 @@ import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Credential.Kind;
 import io.nexus.statemachine.model.Expiry;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Role;
@@ -43,7 +44,8 @@ public final class CredentialMapper {
                 kind,
                 verifiers,
                 constant("role", request.getRole(), Role.values()),
-                new Credential.Limits(request.getPoolsList(), request.getSpacesList(), request.getIspsList()),
+                new Credential.Limits(
+                        request.getPoolsList(), request.getSpacesList(), request.getIspsList(), grants(request)),
                 request.getRateLimit(),
                 0,
                 0,
@@ -71,6 +73,9 @@ public final class CredentialMapper {
                 .addAllPools(credential.limits().pools())
                 .addAllSpaces(credential.limits().spaces())
                 .addAllIsps(credential.limits().isps())
+                .addAllRanges(credential.limits().grants().ranges())
+                .addAllAllowedAttributes(credential.limits().grants().attributes())
+                .setAllowSingleReplica(credential.limits().grants().singleReplica())
                 .setRateLimit(credential.rateLimit())
                 .setCreatedAtMs(credential.createdMillis())
                 .setExpiresAtMs(credential.expiresMillis())
@@ -94,6 +99,19 @@ public final class CredentialMapper {
                     .exception();
         }
         return new Expiry(millis, isRelative);
+    }
+
+    private static Grants grants(CreateCredentialRequest request) {
+        return new Grants(
+                request.getRangesList().stream().map(CredentialMapper::range).toList(),
+                request.getAllowedAttributesList(),
+                request.getAllowSingleReplica());
+    }
+
+    /** Returns the canonical form of a range. An invalid one stays as it is, and {@code CredentialRules} reports it. */
+    private static String range(String text) {
+        Parsed<Grants.Range> range = Grants.Range.parse(text);
+        return range.isOk() ? range.get().toString() : text;
     }
 
     private static String network(String text) {

@@ -9,6 +9,7 @@ import io.nexus.statemachine.command.CredentialCommand.RestoreCredential;
 import io.nexus.statemachine.command.CredentialCommand.RevokeCredential;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Expiry;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Role;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -22,6 +23,10 @@ public final class CredentialCodec {
     static final int RESTORE = 113;
 
     private static final int VERSION = 1;
+
+    /** A flag in the field of the kind: grants follow the times. Without grants, the bytes are those of level 1. */
+    private static final int HAS_GRANTS = 0x40;
+
     private static final Credential.Kind[] KINDS = Credential.Kind.values();
     private static final Role[] ROLES = Role.values();
 
@@ -37,7 +42,8 @@ public final class CredentialCodec {
     }
 
     static void write(ByteWriter writer, Credential credential) {
-        writer.string(credential.name()).vint31(credential.kind().ordinal());
+        Grants grants = credential.limits().grants();
+        writer.string(credential.name()).vint31(credential.kind().ordinal() | (grants.isEmpty() ? 0 : HAS_GRANTS));
         writeStrings(writer, credential.verifiers());
         writer.vint31(credential.role().ordinal());
         writeStrings(writer, credential.limits().pools());
@@ -47,19 +53,40 @@ public final class CredentialCodec {
                 .vint(credential.createdMillis())
                 .vint(credential.expiresMillis())
                 .vint(credential.revokedMillis());
+        if (!grants.isEmpty()) {
+            writeStrings(writer, grants.ranges());
+            writeStrings(writer, grants.attributes());
+            writer.bool(grants.singleReplica());
+        }
     }
 
     static Credential read(ByteReader reader) {
-        return new Credential(
-                reader.string(),
-                KINDS[reader.vint(KINDS.length - 1)],
-                readStrings(reader),
-                ROLES[reader.vint(ROLES.length - 1)],
-                new Credential.Limits(readStrings(reader), readStrings(reader), readStrings(reader)),
-                reader.vint31(),
-                reader.vint(),
-                reader.vint(),
-                reader.vint());
+        String name = reader.string();
+        int kindAndFlag = reader.vint31();
+        int kind = kindAndFlag & ~HAS_GRANTS;
+        if (kind >= KINDS.length) {
+            throw reader.malformed("Credential kind " + kind + " is unknown");
+        }
+        List<String> verifiers = readStrings(reader);
+        Role role = ROLES[reader.vint(ROLES.length - 1)];
+        List<String> pools = readStrings(reader);
+        List<String> spaces = readStrings(reader);
+        List<String> isps = readStrings(reader);
+        int rateLimit = reader.vint31();
+        long created = reader.vint();
+        long expires = reader.vint();
+        long revoked = reader.vint();
+        Grants grants = kindAndFlag == kind ? Grants.NONE : readGrants(reader);
+        Credential.Limits limits = new Credential.Limits(pools, spaces, isps, grants);
+        return new Credential(name, KINDS[kind], verifiers, role, limits, rateLimit, created, expires, revoked);
+    }
+
+    private static Grants readGrants(ByteReader reader) {
+        Grants grants = new Grants(readStrings(reader), readStrings(reader), reader.bool());
+        if (grants.isEmpty()) {
+            throw reader.malformed("A credential announces grants, but has none");
+        }
+        return grants;
     }
 
     static void writeCommand(ByteWriter writer, CredentialCommand command) {

@@ -34,7 +34,12 @@ public sealed interface CredentialCommand extends Command.Further {
      *
      * @param credential the settings; the engine replaces its three times
      */
-    record CreateCredential(Credential credential, Expiry expiry) implements CredentialCommand {}
+    record CreateCredential(Credential credential, Expiry expiry) implements CredentialCommand {
+        @Override
+        public int requiredFeatureLevel() {
+            return credential.requiredFeatureLevel();
+        }
+    }
 
     /** Sets or removes the expiry of a credential that is not revoked. It may have expired already. */
     record ExpireCredential(String name, Expiry expiry, AdminGuard guard) implements CredentialCommand {}
@@ -43,5 +48,10 @@ public sealed interface CredentialCommand extends Command.Further {
     record RevokeCredential(String name, AdminGuard guard) implements CredentialCommand {}
 
     /** Adds a credential from a backup, with its times. It never changes a stored credential. */
-    record RestoreCredential(Credential credential) implements CredentialCommand {}
+    record RestoreCredential(Credential credential) implements CredentialCommand {
+        @Override
+        public int requiredFeatureLevel() {
+            return credential.requiredFeatureLevel();
+        }
+    }
 }

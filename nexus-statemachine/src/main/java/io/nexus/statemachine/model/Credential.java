@@ -1,5 +1,6 @@
 package io.nexus.statemachine.model;
 
+import io.nexus.crdt.Internal;
 import java.util.List;
 
 /**
@@ -50,15 +51,26 @@ public record Credential(
      * @param pools ids of pools and pool groups
      * @param spaces address spaces
      * @param isps ids of ISPs, each standing for the pools and pool groups that it references
+     * @param grants what the credential may write to the catalogue within these limits
      */
-    public record Limits(List<String> pools, List<String> spaces, List<String> isps) {
+    public record Limits(
+            List<String> pools,
+            List<String> spaces,
+            List<String> isps,
+            @Internal Grants grants) {
         /** No limit: the credential reaches the whole cluster. */
         public static final Limits NONE = new Limits(List.of(), List.of(), List.of());
 
+        @Internal
         public Limits {
             pools = List.copyOf(pools);
             spaces = List.copyOf(spaces);
             isps = List.copyOf(isps);
+        }
+
+        /** Creates limits without grants. */
+        public Limits(List<String> pools, List<String> spaces, List<String> isps) {
+            this(pools, spaces, isps, Grants.NONE);
         }
 
         public boolean isUnlimited() {
@@ -87,6 +99,11 @@ public record Credential(
 
     public Credential withTimes(long created, long expires, long revoked) {
         return new Credential(name, kind, verifiers, role, limits, rateLimit, created, expires, revoked);
+    }
+
+    /** The lowest {@link FeatureLevel} at which a node may store this credential. */
+    public int requiredFeatureLevel() {
+        return limits.grants.isEmpty() ? FeatureLevel.LEVEL_1 : FeatureLevel.LEVEL_2;
     }
 
     /** Returns true if the verifier is the hash of a key. */

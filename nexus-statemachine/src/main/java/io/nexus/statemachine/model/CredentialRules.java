@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The meta group stores these messages in rejections, so they never change; the command log fixtures hold them.
  */
 public final class CredentialRules {
-    /** The maximum number of networks, pools, address spaces or ISPs of one credential. */
+    /** The maximum number of networks, pools, address spaces, ISPs, ranges or attributes of one credential. */
     public static final int LIST_MAX = 64;
 
     public static final int RATE_LIMIT_MAX = 10_000_000;
@@ -53,7 +53,26 @@ public final class CredentialRules {
             return new FieldProblem("role", "A network cannot have the role admin. Use a key or a certificate.");
         }
         problem = verifierProblem(credential);
-        return problem != null ? problem : limitsProblem(credential.limits());
+        if (problem == null) {
+            problem = limitsProblem(credential.limits());
+        }
+        return problem != null ? problem : grantsProblem(credential);
+    }
+
+    private static @Nullable FieldProblem grantsProblem(Credential credential) {
+        Grants grants = credential.limits().grants();
+        if (!grants.isEmpty()
+                && (credential.role() != Role.PROVISIONER || credential.limits().isUnlimited())) {
+            return new FieldProblem(
+                    "role",
+                    "Only a provisioner that is limited to pools, address spaces or ISPs can be granted ranges,"
+                            + " attributes or single-replica pools.");
+        }
+        FieldProblem problem = listProblem(
+                "ranges", grants.ranges(), text -> Grants.Range.parse(text).problem());
+        return problem != null
+                ? problem
+                : listProblem("allowed_attributes", grants.attributes(), IspRules::attributeNameProblem);
     }
 
     private static @Nullable FieldProblem verifierProblem(Credential credential) {

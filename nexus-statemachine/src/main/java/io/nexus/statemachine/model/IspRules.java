@@ -68,8 +68,9 @@ public final class IspRules {
             return "has " + attributes.size() + " entries, but the limit is " + ATTRIBUTES_MAX;
         }
         for (Map.Entry<String, String> attribute : attributes.entrySet()) {
-            if (!ATTRIBUTE.matcher(attribute.getKey()).matches()) {
-                return Quoted.of(attribute.getKey()) + " is not a valid RADIUS attribute name";
+            String nameProblem = attributeNameProblem(attribute.getKey());
+            if (nameProblem != null) {
+                return nameProblem;
             }
             String problem = Ids.attachmentProblem(attribute.getValue(), ATTRIBUTE_BYTES_MAX);
             if (problem != null) {
@@ -80,6 +81,10 @@ public final class IspRules {
             }
         }
         return null;
+    }
+
+    static @Nullable String attributeNameProblem(String name) {
+        return ATTRIBUTE.matcher(name).matches() ? null : Quoted.of(name) + " is not a valid RADIUS attribute name";
     }
 
     private static void addIfPresent(List<FieldProblem> problems, String field, @Nullable String message) {

@@ -9,6 +9,7 @@ import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Expiry;
 import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Role;
 import io.nexus.statemachine.model.Seeded;
 import java.nio.ByteBuffer;
@@ -32,7 +33,11 @@ final class CredentialCodecProperties {
                     new CredentialCommand.RestoreCredential(credential))) {
                 byte[] bytes = CommandCodec.encode(command);
                 assertThat(CommandCodec.decode(ByteBuffer.wrap(bytes))).isEqualTo(command);
-                assertThat(command.requiredFeatureLevel()).isEqualTo(FeatureLevel.LEVEL_1);
+                boolean storesGrants = !credential.limits().grants().isEmpty()
+                        && (command instanceof CredentialCommand.CreateCredential
+                                || command instanceof CredentialCommand.RestoreCredential);
+                assertThat(command.requiredFeatureLevel())
+                        .isEqualTo(storesGrants ? FeatureLevel.LEVEL_2 : FeatureLevel.LEVEL_1);
                 ByteBuffer truncated = ByteBuffer.wrap(bytes, 0, random.nextInt(bytes.length));
                 assertThatThrownBy(() -> CommandCodec.decode(truncated)).isInstanceOf(MalformedBytes.class);
             }
@@ -58,7 +63,13 @@ final class CredentialCodecProperties {
                 any(Credential.Kind.values(), random),
                 texts(random),
                 any(Role.values(), random),
-                new Credential.Limits(texts(random), texts(random), texts(random)),
+                new Credential.Limits(
+                        texts(random),
+                        texts(random),
+                        texts(random),
+                        random.nextBoolean()
+                                ? Grants.NONE
+                                : new Grants(texts(random), texts(random), random.nextBoolean())),
                 random.nextInt(Integer.MAX_VALUE),
                 random.nextLong(Expiry.MILLIS_MAX),
                 random.nextLong(Expiry.MILLIS_MAX),

@@ -20,6 +20,7 @@ import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.CredentialRules;
 import io.nexus.statemachine.model.Expiry;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.FieldProblem;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -139,7 +140,10 @@ public final class CredentialService {
         // A node that has not joined reports level 0, but its router fails with NODE_STARTING, which clients retry.
         boolean hasJoined = !replicaFreshness.cluster().plan().clusterId().isEmpty();
         if (hasJoined && level < command.requiredFeatureLevel()) {
-            throw Problem.upgradeRequired("Storing a credential", command.requiredFeatureLevel(), level)
+            String feature = command.requiredFeatureLevel() == FeatureLevel.LEVEL_1
+                    ? "Storing a credential"
+                    : "A credential with --range, --allow-attribute or --allow-single-replica";
+            throw Problem.upgradeRequired(feature, command.requiredFeatureLevel(), level)
                     .exception();
         }
         return call.submit(command).thenCompose(result -> {

@@ -54,6 +54,11 @@ public final class Scope {
         return new ResolvedScope(this, known.limits.isps(), known.catalogue, known::poolSet);
     }
 
+    /** Returns the limits of the caller's credential, with its grants. */
+    public Credential.Limits limits() {
+        return limited == null ? Credential.Limits.NONE : limited.limits;
+    }
+
     /** Returns whether {@link #allowsIsp} is true for any ISP. */
     public boolean allowsAnyIsp() {
         return limited == null || !limited.limits.isps().isEmpty();

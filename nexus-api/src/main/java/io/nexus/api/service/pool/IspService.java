@@ -1,6 +1,7 @@
 package io.nexus.api.service.pool;
 
 import static io.nexus.api.common.concurrent.Futures.guarded;
+import static io.nexus.api.service.pool.ProvisioningGuard.ANY_REVISION;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.error.Problem;
@@ -50,7 +51,6 @@ import org.jspecify.annotations.Nullable;
  * fail with a {@code ProblemException}.
  */
 public final class IspService {
-    private static final int ANY_REVISION = -1;
 
     private final CatalogueDirectory directory;
     private final ReplicaFreshness replicaFreshness;
@@ -109,10 +109,18 @@ public final class IspService {
             requireInScope(spec, stored, context);
             Command command = write(request, new PutIsp(spec, ifRevision == null ? ANY_REVISION : ifRevision));
             String body = Arrays.toString(CommandCodec.encode(command));
-            // A limited caller's write applies only to the revision that was checked against its scope.
-            Command checked = context.scope().isUnlimited() || ifRevision != null
+            Command checked = context.scope().isUnlimited()
                     ? command
-                    : write(request, new PutIsp(spec, stored == null ? 0 : stored.revision()));
+                    : write(
+                            request,
+                            new PutIsp(
+                                    AttributeGrants.merge(
+                                            context.scope().limits().grants(),
+                                            stored == null
+                                                    ? Map.of()
+                                                    : stored.spec().attributes(),
+                                            spec),
+                                    expectedRevision(stored, ifRevision, context)));
             return catalogue
                     .call("put isp", spec.id(), idempotency, context, body)
                     .submit(checked)
@@ -121,6 +129,11 @@ public final class IspService {
                         return new Written(accepted.isp(), accepted.changed() && !isKnown, result.token());
                     });
         });
+    }
+
+    private static int expectedRevision(@Nullable IspEntry checked, @Nullable Integer ifRevision, CallContext context) {
+        return ProvisioningGuard.expectedRevision(
+                checked == null ? 0 : checked.revision(), ifRevision == null ? ANY_REVISION : ifRevision, context);
     }
 
     /** A realm directs logins to the ISP, so a limited caller cannot set or change it. */
@@ -168,10 +181,18 @@ public final class IspService {
      */
     public CompletableFuture<Token> delete(
             String id, @Nullable Integer ifRevision, Idempotency idempotency, CallContext context) {
-        return guarded(() -> {
+        return guard.run(context, () -> {
             RequestValidator.pool("id", id);
             context.scope().requireIsp(id);
-            RemoveIsp command = new RemoveIsp(id, ifRevision == null ? ANY_REVISION : ifRevision);
+            IspEntry stored = directory.isp(id);
+            if (stored != null && !context.scope().isUnlimited()) {
+                AttributeGrants.requireRemovable(context.scope().limits().grants(), stored.spec());
+            }
+            // Deleting an ISP that does not exist succeeds, whatever revision the caller expects.
+            RemoveIsp command = new RemoveIsp(
+                    id,
+                    expectedRevision(
+                            stored, stored == null && !context.scope().isUnlimited() ? null : ifRevision, context));
             return catalogue
                     .call("delete isp", id, idempotency, context, ifRevision)
                     .submit(command)

@@ -38,7 +38,6 @@ import org.jspecify.annotations.Nullable;
  * blocks. Futures fail with a {@code ProblemException}.
  */
 public final class PoolGroupService {
-    private static final int ANY_REVISION = -1;
 
     private final CatalogueDirectory directory;
     private final ReplicaFreshness replicaFreshness;
@@ -113,7 +112,9 @@ public final class PoolGroupService {
                     .thenCompose(group -> catalogue
                             .call("update group", id, idempotency, context, poolIds, revision)
                             .submit(new UpdateGroup(
-                                    group.instance(), expectedRevision(group, revision, context), poolIds)))
+                                    group.instance(),
+                                    ProvisioningGuard.expectedRevision(group.revision(), revision, context),
+                                    poolIds)))
                     .thenApply(result -> written(result, context));
         });
     }
@@ -181,11 +182,6 @@ public final class PoolGroupService {
                                 .map(group -> view(group, context))
                                 .toList(),
                         context));
-    }
-
-    /** A limited caller's update applies only to the revision that was checked against its scope. */
-    private int expectedRevision(GroupEntry checked, int requested, CallContext context) {
-        return context.scope().isUnlimited() || requested != ANY_REVISION ? requested : checked.revision();
     }
 
     private @Nullable GroupEntry visibleGroup(String id, CallContext context) {

@@ -163,6 +163,8 @@ public final class PoolService {
                 throw Scope.outsideTarget(spec.id());
             }
             context.scope().requireUnclaimed(spec.id());
+            PoolEntry existing = context.directory().byId(spec.id()); // repeating its definition needs no grant
+            PoolGrants.require(context.scope().limits(), existing == null ? null : existing.spec(), spec);
             requireFeatureLevel(spec);
             return catalogue
                     .call("create pool", spec.id(), idempotency, context, request, node)
@@ -221,6 +223,7 @@ public final class PoolService {
             Requests.PoolChange change, String id, CatalogueCalls.Call call, int attemptsLeft, CallContext context) {
         return context.resolver().fetchPool("id", id, context.deadlineNanos()).thenCompose(entry -> {
             PoolSpec wanted = PoolUpdateValidator.apply(entry.spec(), change);
+            PoolGrants.require(context.scope().limits(), entry.spec(), wanted);
             requireFeatureLevel(wanted);
             Command command = new Command.UpdatePool(entry.instance(), entry.revision(), wanted);
             return Futures.either(

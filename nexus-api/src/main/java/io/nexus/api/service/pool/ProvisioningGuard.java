@@ -6,6 +6,7 @@ import io.nexus.api.error.Problems;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.read.ReplicaFreshness;
+import io.nexus.statemachine.model.Reason;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -14,6 +15,7 @@ import java.util.function.Supplier;
  * Thread-safe; never blocks.
  */
 final class ProvisioningGuard {
+    static final int ANY_REVISION = -1;
 
     private final ReplicaFreshness freshness;
 
@@ -34,6 +36,21 @@ final class ProvisioningGuard {
                 .exceptionally(thrown -> {
                     throw redacted(Problems.of(thrown)).exception();
                 });
+    }
+
+    /**
+     * Returns the revision that a write must find. A limited caller's write applies only to the revision that was checked
+     * against its scope, so it cannot name a later one, which a concurrent write of the operator may create.
+     */
+    static int expectedRevision(int checked, int requested, CallContext context) {
+        if (context.scope().isUnlimited()) {
+            return requested;
+        }
+        if (requested > checked) {
+            throw Problem.of(Reason.VERSION_MISMATCH, "The revision is %d, not %d. Read it again.", checked, requested)
+                    .exception();
+        }
+        return requested == ANY_REVISION ? checked : requested;
     }
 
     private static Problem redacted(Problem problem) {

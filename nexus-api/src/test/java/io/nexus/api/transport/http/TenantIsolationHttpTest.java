@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.transport.http.HttpFixture.Answer;
 import io.nexus.statemachine.model.Credential.Limits;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Role;
 import java.util.ArrayList;
 import java.util.List;
@@ -176,7 +177,9 @@ final class TenantIsolationHttpTest {
     void aProvisionerCannotWidenAnyScope() {
         Caller bySpace = caller("by-space", Role.PROVISIONER, List.of(), List.of("red"), List.of());
         Caller byIsp = caller("by-isp", Role.PROVISIONER, List.of(), List.of(), List.of("blue-isp"));
-        Caller byPool = caller("by-pool", Role.PROVISIONER, List.of("blue-1", "planned"), List.of(), List.of());
+        Grants inRed = new Grants(List.of("red=10.0.0.0/8"), List.of(), false);
+        Caller byPool = new Caller(http.cluster.access.key(
+                "by-pool", Role.PROVISIONER, new Limits(List.of("blue-1", "planned"), List.of(), List.of(), inRed)));
 
         bySpace.expect(201, "POST", "/api/v1/pools", "{'id':'red-2','cidr':'10.1.0.0/24','space':'red'}");
         bySpace.expect(200, "PUT", "/api/v1/groups/red-group", "{'pools':['red-1','red-2']}");

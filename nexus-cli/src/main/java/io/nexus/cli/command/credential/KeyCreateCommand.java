@@ -37,6 +37,7 @@ import picocli.CommandLine.Parameters;
         footerHeading = "%nExamples:%n",
         footer = {
             "  nexus key create bng-1 --role bng --pool homes --expires 90d",
+            "  nexus key create red --role provisioner --isp red --range 100.64.0.0/16",
             "  nexus key create portal --role reader --certificate",
             "  nexus key create old-bngs --role bng --network 192.0.2.0/28"
         })
@@ -62,6 +63,21 @@ final class KeyCreateCommand implements Callable<Integer> {
 
     @Option(names = "--isp", paramLabel = "ISP[,ISP]", description = "Limit it to the pools of these ISPs.")
     List<String> isps = new ArrayList<>();
+
+    @Option(
+            names = "--range",
+            paramLabel = "[SPACE=]CIDR",
+            description = "Let a limited provisioner create and grow its pools in these addresses.")
+    List<String> ranges = new ArrayList<>();
+
+    @Option(
+            names = "--allow-attribute",
+            paramLabel = "NAME[,NAME]",
+            description = "Let a limited provisioner set these RADIUS attributes on its ISPs.")
+    List<String> attributes = new ArrayList<>();
+
+    @Option(names = "--allow-single-replica", description = "Let a limited provisioner create single-replica pools.")
+    boolean allowSingleReplica;
 
     @Option(
             names = "--expires",
@@ -107,9 +123,25 @@ final class KeyCreateCommand implements Callable<Integer> {
         if (commonName != null && !certificate) {
             throw new CommandException(ExitCode.USAGE, "--common-name needs --certificate.");
         }
+        boolean hasGrants = !ranges.isEmpty() || !attributes.isEmpty() || allowSingleReplica;
+        // A node of an earlier release ignores the grants, and would create a credential without limits.
+        if (hasGrants && pools.isEmpty() && spaces.isEmpty() && isps.isEmpty()) {
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    "--range, --allow-attribute and --allow-single-replica need --pool, --space or --isp.");
+        }
         String key = certificate || !networks.isEmpty() ? null : ApiKeys.generate();
         CredentialChange change = create(request(key), key != null);
         print(change, key);
+        CredentialInfo created = change.getCredential();
+        if (hasGrants
+                && created.getRangesCount() + created.getAllowedAttributesCount() == 0
+                && !created.getAllowSingleReplica()) {
+            CredentialOutput.warn(
+                    server,
+                    "The node runs an earlier release and ignored --range, --allow-attribute and --allow-single-replica."
+                            + " Revoke the credential, and create it again after the upgrade.");
+        }
         CredentialOutput.warnIfUnconfirmed(server, change);
         CredentialWarnings.of(change.getCredential(), server)
                 .forEach(warning -> CredentialOutput.warn(server, warning));
@@ -123,6 +155,9 @@ final class KeyCreateCommand implements Callable<Integer> {
                 .addAllPools(entries(pools))
                 .addAllSpaces(entries(spaces))
                 .addAllIsps(entries(isps))
+                .addAllRanges(entries(ranges))
+                .addAllAllowedAttributes(entries(attributes))
+                .setAllowSingleReplica(allowSingleReplica)
                 .setRateLimit(rateLimit);
         if (key != null) {
             request.setKind(signing ? "signing_key" : "api_key").setKeyHash(ApiKeys.hash(key));

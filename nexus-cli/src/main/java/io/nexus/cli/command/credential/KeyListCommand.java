@@ -85,6 +85,11 @@ final class KeyListCommand implements Callable<Integer> {
         addLimit(limits, "pool", credential.getPoolsList());
         addLimit(limits, "space", credential.getSpacesList());
         addLimit(limits, "isp", credential.getIspsList());
+        addLimit(limits, "range", credential.getRangesList());
+        addLimit(limits, "allow-attribute", credential.getAllowedAttributesList());
+        if (credential.getAllowSingleReplica()) {
+            limits.add("allow-single-replica");
+        }
         if (credential.getRateLimit() > 0) {
             limits.add(credential.getRateLimit() + "/s");
         }

@@ -91,6 +91,34 @@ final class KeyCommandIntegrationTest {
     }
 
     @Test
+    void grants_areStoredListedAndEnforced() throws IOException {
+        String create = "key create green --role provisioner ";
+        assertThat(run(ExitCode.USAGE, create + "--range 100.67.0.0/16").err).contains("need --pool");
+        assertThat(run(ExitCode.USAGE, create + "--pool green --range 100.67.0.1/16").err)
+                .contains("host bits");
+        assertThat(run(ExitCode.USAGE, create + "--pool green --range =100.67.0.0/16").err)
+                .contains("address space");
+        assertThat(run(ExitCode.USAGE, create + "--isp green --allow-attribute a=b").err)
+                .contains("attribute name");
+        assertThat(run(ExitCode.USAGE, "key create x --role bng --pool green --allow-single-replica").err)
+                .contains("Only a provisioner");
+
+        String key = run(
+                        ExitCode.OK,
+                        create
+                                + "--pool green --range 100.67.0.0/16,vrf=2001:DB8::/32 --allow-attribute Filter-Id --allow-single-replica")
+                .out
+                .strip();
+
+        assertThat(run(ExitCode.OK, "key list").out)
+                .contains("range=100.67.0.0/16,vrf=2001:db8::/32 allow-attribute=Filter-Id allow-single-replica");
+        assertThat(runWith(node, key, ExitCode.DENIED, "pool create green --cidr 100.65.0.0/24").err)
+                .contains("--range");
+        runWith(node, key, ExitCode.OK, "pool create green --cidr 100.67.0.0/24 --replicas 1");
+        run(ExitCode.OK, "pool delete green");
+    }
+
+    @Test
     void generate_printsAKeyWithItsHash() throws IOException {
         JsonNode generated =
                 new ObjectMapper().readTree(execute(ExitCode.OK, List.of("key", "generate", "-o", "json")).out);
