@@ -1,5 +1,6 @@
 package io.nexus.statemachine.model;
 
+import io.nexus.crdt.Internal;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -78,6 +79,13 @@ public final class Ids {
         String realm = id.substring(realmStart);
         String lower = realm.toLowerCase(Locale.ROOT);
         return lower.equals(realm) ? id : id.substring(0, realmStart) + lower;
+    }
+
+    /** The part of the id after its last {@code @}, in lower case; empty if there is none. */
+    @Internal
+    public static String realm(String id) {
+        int at = id.lastIndexOf('@');
+        return at < 0 ? "" : id.substring(at + 1).toLowerCase(Locale.ROOT);
     }
 
     private static byte @Nullable [] macOctets(String id) {

@@ -117,6 +117,13 @@ public record SessionReport(
                 timing);
     }
 
+    /** The same report, as if its packet had no user name. */
+    @Internal
+    public SessionReport unnamed() {
+        return new SessionReport(
+                flags, "", bng, line, attachment, sessionId, parentId, login, links, beganAtMillis, sessionKey, timing);
+    }
+
     /** The same report for the other leases of the line that it matched. */
     public SessionReport resolved(String holder, AccessLine holderLine, long holderLogin, boolean isFirstReport) {
         Set<Flag> more = isFirstReport ? EnumSet.of(Flag.RESOLVED) : EnumSet.of(Flag.RESOLVED, Flag.CONTINUED);

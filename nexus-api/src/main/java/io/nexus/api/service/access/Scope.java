@@ -4,11 +4,13 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.directory.CatalogueDirectory;
+import io.nexus.api.service.directory.IspPools;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.directory.PoolSet;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.GroupEntry;
+import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
@@ -100,6 +102,27 @@ public final class Scope {
     /** Returns whether the scope has the ISP itself, and not merely its pools. */
     public boolean allowsIsp(String ispId) {
         return limited == null || limited.limits.isps().contains(ispId);
+    }
+
+    /**
+     * Returns false for a <em>foreign</em> realm: it belongs to an ISP, and the scope has neither that ISP nor one of its
+     * pools. For example, a credential for pool {@code red} may serve the realm of every ISP that uses {@code red}.
+     */
+    public boolean allowsRealm(String realm) {
+        if (limited == null) {
+            return true;
+        }
+        IspEntry isp = limited.catalogue.ispOfRealm(realm);
+        return isp == null
+                || allowsIsp(isp.spec().id())
+                || new IspPools(limited.catalogue).of(isp.spec()).anyMatch(this::allowsTarget);
+    }
+
+    /** Throws PERMISSION_DENIED if the subscriber id has a {@linkplain #allowsRealm foreign realm}. */
+    public void requireRealmOf(String subscriber) {
+        if (limited != null && !allowsRealm(Ids.realm(subscriber))) {
+            throw outside("Realm " + Ids.realm(subscriber));
+        }
     }
 
     /** Throws PERMISSION_DENIED unless {@link #allowsTarget}. The error is the same whether or not the id exists. */

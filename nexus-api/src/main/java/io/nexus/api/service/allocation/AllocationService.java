@@ -180,6 +180,7 @@ public final class AllocationService {
     }
 
     private CompletableFuture<Granted> allocate(AllocationSpec spec, CallContext context) {
+        context.scope().requireRealmOf(spec.holder().subscriber());
         return subscriberResolver
                 .forAllocation(spec.holder(), spec.poolId(), spec.ip(), context)
                 .thenCompose(holder -> context.resolveGroup(spec.poolId()).thenCompose(group -> {

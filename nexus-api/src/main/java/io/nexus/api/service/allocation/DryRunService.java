@@ -47,6 +47,7 @@ public final class DryRunService {
             String poolId = RequestValidator.pool("pool_id", request.getPoolId());
             byte[] mac = RequestValidator.mac(request.getMac());
             int length = RequestValidator.prefixLength(request.getPrefixLength());
+            context.scope().requireRealmOf(identity.subscriber());
             return context.resolveGroup(poolId)
                     .thenCompose(group -> group.isEmpty()
                             ? context.resolvePool("pool_id", poolId).thenApply(List::of)

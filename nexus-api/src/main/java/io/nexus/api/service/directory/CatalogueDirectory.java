@@ -30,6 +30,7 @@ public final class CatalogueDirectory {
     private final Map<Integer, GroupEntry> groups = new ConcurrentHashMap<>();
     private final Map<String, GroupEntry> groupById = new ConcurrentSkipListMap<>();
     private final Map<String, IspEntry> isps = new ConcurrentSkipListMap<>();
+    private final Map<String, IspEntry> ispByRealm = new ConcurrentHashMap<>();
     private volatile int highestGroupInstance;
     private final AtomicLong changeCount = new AtomicLong();
 
@@ -56,6 +57,11 @@ public final class CatalogueDirectory {
 
     public @Nullable IspEntry isp(String id) {
         return isps.get(id);
+    }
+
+    /** Returns the ISP that has this lower-case realm. No ISP has the empty realm. */
+    public @Nullable IspEntry ispOfRealm(String realm) {
+        return ispByRealm.get(realm);
     }
 
     /** Returns all ISP configurations, ordered by id. */
@@ -119,10 +125,14 @@ public final class CatalogueDirectory {
     }
 
     private void applyIsp(String id, byte @Nullable [] value) {
-        if (value == null) {
-            isps.remove(id);
-        } else {
-            isps.put(id, IspEntryCodec.decode(ByteBuffer.wrap(value)));
+        IspEntry isp = value == null ? null : IspEntryCodec.decode(ByteBuffer.wrap(value));
+        IspEntry before = isp == null ? isps.remove(id) : isps.put(id, isp);
+        String realm = isp == null ? "" : isp.spec().realm();
+        if (isp != null && !realm.isEmpty()) {
+            ispByRealm.put(realm, isp);
+        }
+        if (before != null && !before.spec().realm().equals(realm)) {
+            ispByRealm.remove(before.spec().realm(), before); // after a reload, another ISP may have the realm already
         }
     }
 }

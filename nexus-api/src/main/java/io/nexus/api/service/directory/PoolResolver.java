@@ -85,6 +85,11 @@ public class PoolResolver {
         return CompletableFuture.completedFuture(id);
     }
 
+    /** Returns the relation between ISPs and pools, which ignores the caller's scope. */
+    public IspPools ispPools() {
+        return new IspPools(catalogue);
+    }
+
     // Pools
 
     /**

@@ -174,9 +174,19 @@ public final class LocalLookups implements Lookups {
     public CompletableFuture<Explanation> explain(String subscriber, CallContext context) {
         return explain(
                 LookupQuery.bySubscriber(subscriber, null),
-                coordinator::allSegments,
+                () -> segmentsInScope(context),
                 () -> unitReader(context).bySubscriber(subscriber),
                 context);
+    }
+
+    /** A limited caller does not wait for a segment that has only other tenants' pools. */
+    private Set<Integer> segmentsInScope(CallContext context) {
+        if (context.scope().isUnlimited()) {
+            return coordinator.allSegments();
+        }
+        Set<Integer> segments = new TreeSet<>(coordinator.allSegments());
+        segments.removeIf(segment -> !sources.directory().hasPool(segment, context.scope()::allowsPool));
+        return segments.isEmpty() ? CATALOGUE : segments;
     }
 
     private CompletableFuture<Explanation> explain(

@@ -11,6 +11,7 @@ import io.nexus.api.service.DryRunResult;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.directory.IspPools;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.history.HistoryEntry;
 import io.nexus.api.service.history.ReservationPeriod;
@@ -26,6 +27,8 @@ import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +60,7 @@ public final class LookupService {
     /**
      * The response to a lookup.
      *
-     * @param allocations IPv4 before IPv6, then newest first; empty only if all relevant leaders confirmed that
+     * @param allocations IPv4 before IPv6, then newest first, but those in other ISPs' pools last; empty only if all relevant leaders confirmed that
      */
     public record LookupView(List<AllocationView> allocations, List<ReadPosition> asOf, String answeredBy) {
         /** Returns an upper bound on the age of the response, or -1 if it is unknown. */
@@ -92,8 +95,23 @@ public final class LookupService {
                         poolId == null ? null : RequestValidator.pool("pool_id", poolId),
                         RequestValidator.consistency(freshness),
                         context))
-                .thenApply(result -> toResponse(result, isRestoring, context).requestedAs(subscriber));
+                .thenApply(result -> toResponse(otherIspsLast(result, subscriber, context), isRestoring, context)
+                        .requestedAs(subscriber));
         return duration.recordWhenDone(startNanos, lookup);
+    }
+
+    /**
+     * Moves the allocations in other ISPs' pools to the end, because many callers use only the first. A tenant may have
+     * allocated under the name before the operator registered its realm.
+     */
+    private static LookupResult otherIspsLast(LookupResult result, String subscriber, CallContext context) {
+        if (result.allocations().size() < 2 || subscriber.indexOf('@') < 0) {
+            return result;
+        }
+        IspPools ispPools = context.resolver().ispPools();
+        List<Allocation> ordered = new ArrayList<>(result.allocations());
+        ordered.sort(Comparator.comparing(allocation -> ispPools.belongsToOtherIsp(allocation.poolId(), subscriber)));
+        return new LookupResult(ordered, result.asOf());
     }
 
     /** Finds a subscriber's allocations in the local replicas. Never waits for a leader, even if nothing is found. */

@@ -256,19 +256,13 @@ public final class IspService {
      * @param namesPools true if the login names its own pools; one pool in common with the ISP suffices then
      */
     public @Nullable IspSpec ofRealm(String realm, boolean namesPools, CallContext context) {
-        IspSpec isp = realm.isEmpty()
-                ? null
-                : directory.isps().stream()
-                        .map(IspEntry::spec)
-                        .filter(spec -> spec.realm().equals(realm))
-                        .findFirst()
-                        .orElse(null);
-        if (isp == null || context.scope().allowsIsp(isp.id())) {
+        IspEntry entry = directory.ispOfRealm(realm);
+        IspSpec isp = entry == null ? null : entry.spec();
+        Scope scope = context.scope();
+        if (isp == null || scope.allowsIsp(isp.id())) {
             return isp;
         }
-        long allowed =
-                isp.pools().stream().filter(context.scope()::allowsTarget).count();
-        if (allowed == 0 || (!namesPools && allowed < isp.pools().size())) {
+        if (!scope.allowsRealm(realm) || (!namesPools && !isp.pools().stream().allMatch(scope::allowsTarget))) {
             throw Scope.outside("Realm " + realm);
         }
         return isp;

@@ -370,6 +370,7 @@ public final class PoolService {
     public CompletableFuture<Reserved> reserve(Requests.Reserve request, Idempotency idempotency, CallContext context) {
         return guarded(() -> {
             Claimant claimant = RequestValidator.claimant(request);
+            context.scope().requireRealmOf(request.subscriber());
             return commands.submitOnce(
                             RequestValidator.pool("pool_id", request.poolId()),
                             context.ids().of("reserve", request.poolId(), idempotency.requestId()),

@@ -5,6 +5,7 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.allocation.LineLeaseService;
+import io.nexus.api.service.directory.IspPools;
 import io.nexus.api.service.radius.level1.IdentityOrder;
 import io.nexus.api.service.radius.packet.ClassAttribute;
 import io.nexus.api.service.radius.packet.PacketIdentity;
@@ -27,8 +28,10 @@ import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
 import io.nexus.statemachine.model.LoginAttempt;
+import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.RadiusAttribute;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -113,12 +116,30 @@ final class LineLogin implements LoginTransaction {
         }
         return Subscriber.find(leases, packet.subscriber(), keys, context)
                 .thenCompose(found -> orReserved(leases, found, Ids.subscriber(packet.subscriber()), policy, context))
-                .thenApply(subscriber -> {
+                .thenApply(found -> {
+                    Subscriber subscriber = found.inPools(pool -> isOwnPool(pool, policy, context));
                     LineLogin login =
                             new LineLogin(leases, sessions, packet, identity, level, subscriber, policy, context);
                     login.requireNoLineElsewhere(policy.sources());
                     return login;
                 });
+    }
+
+    /**
+     * Returns whether the pool is the login's or its ISP's. Another tenant may hold leases under the same user name in any
+     * other pool. If the realm leads to no pools, the ISPs that use the login's pools stand in for its ISP.
+     */
+    private static boolean isOwnPool(PoolEntry pool, Policy policy, CallContext context) {
+        String id = pool.spec().id();
+        if (policy.sources().stream().anyMatch(source -> source.poolIds().contains(id))) {
+            return true;
+        }
+        IspPools ispPools = context.resolver().ispPools();
+        IspSpec isp = policy.isp();
+        return isp != null && !isp.pools().isEmpty()
+                ? ispPools.uses(isp, id)
+                : policy.sources().stream()
+                        .anyMatch(source -> ispPools.sharesIsp(pool, source.poolIds(), source.space()));
     }
 
     /** A new name is stored with its realm in lower case, unless an address is reserved for the exact spelling. */
@@ -138,8 +159,8 @@ final class LineLogin implements LoginTransaction {
     }
 
     /**
-     * The leaders enforce the policy in the login's own pools. For other pools this node's replica has to do. So it has
-     * for a lease with an IAID in a pool group, because a group links only the leases of one identity.
+     * The leaders enforce the policy in the login's own pools. For the ISP's other pools this node's replica has to do. So
+     * it has for a lease with an IAID in a pool group, because a group links only the leases of one identity.
      */
     private void requireNoLineElsewhere(List<LeaseSource> sources) {
         if (!rejectsSecondLine || subscriber.leases().stream().anyMatch(unit -> is(LineOccupancy.SAME_LINE, unit))) {

@@ -101,12 +101,13 @@ public final class RadiusAccess {
             LoginOptions options,
             @Nullable IspSpec isp,
             CallContext context) {
+        context.scope().requireRealmOf(packet.subscriber()); // the subscriber id may differ from the user name
         LoginPolicy policy = options.policy(isp);
         long secondsMin = RadiusLease.secondsMin(isp);
         List<LeaseSource> sources = selected.stream()
                 .map(source -> source.lastingAtLeast(secondsMin))
                 .toList();
-        SessionLogic.Policy linePolicy = new SessionLogic.Policy(sources, secondsMin, policy.rejectSecondLine());
+        SessionLogic.Policy linePolicy = new SessionLogic.Policy(sources, secondsMin, policy.rejectSecondLine(), isp);
         return levels.current(context)
                 .begin(packet, linePolicy, context)
                 .thenCompose(login -> allocateAll(login, sources, policy.admitPartial(), context)

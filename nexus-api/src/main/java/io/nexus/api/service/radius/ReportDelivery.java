@@ -17,6 +17,7 @@ import io.nexus.statemachine.command.SessionCommand.Report;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.Heartbeat;
+import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.LeaseMatch;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.PoolEntry;
@@ -27,6 +28,7 @@ import io.nexus.statemachine.model.SessionReport.Flag;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.LineKeys;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -98,7 +100,11 @@ final class ReportDelivery {
     /** Fails if any pool could not be reached, after all the others have the report. */
     CompletableFuture<List<Reported>> deliver(Subscriber subscriber, String space) {
         List<String> classPoolIds = locate(subscriber, space);
-        namedByPool.keySet().forEach(poolId -> send(poolId, packet.report));
+        // A pool leases a free address that the packet names, because it is in use. A user of a foreign realm must not
+        // hold it.
+        SessionReport naming =
+                context.scope().allowsRealm(Ids.realm(subscriber.id())) ? packet.report : packet.report.unnamed();
+        namedByPool.keySet().forEach(poolId -> send(poolId, naming));
         classPoolIds.forEach(poolId -> send(poolId, packet.report));
         return matches()
                 .thenCompose(anchors -> holder(subscriber, anchors).thenCompose(holder -> {
@@ -136,11 +142,12 @@ final class ReportDelivery {
             }
         }
         List<String> classPoolIds = List.copyOf(known.values());
-        for (StoredUnit unit : subscriber.units()) {
-            if (space.isEmpty() || space.equals(unit.pool().spec().space())) {
-                known.putIfAbsent(unit.prefix(), unit.pool().spec().id());
-            }
-        }
+        subscriber.units().stream()
+                .filter(unit ->
+                        space.isEmpty() || space.equals(unit.pool().spec().space()))
+                .sorted(Comparator.comparingInt(this::agreement).reversed())
+                .forEachOrdered(unit ->
+                        known.putIfAbsent(unit.prefix(), unit.pool().spec().id()));
         for (ReportedAddresses.Entry entry : packet.addresses.entries()) {
             Optional<String> poolId = Optional.ofNullable(known.get(entry.prefix()))
                     .filter(id -> context.directory().byId(id) != null)
@@ -150,6 +157,21 @@ final class ReportDelivery {
                     namedByPool.computeIfAbsent(id, key -> new ArrayList<>()).add(entry.prefix()));
         }
         return classPoolIds;
+    }
+
+    /**
+     * Returns 2 if the lease lists the reporting session, 1 if it lists another at that BNG, and 0 otherwise. Two tenants may
+     * lease one address to one user name in different address spaces.
+     */
+    private int agreement(StoredUnit unit) {
+        AllocationRow lease = unit.lineLease();
+        return lease == null
+                ? 0
+                : lease.usage().sessions().stream()
+                        .filter(session -> session.isAt(packet.report.bng()))
+                        .mapToInt(session -> session.id().equals(packet.report.sessionId()) ? 2 : 1)
+                        .max()
+                        .orElse(0);
     }
 
     private CompletableFuture<Subscriber> holder(Subscriber reported, List<LeaseMatch> anchors) {

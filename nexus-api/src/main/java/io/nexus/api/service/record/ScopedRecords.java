@@ -65,6 +65,9 @@ public final class ScopedRecords {
         if (scope.isUnlimited()) {
             return;
         }
+        if (before == null) {
+            scope.requireRealmOf(id); // The first ISP that creates a record owns its id.
+        }
         records.freshness().requireComplete(); // An incomplete replica may lack another ISP's record with this id.
         if ((before != null && !allows(before)) || (fields != null && !allows(kind, fields))) {
             throw Problem.of(

@@ -67,6 +67,9 @@ final class VacantSegmentLookupsTest extends LookupFixture {
         assertThat(join(c.lookups.bySubscriber("nobody", null, ReadConsistency.LOCAL, limited))
                         .allocations())
                 .isEmpty();
+        assertThat(join(c.lookups.explain("nobody", limited)).asOf())
+                .extracting(ReadPosition::segment)
+                .containsExactly(1);
         assertThat(byAddress(c, TestLog.prefix("10.9.9.9/32"), ReadConsistency.LOCAL)
                         .allocations())
                 .isEmpty();

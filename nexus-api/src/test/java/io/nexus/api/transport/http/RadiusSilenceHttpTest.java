@@ -119,6 +119,21 @@ class RadiusSilenceHttpTest extends RadiusHttpTestBase {
     }
 
     @Test
+    void aliasOfABng_isEvidenceOnlyInThePoolsOfTheSameIsp() {
+        http.pool("sibling", "10.2.0.0/29", "\"ttl\":180");
+        http.pool("foreign", "10.3.0.0/29", "\"ttl\":180");
+        http.send("PUT", "/api/v1/isps/own", "{\"pools\":[\"short\",\"sibling\"]}");
+        http.send("PUT", "/api/v1/isps/other", "{\"pools\":[\"foreign\"]}");
+        String[] firstProxy = {"Packet-Src-IP-Address", "203.0.113.1"};
+        RadiusLine sibling = user(1).query("pool_id=sibling").with(firstProxy).up();
+        RadiusLine foreign = user(2).query("pool_id=foreign").with(firstProxy).up();
+        pass(6, 60, user(3).with(firstProxy).up().with("Packet-Src-IP-Address", "203.0.113.2"));
+
+        assertThat(sibling.leased()).containsExactly(false);
+        assertThat(foreign.leased()).containsExactly(true);
+    }
+
+    @Test
     void bngWithALongerIntervalOfItsOwn_isJudgedByThatInterval() {
         RadiusLine live = user(1).up();
         for (int minute = 0; minute < 60; minute++) { // Starts and Stops say nothing about Interim-Updates

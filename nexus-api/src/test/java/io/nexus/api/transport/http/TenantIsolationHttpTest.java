@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Two tenants share subscriber ids, BNG names and, in different address spaces, addresses. */
 final class TenantIsolationHttpTest {
+    private static final String ACCESS = "/api/v1/radius/access";
     private static final String ACCOUNTING = "/api/v1/radius/accounting";
 
     private final HttpFixture http = new HttpFixture();
@@ -248,6 +249,123 @@ final class TenantIsolationHttpTest {
                 .isEqualTo(record);
         blue.expect(204, "POST", ACCOUNTING + "?space=blue", report("Stop", session));
         blue.expect(404, "GET", "/api/v1/allocations/jane", null);
+    }
+
+    @Test
+    void aUserOfAForeignRealm_getsNoAddressReservationOrRecord() {
+        Caller provisioner = caller("provisioner", Role.PROVISIONER, List.of(), List.of(), List.of("red-isp"));
+        for (String user : List.of("zoe@blue.example", "zoe@BLUE.Example", "zoe@red.example@blue.example")) {
+            for (String path : List.of("/allocate", "/offer", "/api/v1/allocations", "/api/v1/offers")) {
+                red.expect(403, "POST", path, "{'subscriber_id':'" + user + "','pool_id':'red-1'}");
+                red.expect(403, "POST", path, "{'subscriber_id':'" + user + "','pool_id':'red-group'}");
+            }
+            String login = ACCESS + "?subscriber_id=" + user;
+            red.expect(403, "POST", login, packet("eve@red.example", ""));
+            red.expect(403, "POST", login + "&pool_id=red-1", packet("eve", ""));
+            red.expect(403, "POST", login + "&space=red", packet("eve", ",'reply:Framed-IP-Address':'10.0.0.9'"));
+            provisioner.expect(
+                    403,
+                    "POST",
+                    "/api/v1/pools/red-1/reservations",
+                    "{'ip':'10.0.0.9','subscriber_id':'" + user + "'}");
+            provisioner.expect(403, "GET", "/api/v1/explain?pool_id=red-1&subscriber_id=" + user, null);
+            provisioner.expect(403, "PUT", "/api/v1/subscribers/" + user, "{'isp_id':'red-isp'}");
+        }
+
+        assertThat(admin.get("/api/v1/allocations").text("count")).isEqualTo("0");
+    }
+
+    @Test
+    void onePoolOfAnIsp_sufficesToServeItsUsers() {
+        http.pool("red-2", "10.1.0.0/24", "\"space\":\"red\"");
+        admin.expect(200, "PUT", "/api/v1/groups/red-group", "{'pools':['red-1','red-2']}");
+        Caller byPool = caller("by-pool", Role.BNG, List.of("red-2"), List.of(), List.of());
+
+        byPool.allocate("ann@red.example", "red-2");
+        byPool.allocate("ann@unknown.example", "red-2");
+        byPool.expect(200, "POST", ACCESS + "?pool_id=red-2", packet("joe@red.example", ""));
+    }
+
+    @Test
+    void aReportForAForeignRealm_keepsItsAddressUnderAnotherName() {
+        String session = ",'Framed-IP-Address':'10.0.0.9','Acct-Status-Type':";
+        String address = "/api/v1/allocations/by-ip/10.0.0.9?space=red";
+        red.expect(204, "POST", ACCOUNTING + "?space=red", packet("zoe@Blue.example", session + "'Start'"));
+
+        assertThat(red.get(address).text("subscriber_id")).isEqualTo("session:S1");
+        admin.expect(404, "GET", "/api/v1/allocations/zoe@blue.example", null);
+        red.expect(204, "POST", ACCOUNTING + "?space=red", packet("zoe@Blue.example", session + "'Interim-Update'"));
+        assertThat(admin.get("/api/v1/allocations").text("count")).isEqualTo("1");
+    }
+
+    @Test
+    void leasesFromBeforeARealmWasRegistered_neitherBlockNorHideItsUsers() {
+        blue.allocate("ann@new.example", "blue-1");
+        http.cluster.passSeconds(1);
+        red.allocate("ann@new.example", "red-1");
+        Answer accept = red.expect(200, "POST", ACCESS + "?pool_id=red-1", packet("zoe@new.example", ""));
+        String session = ",'Framed-IP-Address':'%s','Acct-Status-Type':"
+                .formatted(RadiusLine.reply(accept, "Framed-IP-Address"));
+        admin.expect(
+                200,
+                "PUT",
+                "/api/v1/isps/blue-isp",
+                "{'realm':'new.example','pools':['blue-group'],'second_line':'reject'}");
+        red.expect(204, "POST", ACCOUNTING, packet("zoe@new.example", session + "'Start'"));
+
+        assertThat(admin.get("/api/v1/allocations/ann@new.example").text("pool_id"))
+                .isEqualTo("blue-1");
+        admin.expect(200, "POST", ACCESS, onLine(2, "zoe@new.example"));
+        red.allocate("joe@blue.example", "red-1"); // no ISP has this realm any more
+        red.expect(200, "POST", "/api/v1/allocations/ann@new.example/renew", "{}");
+        red.expect(204, "DELETE", "/api/v1/allocations/ann@new.example", null);
+        red.expect(204, "POST", ACCOUNTING, packet("zoe@new.example", session + "'Stop'"));
+        red.expect(404, "GET", "/api/v1/allocations/zoe@new.example", null);
+    }
+
+    @Test
+    void theOneLinePolicy_countsOnlyThePoolsOfTheIsp() {
+        http.pool("blue-2", "10.1.0.0/24", "\"space\":\"blue\"");
+        admin.expect(200, "PUT", "/api/v1/isps/blue-isp", "{'realm':'blue.example','pools':['blue-group','blue-2']}");
+        String login = ACCESS + "?second_line=reject&subscriber_id=";
+        for (String user : List.of("zoe", "joe@blue.example")) {
+            String id = user.substring(0, 3);
+            red.expect(200, "POST", login + id + "&pool_id=red-1", onLine(1, id));
+            red.expect(204, "POST", ACCOUNTING, onLine(1, id).replace("}", ",'Acct-Status-Type':'Start'}"));
+
+            admin.expect(200, "POST", login + id + "&pool_id=blue-1", onLine(2, user));
+            admin.expect(204, "POST", ACCOUNTING, onLine(2, id).replace("}", ",'Acct-Status-Type':'Start'}"));
+            assertThat(admin.send("POST", login + id + "&pool_id=blue-2", onLine(3, user))
+                            .text("reason"))
+                    .isEqualTo("SUBSCRIBER_LIMIT");
+        }
+    }
+
+    @Test
+    void aReportWithoutClass_reachesItsSessionAlthoughAnotherTenantHasTheNameAndAddress() {
+        List<String> tenants = List.of("red", "blue");
+        for (int stopping = 0; stopping < 2; stopping++) {
+            String user = "user" + stopping;
+            String address = "10.0.0.1" + stopping;
+            String report = ",'Framed-IP-Address':'" + address + "','Acct-Status-Type':";
+            for (int line = 0; line < 2; line++) {
+                String login = onLine(line, user).replace("}", ",'reply:Framed-IP-Address':'" + address + "'}");
+                admin.expect(200, "POST", ACCESS + "?space=" + tenants.get(line), login);
+                String start = onLine(line, user).replace("}", report + "'Start'}");
+                admin.expect(204, "POST", ACCOUNTING + "?space=" + tenants.get(line), start);
+            }
+
+            admin.expect(204, "POST", ACCOUNTING, onLine(stopping, user).replace("}", report + "'Stop'}"));
+
+            assertThat(admin.get("/api/v1/allocations/" + user + "?all=true").body())
+                    .contains(tenants.get(1 - stopping) + "-1")
+                    .doesNotContain(tenants.get(stopping) + "-1");
+        }
+    }
+
+    private static String onLine(int line, String user) {
+        return "{'User-Name':'%s','NAS-Identifier':'bng','Calling-Station-Id':'02:00:00:00:00:1%2$d','Acct-Session-Id':'L%2$d'}"
+                .formatted(user, line);
     }
 
     private static String packet(String user, String more) {

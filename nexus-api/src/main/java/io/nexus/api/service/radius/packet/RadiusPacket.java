@@ -10,7 +10,6 @@ import io.nexus.statemachine.model.RadiusAttribute;
 import io.nexus.statemachine.model.ReportTiming;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -51,9 +50,7 @@ public record RadiusPacket(
 
     /** Returns the part of the user name after the last {@code @}, in lower case; empty if there is none. */
     public String realm() {
-        String user = text("User-Name");
-        int at = user.lastIndexOf('@');
-        return at < 0 ? "" : user.substring(at + 1).toLowerCase(Locale.ROOT);
+        return Ids.realm(text("User-Name"));
     }
 
     /** Returns the first value of an attribute, decoded; empty if it is absent. */

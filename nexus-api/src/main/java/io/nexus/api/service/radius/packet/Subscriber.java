@@ -5,10 +5,12 @@ import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.read.StoredUnit;
 import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.LineKeys;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * A user name as it is stored, with its rows in this node's replica.
@@ -43,6 +45,12 @@ public record Subscriber(String id, List<StoredUnit> units, boolean isCrowded) {
             LineLeaseService leases, String id, LineKeys keys, CallContext context) {
         return leases.unitsOf(id, keys, context)
                 .thenApply(found -> new Subscriber(id, found.units(), found.isPartial()));
+    }
+
+    /** Returns this subscriber without the rows of other pools. */
+    public Subscriber inPools(Predicate<PoolEntry> isKept) {
+        return new Subscriber(
+                id, units.stream().filter(unit -> isKept.test(unit.pool())).toList(), isCrowded);
     }
 
     public List<StoredUnit> leases() {

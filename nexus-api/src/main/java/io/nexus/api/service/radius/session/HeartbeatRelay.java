@@ -7,7 +7,9 @@ import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.BngRow;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
@@ -43,8 +45,29 @@ public final class HeartbeatRelay {
         send(leases, instance, rows, heartbeat, nowMillis, context);
         BngRow own = rows.get(instance);
         if (own != null && own.alias() != null) {
-            send(leases, instance, context.directory().poolsOf(own.alias()), heartbeat, nowMillis, context);
+            send(leases, instance, rowsOfSameIsp(own.alias(), instance, context), heartbeat, nowMillis, context);
         }
+    }
+
+    /**
+     * Returns the alias's rows in the pools that share an ISP with this one. A tenant's reports can give a BNG any alias in
+     * the tenant's pool, and heartbeats under the name of a silent BNG would free another tenant's addresses in use.
+     */
+    private static Map<Integer, BngRow> rowsOfSameIsp(Bng alias, int instance, CallContext context) {
+        PoolEntry origin = context.directory().byInstance(instance);
+        Map<Integer, BngRow> rows = new TreeMap<>(context.directory().poolsOf(alias));
+        rows.keySet().removeIf(other -> {
+            PoolEntry pool = context.directory().byInstance(other);
+            return origin == null
+                    || pool == null
+                    || !context.resolver()
+                            .ispPools()
+                            .sharesIsp(
+                                    pool,
+                                    List.of(origin.spec().id()),
+                                    origin.spec().space());
+        });
+        return rows;
     }
 
     private static void send(

@@ -2,8 +2,10 @@ package io.nexus.api.service.radius.session;
 
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.statemachine.model.IspSpec;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** The handling of logins and accounting that differs between feature levels. Thread-safe, never blocks. */
 public interface SessionLogic {
@@ -11,8 +13,13 @@ public interface SessionLogic {
      * What the RADIUS server and the ISP demand of a login.
      *
      * @param leaseSecondsMin the shortest lease that fits the ISP's own report interval
+     * @param isp the ISP of the user's realm; null if there is none
      */
-    record Policy(List<LeaseSource> sources, long leaseSecondsMin, boolean rejectsSecondLine) {}
+    record Policy(
+            List<LeaseSource> sources,
+            long leaseSecondsMin,
+            boolean rejectsSecondLine,
+            @Nullable IspSpec isp) {}
 
     CompletableFuture<LoginTransaction> begin(RadiusPacket packet, Policy policy, CallContext context);
 
