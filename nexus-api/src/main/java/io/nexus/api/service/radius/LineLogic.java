@@ -23,6 +23,7 @@ import io.nexus.statemachine.model.LeaseMatch;
 import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
+import io.nexus.statemachine.rows.AllocationRow;
 import java.time.InstantSource;
 import java.util.EnumSet;
 import java.util.List;
@@ -85,7 +86,12 @@ final class LineLogic implements SessionLogic {
             throw Problem.field("subscriber_id", "%s", nameProblem).exception();
         }
         CompletableFuture<Subscriber> found = isNamed
-                ? Subscriber.find(leases, packet.subscriber(), identity.keys(classAttribute.login()), context)
+                ? Subscriber.find(
+                        leases,
+                        packet.subscriber(),
+                        identity.keys(classAttribute.login()),
+                        unit -> listsSession(unit, identity),
+                        context)
                 : CompletableFuture.completedFuture(Subscriber.UNNAMED);
         CompletableFuture<Boolean> recorded =
                 isNamed ? records.showsOtherSession(packet, context) : CompletableFuture.completedFuture(false);
@@ -191,6 +197,14 @@ final class LineLogic implements SessionLogic {
 
     private static long seconds(RadiusPacket packet, String attribute) {
         return Math.min(packet.integer(attribute), INTEGER_MAX);
+    }
+
+    private static boolean listsSession(StoredUnit unit, PacketIdentity identity) {
+        AllocationRow lease = unit.lineLease();
+        return lease != null
+                && !identity.sessionId().isEmpty()
+                && lease.usage().sessions().stream()
+                        .anyMatch(session -> session.id().equals(identity.sessionId()) && session.isAt(identity.bng()));
     }
 
     private static boolean isIpv4(StoredUnit unit) {

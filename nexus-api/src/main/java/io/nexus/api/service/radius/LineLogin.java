@@ -43,6 +43,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -114,10 +115,11 @@ final class LineLogin implements LoginTransaction {
         for (int probe = 0; probe < IdentityOrder.PROBES; probe++) {
             keys.identity(identity.line().identity(name, identity.bng(), probe));
         }
-        return Subscriber.find(leases, packet.subscriber(), keys, context)
-                .thenCompose(found -> orReserved(leases, found, Ids.subscriber(packet.subscriber()), policy, context))
-                .thenApply(found -> {
-                    Subscriber subscriber = found.inPools(pool -> isOwnPool(pool, policy, context));
+        Predicate<StoredUnit> isOwn = unit -> isOwnPool(unit.pool(), policy, context);
+        return Subscriber.find(leases, packet.subscriber(), keys, isOwn, context)
+                .thenCompose(found ->
+                        orReserved(leases, found.retain(isOwn), Ids.subscriber(packet.subscriber()), policy, context))
+                .thenApply(subscriber -> {
                     LineLogin login =
                             new LineLogin(leases, sessions, packet, identity, level, subscriber, policy, context);
                     login.requireNoLineElsewhere(policy.sources());

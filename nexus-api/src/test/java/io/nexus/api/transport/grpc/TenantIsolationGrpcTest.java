@@ -20,11 +20,14 @@ import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.GatewayServiceGrpc;
 import io.nexus.api.v1.GetGroupRequest;
 import io.nexus.api.v1.GroupServiceGrpc;
+import io.nexus.api.v1.Isp;
+import io.nexus.api.v1.IspServiceGrpc;
 import io.nexus.api.v1.ListAllocationsRequest;
 import io.nexus.api.v1.ListPoolsRequest;
 import io.nexus.api.v1.LookupRequest;
 import io.nexus.api.v1.PoolServiceGrpc;
 import io.nexus.api.v1.PoolSpec;
+import io.nexus.api.v1.PutIspRequest;
 import io.nexus.api.v1.QueryServiceGrpc;
 import io.nexus.api.v1.ReleaseAllRequest;
 import io.nexus.api.v1.ReleaseGatewayRequest;
@@ -67,6 +70,7 @@ final class TenantIsolationGrpcTest {
                 new PoolEndpoint(cluster.pools, cluster.lookupService),
                 new QueryEndpoint(cluster.queries),
                 new GatewayEndpoint(cluster.gateways),
+                new IspEndpoint(cluster.catalogue.isps()),
                 new GroupEndpoint(cluster.catalogue.groups(), cluster.pools));
         server.reportServing(() -> true);
         unlimited = NettyChannelBuilder.forAddress("127.0.0.1", server.port())
@@ -139,6 +143,13 @@ final class TenantIsolationGrpcTest {
 
     @Test
     void streamedCallsApplyTheScope() throws Exception {
+        IspServiceGrpc.newBlockingStub(unlimited)
+                .putIsp(PutIspRequest.newBuilder()
+                        .setIsp(Isp.newBuilder()
+                                .setId("blue")
+                                .setRealm("blue.example")
+                                .addPools("blue"))
+                        .build());
         Map<Long, Reply> replies = new TreeMap<>();
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
         StreamObserver<CallBatch> calls = StreamServiceGrpc.newStub(red).calls(new StreamObserver<>() {
@@ -160,11 +171,15 @@ final class TenantIsolationGrpcTest {
         calls.onNext(CallBatch.newBuilder()
                 .addCalls(Call.newBuilder().setId(1).setAllocate(allocate("blue")))
                 .addCalls(Call.newBuilder().setId(2).setLookupBySubscriber(lookup()))
+                .addCalls(Call.newBuilder()
+                        .setId(3)
+                        .setAllocate(allocate("red").toBuilder().setSubscriberId("zoe@blue.example")))
                 .build());
         calls.onCompleted();
         ended.get(30, TimeUnit.SECONDS);
 
         assertThat(replies.get(1L).getError().getMessage()).contains("outside the scope");
+        assertThat(replies.get(3L).getError().getMessage()).contains("Realm blue.example is outside the scope");
         assertThat(replies.get(2L).toString()).contains("\"red\"").doesNotContain("blue");
     }
 

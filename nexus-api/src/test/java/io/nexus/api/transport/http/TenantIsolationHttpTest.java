@@ -363,6 +363,30 @@ final class TenantIsolationHttpTest {
         }
     }
 
+    @Test
+    void anotherTenantsSpellingOfAMacAddress_hidesNeitherLeaseNorReservation() {
+        String login = ACCESS + "?pool_id=blue-1";
+        String ip =
+                RadiusLine.reply(admin.expect(200, "POST", login, onLine(1, "02-AA-00-00-00-01")), "Framed-IP-Address");
+        admin.expect(
+                201,
+                "POST",
+                "/api/v1/pools/blue-1/reservations",
+                "{'ip':'10.0.0.99','subscriber_id':'02:aa:00:00:00:02'}");
+        red.allocate("02:aa:00:00:00:01", "red-1");
+        red.allocate("02-AA-00-00-00-02", "red-1");
+
+        String packet = onLine(1, "02:aa:00:00:00:01");
+        assertThat(RadiusLine.reply(admin.expect(200, "POST", login, packet), "Framed-IP-Address"))
+                .isEqualTo(ip);
+        admin.expect(204, "POST", ACCOUNTING, packet.replace("}", ",'Acct-Status-Type':'Start'}"));
+        admin.expect(204, "POST", ACCOUNTING, packet.replace("}", ",'Acct-Status-Type':'Stop'}"));
+        assertThat(blue.get("/api/v1/allocations").text("count")).isEqualTo("0");
+        assertThat(RadiusLine.reply(
+                        admin.expect(200, "POST", login, onLine(2, "02:aa:00:00:00:02")), "Framed-IP-Address"))
+                .isEqualTo("10.0.0.99");
+    }
+
     private static String onLine(int line, String user) {
         return "{'User-Name':'%s','NAS-Identifier':'bng','Calling-Station-Id':'02:00:00:00:00:1%2$d','Acct-Session-Id':'L%2$d'}"
                 .formatted(user, line);

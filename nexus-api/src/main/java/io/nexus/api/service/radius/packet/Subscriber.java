@@ -5,7 +5,6 @@ import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.read.StoredUnit;
 import io.nexus.statemachine.model.Ids;
-import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.LineKeys;
 import java.util.Comparator;
 import java.util.List;
@@ -25,17 +24,21 @@ public record Subscriber(String id, List<StoredUnit> units, boolean isCrowded) {
     /**
      * Finds the most exact spelling of the name that has a lease, or else one that has a right to return to a unit.
      * Falls back to the spelling under which new names are stored.
+     *
+     * @param isOwn a spelling with such a row goes first, because another tenant may have stored a more exact one
      */
     public static CompletableFuture<Subscriber> find(
-            LineLeaseService leases, String name, LineKeys keys, CallContext context) {
+            LineLeaseService leases, String name, LineKeys keys, Predicate<StoredUnit> isOwn, CallContext context) {
         List<CompletableFuture<Subscriber>> spellings = Ids.spellings(name).stream()
                 .map(id -> read(leases, id, keys, context))
                 .toList();
         return Futures.all(spellings)
                 .thenApply(found -> found.stream()
                         .filter(subscriber -> subscriber.isCrowded || !subscriber.units.isEmpty())
-                        .min(Comparator.comparing(subscriber ->
-                                !subscriber.isCrowded && subscriber.leases().isEmpty()))
+                        .min(Comparator.comparing((Subscriber subscriber) ->
+                                        subscriber.units.stream().noneMatch(isOwn))
+                                .thenComparing(subscriber -> !subscriber.isCrowded
+                                        && subscriber.leases().isEmpty()))
                         .orElseGet(
                                 () -> new Subscriber(Ids.withLowerCaseRealm(Ids.subscriber(name)), List.of(), false)));
     }
@@ -47,10 +50,9 @@ public record Subscriber(String id, List<StoredUnit> units, boolean isCrowded) {
                 .thenApply(found -> new Subscriber(id, found.units(), found.isPartial()));
     }
 
-    /** Returns this subscriber without the rows of other pools. */
-    public Subscriber inPools(Predicate<PoolEntry> isKept) {
-        return new Subscriber(
-                id, units.stream().filter(unit -> isKept.test(unit.pool())).toList(), isCrowded);
+    /** Returns this subscriber with only the rows that pass the test. */
+    public Subscriber retain(Predicate<StoredUnit> isKept) {
+        return new Subscriber(id, units.stream().filter(isKept).toList(), isCrowded);
     }
 
     public List<StoredUnit> leases() {
