@@ -168,6 +168,10 @@ security:
   # Requests per second on this node for each identity that has no limit of its own. 0: unlimited.
   # (whole number from 0 to 10000000; NEXUS_RATE_LIMIT)
   rate_limit: 0
+  # How long a node that is cut off from the meta group still allocates for callers with
+  # credentials, which may have been revoked meanwhile. (duration from 5s to 720h;
+  # NEXUS_REVOCATION_WINDOW)
+  revocation_window: 1h
   # File of the audit log. Empty: audit/audit.log in the data directory, or none if auth is off.
   # (path of a file, relative to this file; NEXUS_AUDIT_LOG)
   audit_log: ""

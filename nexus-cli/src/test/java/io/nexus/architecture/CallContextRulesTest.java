@@ -14,13 +14,15 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.nexus.api.access.AccessControl;
-import io.nexus.api.admin.backup.RestoreEndpoint;
+import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.access.CallContextFactory;
+import io.nexus.api.service.allocation.BindingSweeper;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.pool.ShrinkMonitor;
+import io.nexus.statemachine.command.Command;
 
 /** Keeps a request from reaching pools by any way other than the {@link CallContext} that access control gives it. */
 @AnalyzeClasses(packages = "io.nexus.api", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -36,13 +38,9 @@ class CallContextRulesTest {
             .or(JavaClass.Predicates.assignableTo(PoolDirectory.class))
             .or(JavaClass.Predicates.assignableTo(CommandIds.class));
 
-    /** The last two classes are the node's internal tasks. */
-    private static final DescribedPredicate<JavaClass> CREATE_CONTEXTS = belongToAnyOf(
-            CallContextFactory.class,
-            CallContext.class,
-            AccessControl.class,
-            ShrinkMonitor.class,
-            RestoreEndpoint.class);
+    /** The last class is the node's internal task. */
+    private static final DescribedPredicate<JavaClass> CREATE_CONTEXTS =
+            belongToAnyOf(CallContextFactory.class, CallContext.class, AccessControl.class, ShrinkMonitor.class);
 
     @ArchTest
     static final ArchRule servicesHoldNothingUnrestricted =
@@ -66,6 +64,16 @@ class CallContextRulesTest {
             .callConstructorWhere(DescribedPredicate.describe(
                     "it creates a context",
                     (JavaConstructorCall call) -> call.getTargetOwner().isEquivalentTo(CallContext.class)));
+
+    /** A command that is submitted with a bare deadline has no author, so no leader would check its credential. */
+    @ArchTest
+    static final ArchRule servicesSubmitWithTheirContext = noClasses()
+            .that()
+            .resideInAnyPackage("io.nexus.api.service..", "io.nexus.api.admin.backup..", "io.nexus.api.transport..")
+            // The resolver only reads the catalogue, and the sweeper is an internal task.
+            .and(DescribedPredicate.not(belongToAnyOf(PoolResolver.class, BindingSweeper.class)))
+            .should()
+            .callMethod(CommandRouter.class, "submit", int.class, long.class, Command.class, long.class);
 
     @ArchTest
     static final ArchRule onlyTheWiringPassesTheFactoryOn = noClasses()

@@ -4,6 +4,7 @@ import io.nexus.api.config.SecurityConfig;
 import io.nexus.api.error.Problem;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.raft.Author;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.access.CallContextFactory;
 import io.nexus.api.service.access.CredentialSource;
@@ -107,6 +108,9 @@ public final class AccessControl {
             @Nullable Problem unauthenticated) {
         Credential credential = identity.credential();
         Problem refusal = unauthenticated;
+        if (refusal == null) {
+            refusal = endedElsewhere(credential);
+        }
         if (refusal == null && credential != null) {
             refusal = authorize(operation, rule, credential);
         }
@@ -120,6 +124,12 @@ public final class AccessControl {
             lastAnonymousCall = new AnonymousCall(operation, source, System.nanoTime());
         }
         return new Admission(operation, rule, source, identity, refusal);
+    }
+
+    private @Nullable Problem endedElsewhere(@Nullable Credential credential) {
+        return credential != null && dependencies.contexts().hasEndedElsewhere(credential)
+                ? Problem.of(Reason.UNAUTHENTICATED, "Credential %s was revoked or has expired.", credential.name())
+                : null;
     }
 
     private static @Nullable Problem authorize(String operation, AccessRule rule, Credential credential) {
@@ -206,7 +216,11 @@ public final class AccessControl {
 
         /** Returns the context in which the services run the request. Throws the refusal if there is one. */
         public CallContext context(long deadlineNanos) {
-            return dependencies.contexts().create(scope(), deadlineNanos);
+            Credential credential = identity.credential();
+            Author author = credential == null
+                    ? Author.NONE
+                    : new Author(Author.idOf(credential), needsAdmin() || rule.permission() == Permission.PROVISION);
+            return dependencies.contexts().create(scope(), author, deadlineNanos);
         }
 
         /** Returns the sender's credential, or null if it is anonymous. */
@@ -226,6 +240,11 @@ public final class AccessControl {
         /** Judges a further operation of the same sender: one call on an admitted stream. */
         public Admission next(String nextOperation) {
             return judge(nextOperation, AccessRules.of(nextOperation), source, identity, recheck());
+        }
+
+        /** Returns whether only the role {@code admin} may call the operation. */
+        public boolean needsAdmin() {
+            return rule.permission() == Permission.ADMINISTER;
         }
 
         /** Returns false if {@link #finish} will record nothing unless the credential lapses during the response. */

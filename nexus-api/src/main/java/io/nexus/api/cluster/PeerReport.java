@@ -16,13 +16,24 @@ import org.jspecify.annotations.Nullable;
  * @param hosted the segments whose Raft group runs on the peer
  * @param leaderships the segments for which the peer has confirmed its leadership
  * @param replicas the peer's replica of each segment
+ * @param endedCredentials the ids of the credentials that the peer knows to be recently revoked or expired
  */
 public record PeerReport(
         String nodeId,
         long receivedNanos,
         Set<Integer> hosted,
         Map<Integer, Leadership> leaderships,
-        Map<Integer, Replica> replicas) {
+        Map<Integer, Replica> replicas,
+        Set<Long> endedCredentials) {
+
+    public PeerReport(
+            String nodeId,
+            long receivedNanos,
+            Set<Integer> hosted,
+            Map<Integer, Leadership> leaderships,
+            Map<Integer, Replica> replicas) {
+        this(nodeId, receivedNanos, hosted, leaderships, replicas, Set.of());
+    }
 
     /**
      * The peer's leadership of one segment.
@@ -79,6 +90,7 @@ public record PeerReport(
                 receivedNanos,
                 Set.copyOf(reply.getHostedList()),
                 Map.copyOf(leaderships),
-                Map.copyOf(replicas));
+                Map.copyOf(replicas),
+                Set.copyOf(reply.getEndedCredentialsList()));
     }
 }

@@ -229,6 +229,12 @@ public enum ConfigKey {
             ValueKind.count(0, 10_000_000),
             "0",
             "Requests per second on this node for each identity that has no limit of its own. 0: unlimited."),
+    REVOCATION_WINDOW(
+            "security.revocation_window",
+            ValueKind.duration("5s", "720h"),
+            "1h",
+            "How long a node that is cut off from the meta group still allocates for callers with credentials, which"
+                    + " may have been revoked meanwhile."),
     AUDIT_LOG(
             "security.audit_log",
             ValueKind.file(),

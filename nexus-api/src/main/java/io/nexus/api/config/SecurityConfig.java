@@ -2,6 +2,7 @@ package io.nexus.api.config;
 
 import io.nexus.api.tls.TlsSettings;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param adminKeyHashes the SHA-256 hashes, in hex, of admin keys that are valid without being stored in the cluster
  * @param allowedHosts the accepted names in the HTTP Host header, in lower case; empty to accept any
  * @param rateLimit the requests per second of an identity that has no limit of its own; 0 for unlimited
+ * @param revocationWindow the staleness of the catalogue up to which the node allocates for credentials
  * @param auditLog null if the node writes no audit log
  */
 public record SecurityConfig(
@@ -20,11 +22,12 @@ public record SecurityConfig(
         List<String> adminKeyHashes,
         List<String> allowedHosts,
         int rateLimit,
+        Duration revocationWindow,
         @Nullable AuditLog auditLog) {
 
     /** The settings of a configuration without a security section. */
     public static final SecurityConfig NONE =
-            new SecurityConfig(null, Authentication.OFF, List.of(), List.of(), 0, null);
+            new SecurityConfig(null, Authentication.OFF, List.of(), List.of(), 0, Duration.ofHours(1), null);
 
     public SecurityConfig {
         adminKeyHashes = List.copyOf(adminKeyHashes);

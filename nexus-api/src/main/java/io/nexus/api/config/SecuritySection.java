@@ -3,6 +3,7 @@ package io.nexus.api.config;
 import io.nexus.api.config.SecurityConfig.Authentication;
 import io.nexus.api.tls.TlsSettings;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -60,6 +61,7 @@ final class SecuritySection {
                 adminKeyHashes,
                 lowerCase(ConfigKey.ALLOWED_HOSTS),
                 (Integer) value(ConfigKey.RATE_LIMIT),
+                (Duration) value(ConfigKey.REVOCATION_WINDOW),
                 auditLog(authentication));
     }
 

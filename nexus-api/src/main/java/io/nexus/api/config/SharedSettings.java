@@ -66,6 +66,7 @@ public final class SharedSettings {
             case AUTH -> security.authentication();
             case ADMIN_KEY_HASHES -> fingerprint(security.adminKeyHashes());
             case RATE_LIMIT -> security.rateLimit();
+            case REVOCATION_WINDOW -> security.revocationWindow();
             // Names and addresses. A node that joined later has other peers than the initial nodes.
             case PEER_ID, PEERS, PEER_ADDR, RAFT_ADDR, ADVERTISE_HOST, GRPC_ADDR, HTTP_ADDR, ALLOWED_HOSTS -> null;
             // Matters only to a node without data

@@ -93,7 +93,10 @@ final class Endpoints implements AutoCloseable {
                 base.recovery(),
                 backups,
                 new RestoreEndpoint(
-                        services.poolRestorer, services.catalogueRestorer, services.recordRestorer, base.contexts()),
+                        services.poolRestorer,
+                        services.catalogueRestorer,
+                        services.recordRestorer,
+                        AccessInterceptor::context),
                 base.audits());
     }
 

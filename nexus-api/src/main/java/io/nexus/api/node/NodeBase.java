@@ -13,6 +13,7 @@ import io.nexus.api.replication.records.Records;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.access.CallContextFactory;
 import io.nexus.api.service.access.CredentialDirectory;
+import io.nexus.api.service.access.RevocationFence;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.api.tls.NodeTls;
 import io.nexus.api.watch.WatchHub;
@@ -38,6 +39,7 @@ record NodeBase(
         CommandIds ids,
         CallContextFactory contexts,
         CredentialDirectory credentials,
+        RevocationFence fence,
         Records records,
         RecordScrubber recordScrubber,
         WatchHub changes,

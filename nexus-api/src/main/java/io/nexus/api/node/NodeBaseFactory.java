@@ -5,6 +5,7 @@ import io.nexus.api.admin.recovery.RecoveryEndpoint;
 import io.nexus.api.admin.recovery.replay.RecoveryFiles;
 import io.nexus.api.admin.verify.AuditEndpoint;
 import io.nexus.api.cluster.ClusterThreads;
+import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.bootstrap.BootstrapService;
 import io.nexus.api.cluster.identity.DataDirectory;
 import io.nexus.api.cluster.identity.DiskMarks;
@@ -25,6 +26,7 @@ import io.nexus.api.replication.records.Records;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.access.CallContextFactory;
 import io.nexus.api.service.access.CredentialDirectory;
+import io.nexus.api.service.access.RevocationFence;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.api.service.read.UnusedSegmentView;
@@ -34,6 +36,7 @@ import io.nexus.api.watch.WatchHub;
 import io.nexus.api.watch.Watches;
 import io.nexus.api.watch.keyspace.RecordSubtrees;
 import io.nexus.api.watch.keyspace.Subtree;
+import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.rows.NexusIndexRule;
 import io.nexus.statemachine.storage.NodeStore;
@@ -96,6 +99,16 @@ final class NodeBaseFactory {
         CommandIds ids = new CommandIds();
         PoolResolver resolver =
                 new PoolResolver(pools, pools.catalogueDirectory(), gate.router(), ids, System::nanoTime);
+        CredentialDirectory credentials = new CredentialDirectory(store);
+        ClusterView cluster = gate.cluster();
+        RevocationFence fence = new RevocationFence(
+                new RevocationFence.Sources(
+                        credentials::credentials,
+                        () -> cluster.stalenessMillis(ClusterPlan.META_SEGMENT),
+                        gate::peerReports,
+                        gate.clockWithFallback(InstantSource.system()),
+                        System::nanoTime),
+                setup.config().security().revocationWindow());
         return new NodeBase(
                 setup,
                 identity,
@@ -103,8 +116,9 @@ final class NodeBaseFactory {
                 store,
                 pools,
                 ids,
-                new CallContextFactory(pools, resolver, ids),
-                new CredentialDirectory(store),
+                new CallContextFactory(pools, resolver, ids, fence),
+                credentials,
+                fence,
                 records,
                 recordScrubber,
                 changes,

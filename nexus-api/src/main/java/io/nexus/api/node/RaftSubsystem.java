@@ -7,6 +7,7 @@ import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.consensus.FatalHandler;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.peer.Peers;
+import io.nexus.api.raft.Author;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.HostedGroup;
 import io.nexus.api.raft.LeaderHints;
@@ -190,6 +191,11 @@ public final class RaftSubsystem implements AutoCloseable {
         supervisor = new GroupSupervisor(groups, dependencies.topology, fatal, metrics);
         metrics.gauge(ConsensusMetrics.DISK_STALLED, () -> groups.diskStalled() ? 1 : 0);
         samples = new RatisSamples(setup.nodeId(), dependencies.meters);
+    }
+
+    /** Sets the check of the commands that this node appends as a leader. Call it before {@link #start}. */
+    public void checkAuthorsBy(Author.Check check) {
+        router.checkAuthorsBy(check);
     }
 
     /** Starts Ratis with every Raft group on disk, and blocks until they run. Commands may be submitted afterwards. */

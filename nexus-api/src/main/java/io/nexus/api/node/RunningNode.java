@@ -140,6 +140,8 @@ final class RunningNode implements AutoCloseable {
         LocalState state = new LocalState(self, raft.groups(), store, repairs, System::nanoTime);
         WriterHandoff handoff = new WriterHandoff(raft.groups(), this::feed, this::incarnationReconciler, repairs);
         membership = newMembership(state, handoff);
+        raft.checkAuthorsBy(base.fence());
+        membership.reportEndedCredentials(base.fence()::recentlyEnded);
         view = membership.view();
         recovery = newRecoveryContext(handoff);
         incarnationReconciler = new IncarnationReconciler(recovery);

@@ -138,7 +138,7 @@ final class Services implements AutoCloseable {
 
         poolRestorer = new PoolRestorer(router, singleReplicaPools);
         catalogueRestorer = new CatalogueRestorer(router, groupReader);
-        recordRestorer = new RecordRestorer(base.records(), router, base.ids(), recordThreads);
+        recordRestorer = new RecordRestorer(base.records(), router, recordThreads);
         registerMetrics();
     }
 

@@ -189,6 +189,12 @@ final class StartupGate {
             }
 
             @Override
+            public CompletableFuture<CommandResult> submit(
+                    int segment, long commandId, Command command, Origin origin) {
+                return whenOpen(running -> running.router.submit(segment, commandId, command, origin));
+            }
+
+            @Override
             public int featureLevel() {
                 Components running = components;
                 return running == null ? FeatureLevel.BASE : running.router.featureLevel();
@@ -206,6 +212,12 @@ final class StartupGate {
     PeerReport peerReport(String nodeId) {
         Components running = components;
         return running == null ? null : running.reports.report(nodeId);
+    }
+
+    /** Returns the latest report of each peer that has replied. */
+    List<PeerReport> peerReports() {
+        Components running = components;
+        return running == null ? List.of() : running.reports.reports();
     }
 
     Lookups lookups() {

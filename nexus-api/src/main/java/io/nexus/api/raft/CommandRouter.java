@@ -27,6 +27,21 @@ public interface CommandRouter {
     CompletableFuture<CommandResult> submit(int segment, long commandId, Command command, long deadlineNanos);
 
     /**
+     * Submits a command for a client's call. It also fails with UNAUTHENTICATED if the leader knows that the call's
+     * credential has ended. A router that stands in front of another one must delegate this method.
+     */
+    default CompletableFuture<CommandResult> submit(int segment, long commandId, Command command, Origin origin) {
+        return submit(segment, commandId, command, origin.deadlineNanos());
+    }
+
+    /** The call for which a command is submitted. */
+    interface Origin {
+        long deadlineNanos();
+
+        Author author();
+    }
+
+    /**
      * The cluster's {@link FeatureLevel} as this node knows it. {@link #submit} fails with UPGRADE_REQUIRED for a
      * command that needs a higher one. A router that stands in front of another one must delegate this method.
      */

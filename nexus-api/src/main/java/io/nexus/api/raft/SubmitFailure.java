@@ -15,6 +15,10 @@ public enum SubmitFailure {
     CLOSED,
     /** The deadline passed before the command was appended. */
     EXPIRED,
+    /** The credential of the command's {@link Author} was revoked or has expired. The command was not appended. */
+    CREDENTIAL_ENDED,
+    /** The leader's catalogue is too stale to tell whether that credential has ended. Not appended. */
+    CREDENTIAL_UNCONFIRMED,
     /**
      * The command may have been appended: leadership was lost or a timeout expired while it was in flight. The caller
      * proposes it again with the same id.

@@ -53,7 +53,7 @@ public final class Idempotency {
         return requestId;
     }
 
-    boolean isRetry() {
+    public boolean isRetry() {
         return retryAgeMillis > 0;
     }
 

@@ -46,7 +46,14 @@ class AccessControlTest {
 
     private AccessControl control(Authentication authentication, int rateLimit) throws IOException {
         return new AccessControl(
-                new SecurityConfig(null, authentication, List.of(ApiKeys.hash(adminKey)), List.of(), rateLimit, null),
+                new SecurityConfig(
+                        null,
+                        authentication,
+                        List.of(ApiKeys.hash(adminKey)),
+                        List.of(),
+                        rateLimit,
+                        Duration.ofHours(1),
+                        null),
                 new AccessControl.Dependencies(
                         stored,
                         limits -> Scope.ALL,

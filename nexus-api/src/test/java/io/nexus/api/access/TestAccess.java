@@ -16,6 +16,7 @@ import io.nexus.statemachine.rows.NexusIndexRule;
 import io.nexus.statemachine.storage.InMemoryNodeStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -33,7 +34,14 @@ public final class TestAccess implements CredentialSource {
     public AccessControl control(StorePoolDirectory pools, CallContextFactory contexts, Meters meters) {
         try {
             return new AccessControl(
-                    new SecurityConfig(null, SecurityConfig.Authentication.OPTIONAL, List.of(), List.of(), 0, null),
+                    new SecurityConfig(
+                            null,
+                            SecurityConfig.Authentication.OPTIONAL,
+                            List.of(),
+                            List.of(),
+                            0,
+                            Duration.ofHours(1),
+                            null),
                     new AccessControl.Dependencies(
                             this,
                             limits -> Scope.of(limits, pools, pools.catalogueDirectory()),

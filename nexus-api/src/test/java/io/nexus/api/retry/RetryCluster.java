@@ -23,6 +23,7 @@ import io.nexus.api.service.cluster.MembershipService;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.SingleReplicaPools;
 import io.nexus.api.service.record.RecordKind;
+import io.nexus.api.transport.grpc.AccessInterceptor;
 import io.nexus.api.transport.grpc.AllocationEndpoint;
 import io.nexus.api.transport.grpc.ClusterEndpoint;
 import io.nexus.api.transport.grpc.CredentialEndpoint;
@@ -98,7 +99,7 @@ final class RetryCluster implements AutoCloseable {
                     new PoolRestorer(cluster.router, new SingleReplicaPools(roster, 3)),
                     new CatalogueRestorer(cluster.router, reader),
                     null,
-                    cluster.contexts)
+                    AccessInterceptor::context)
         };
         for (BindableService service : services) {
             service.bindService()

@@ -133,7 +133,7 @@ public final class PoolRestorer {
     }
 
     private CompletableFuture<Void> requireAbsent(String id, Precondition precondition, CallContext context) {
-        return router.submit(META_SEGMENT, context.ids().next(), new Command.FindPool(id), context.deadlineNanos())
+        return router.submit(META_SEGMENT, context.ids().next(), new Command.FindPool(id), context)
                 .thenAccept(result -> {
                     PoolEntry existing = result.outcome() instanceof Outcome.Accepted accepted ? accepted.pool() : null;
                     boolean mayBeOurs =
@@ -166,13 +166,12 @@ public final class PoolRestorer {
     }
 
     private CompletableFuture<Outcome> submit(int segment, Command command, CallContext context) {
-        return router.submit(segment, context.ids().next(), command, context.deadlineNanos())
-                .thenApply(result -> {
-                    if (result.outcome() instanceof Outcome.Rejected rejected) {
-                        throw Outcomes.problem(rejected);
-                    }
-                    return result.outcome();
-                });
+        return router.submit(segment, context.ids().next(), command, context).thenApply(result -> {
+            if (result.outcome() instanceof Outcome.Rejected rejected) {
+                throw Outcomes.problem(rejected);
+            }
+            return result.outcome();
+        });
     }
 
     /**

@@ -8,8 +8,8 @@ import io.nexus.api.error.Problems;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.replication.records.RecordWrite;
 import io.nexus.api.replication.records.Records;
-import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Outcomes;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.crdt.records.Revision;
 import io.nexus.statemachine.command.Outcome;
@@ -31,16 +31,16 @@ import org.jspecify.annotations.Nullable;
 public final class RecordRestorer {
     private final Records records;
     private final CommandRouter router;
-    private final CommandIds ids;
+
     private final Executor readers;
 
     /**
      * @param readers runs the reads that may block on disk
      */
-    public RecordRestorer(Records records, CommandRouter router, CommandIds ids, Executor readers) {
+    public RecordRestorer(Records records, CommandRouter router, Executor readers) {
         this.records = records;
         this.router = router;
-        this.ids = ids;
+
         this.readers = readers;
     }
 
@@ -64,8 +64,8 @@ public final class RecordRestorer {
      * @param again true to write even if the backup was restored before, because nodes may have lost the records since
      */
     public CompletableFuture<Restored> restore(
-            long backup, List<Revision> revisions, boolean complete, boolean again, long deadlineNanos) {
-        return registerRestore(backup, false, deadlineNanos).thenCompose(isNew -> {
+            long backup, List<Revision> revisions, boolean complete, boolean again, CallContext context) {
+        return registerRestore(backup, false, context).thenCompose(isNew -> {
             if (!isNew && !again) {
                 return CompletableFuture.completedFuture(new Restored(true, 0, List.of()));
             }
@@ -73,7 +73,7 @@ public final class RecordRestorer {
                     .thenCompose(RecordRestorer::collectResults);
             return complete
                     ? written.thenCompose(
-                            done -> registerRestore(backup, true, deadlineNanos).thenApply(ignored -> done))
+                            done -> registerRestore(backup, true, context).thenApply(ignored -> done))
                     : written;
         });
     }
@@ -82,8 +82,8 @@ public final class RecordRestorer {
      * Registers the restore in the catalogue. The result is false if the backup's records were completely restored
      * before.
      */
-    private CompletableFuture<Boolean> registerRestore(long backup, boolean complete, long deadlineNanos) {
-        return router.submit(META_SEGMENT, ids.next(), new NoteRecords(backup, complete), deadlineNanos)
+    private CompletableFuture<Boolean> registerRestore(long backup, boolean complete, CallContext context) {
+        return router.submit(META_SEGMENT, context.ids().next(), new NoteRecords(backup, complete), context)
                 .thenApply(result -> {
                     if (result.outcome() instanceof Outcome.Rejected rejected) {
                         throw Outcomes.problem(rejected);

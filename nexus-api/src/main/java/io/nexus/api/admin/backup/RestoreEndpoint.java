@@ -7,8 +7,6 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.access.CallContext;
-import io.nexus.api.service.access.CallContextFactory;
-import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.api.v1.RestoreCatalogueRequest;
 import io.nexus.api.v1.RestoreCatalogueResponse;
@@ -37,6 +35,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -52,10 +51,14 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
     private final PoolRestorer pools;
     private final CatalogueRestorer catalogue;
     private final RecordRestorer records;
-    private final CallContextFactory contexts;
+    private final LongFunction<CallContext> contexts;
 
+    /** @param contexts creates the context of the current thread's call, with the given deadline */
     public RestoreEndpoint(
-            PoolRestorer pools, CatalogueRestorer catalogue, RecordRestorer records, CallContextFactory contexts) {
+            PoolRestorer pools,
+            CatalogueRestorer catalogue,
+            RecordRestorer records,
+            LongFunction<CallContext> contexts) {
         this.pools = pools;
         this.catalogue = catalogue;
         this.records = records;
@@ -200,7 +203,7 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
                                     .toList(),
                             request.getComplete(),
                             request.getAgain(),
-                            context().deadlineNanos());
+                            context());
                 },
                 restored -> RestoreRecordsResponse.newBuilder()
                         .setKnown(restored.alreadyRestored())
@@ -251,9 +254,8 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
                 .toList();
     }
 
-    /** A restore runs as an internal task, because the access rules admit only unlimited callers to it. */
     private CallContext context() {
-        return contexts.create(Scope.ALL, System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS));
+        return contexts.apply(System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS));
     }
 
     private static <T, R> void respond(

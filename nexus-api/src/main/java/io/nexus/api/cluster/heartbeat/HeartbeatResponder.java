@@ -14,7 +14,9 @@ import io.nexus.api.raft.RaftGroupView.GroupState;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.ClusterPlan;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,7 @@ public final class HeartbeatResponder {
     private final QuorumLeadershipCheck leadershipCheck;
     private final LeaderListener leaderListener;
     private final LeaseClock clock;
+    private volatile Supplier<List<Long>> endedCredentials = List::of;
 
     public HeartbeatResponder(
             LocalState self,
@@ -69,6 +72,11 @@ public final class HeartbeatResponder {
         return self.groups().diskStalled() && !request.getProofOnly() ? DISK_STALLED : null;
     }
 
+    /** Sets the source of the credential ids that replies report as ended. */
+    public void reportEndedCredentials(Supplier<List<Long>> ids) {
+        endedCredentials = ids;
+    }
+
     /** Returns the refusal of a node that the topology does not contain. */
     public static String notAMember(String nodeId, ClusterPlan plan) {
         return "node " + nodeId + NOT_A_MEMBER + plan.version() + ": was it replaced or removed?";
@@ -95,6 +103,7 @@ public final class HeartbeatResponder {
         }
         if (!request.getProofOnly()) {
             reply.setWallMs(clock.wallMillis()).setLeaseClockMs(clock.publishedMillis());
+            reply.addAllEndedCredentials(endedCredentials.get());
             topology.current().groups().forEach(segment -> addSegmentReport(segment, request.getFrom(), reply));
         }
         return reply.build();

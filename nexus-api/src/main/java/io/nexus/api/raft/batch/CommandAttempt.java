@@ -1,9 +1,12 @@
 package io.nexus.api.raft.batch;
 
+import io.nexus.api.raft.Author;
 import io.nexus.api.raft.CommandResult;
+import io.nexus.api.raft.SubmitFailure;
 import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.statemachine.command.Envelope;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt to submit a command, queued in a local batcher or on a forwarding link. An attempt can be withdrawn until
@@ -62,6 +65,16 @@ public final class CommandAttempt {
         return callback.hasCaller();
     }
 
+    public Author author() {
+        return callback.author();
+    }
+
+    /** Returns the reason why this node must not append the command for its author, or null. */
+    @Nullable
+    SubmitFailure authorFailure() {
+        return callback.authorFailure(segment);
+    }
+
     /** Claims the attempt for sending, after which the command may take effect. Returns false if it was withdrawn. */
     public boolean take() {
         return state.compareAndSet(QUEUED, TAKEN);
@@ -92,6 +105,15 @@ public final class CommandAttempt {
         /** Returns false for commands that the node proposes by itself, such as lease expiry. */
         default boolean hasCaller() {
             return true;
+        }
+
+        default Author author() {
+            return Author.NONE;
+        }
+
+        /** Applies this node's {@link Author.Check} to the author. */
+        default @Nullable SubmitFailure authorFailure(int segment) {
+            return null;
         }
     }
 }

@@ -10,10 +10,13 @@ import io.nexus.api.raft.TimestampSource;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
 import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.command.Envelope;
+import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.ratis.BatchMessage;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -201,9 +204,10 @@ public final class SegmentBatcher {
         }
     }
 
+    /** The meta group has one batch in flight, so that a revocation is applied before the next authors are checked. */
     private boolean isBusy() {
         int batchesInFlight = inFlight.get();
-        return batchesInFlight >= limits.maxInFlight
+        return batchesInFlight >= (segment == ClusterPlan.META_SEGMENT ? 1 : limits.maxInFlight)
                 || (batchesInFlight > 0 && queue.size() < limits.fullBatchCommands);
     }
 
@@ -218,7 +222,7 @@ public final class SegmentBatcher {
 
     private List<CommandAttempt> takeBatch() {
         List<CommandAttempt> batch = new ArrayList<>(Math.min(queue.size(), limits.maxBatchCommands));
-        List<CommandAttempt> expired = new ArrayList<>();
+        Map<SubmitFailure, List<CommandAttempt>> refused = new EnumMap<>(SubmitFailure.class);
         long now = System.nanoTime();
         int bytes = 0;
         CommandAttempt next = queue.peek();
@@ -228,15 +232,16 @@ public final class SegmentBatcher {
                 break;
             }
             queue.poll();
-            if (next.deadlineNanos() - now <= 0) {
-                withdraw(next, expired);
+            SubmitFailure failure = next.deadlineNanos() - now <= 0 ? SubmitFailure.EXPIRED : next.authorFailure();
+            if (failure != null) {
+                withdraw(next, refused.computeIfAbsent(failure, first -> new ArrayList<>()));
             } else if (next.take()) {
                 batch.add(next);
                 bytes += size;
             }
             next = queue.peek();
         }
-        refuse(expired, SubmitRefusal.of(SubmitFailure.EXPIRED));
+        refused.forEach((failure, attempts) -> refuse(attempts, SubmitRefusal.of(failure)));
         return batch;
     }
 

@@ -110,6 +110,8 @@ final class ForwardStream implements ClientResponseObserver<ForwardFrame, Forwar
                     .setSegment(attempt.segment())
                     .setCommandId(attempt.envelope().commandId())
                     .setCommand(UnsafeByteOperations.unsafeWrap(attempt.encoded()))
+                    .setCredentialId(attempt.author().credentialId())
+                    .setAdministrative(attempt.author().isAdministrative())
                     .setBudgetMs(TimeUnit.NANOSECONDS.toMillis(attempt.deadlineNanos() - now)));
         }
         frames().onNext(frame.build());

@@ -4,6 +4,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.nexus.api.error.Problem;
 import io.nexus.api.peer.v1.ForwardedCommand;
 import io.nexus.api.peer.v1.ForwardedOutcome;
+import io.nexus.api.raft.Author;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.SubmitFailure;
 import io.nexus.api.raft.SubmitRefusal;
@@ -16,6 +17,7 @@ import io.nexus.statemachine.codec.OutcomeCodec;
 import io.nexus.statemachine.command.Envelope;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,16 +26,20 @@ final class ForwardedAttempt implements CommandAttempt.Callback {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardedAttempt.class);
 
     private final long id;
+    private final Author author;
+    private final Author.Check check;
     private final ForwardReplyWriter replies;
 
-    private ForwardedAttempt(long id, ForwardReplyWriter replies) {
-        this.id = id;
+    private ForwardedAttempt(ForwardedCommand command, Author.Check check, ForwardReplyWriter replies) {
+        this.id = command.getId();
+        this.author = new Author(command.getCredentialId(), command.getAdministrative());
+        this.check = check;
         this.replies = replies;
     }
 
     /** Responds that the command was not accepted. */
     static void refuse(ForwardedCommand command, SubmitFailure failure, ForwardReplyWriter replies) {
-        new ForwardedAttempt(command.getId(), replies).refuse(SubmitRefusal.of(failure));
+        new ForwardedAttempt(command, (author, segment) -> failure, replies).refuse(SubmitRefusal.of(failure));
     }
 
     static void offer(
@@ -42,7 +48,7 @@ final class ForwardedAttempt implements CommandAttempt.Callback {
             SegmentBatchers batchers,
             LeaderCommandRouter router,
             ForwardReplyWriter replies) {
-        ForwardedAttempt callback = new ForwardedAttempt(command.getId(), replies);
+        ForwardedAttempt callback = new ForwardedAttempt(command, router::authorFailure, replies);
         SegmentBatcher batcher = batchers.get(command.getSegment());
         if (batcher == null) {
             callback.refuse(SubmitRefusal.of(SubmitFailure.CLOSED));
@@ -89,6 +95,11 @@ final class ForwardedAttempt implements CommandAttempt.Callback {
     @Override
     public void refused(CommandAttempt attempt, SubmitRefusal refusal) {
         refuse(refusal);
+    }
+
+    @Override
+    public @Nullable SubmitFailure authorFailure(int segment) {
+        return check.failure(author, segment);
     }
 
     private void refuse(SubmitRefusal refusal) {

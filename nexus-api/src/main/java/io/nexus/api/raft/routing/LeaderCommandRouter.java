@@ -1,6 +1,7 @@
 package io.nexus.api.raft.routing;
 
 import io.nexus.api.error.Problem;
+import io.nexus.api.raft.Author;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.LeaderHints;
@@ -63,6 +64,7 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
     private final AtomicInteger pendingCount = new AtomicInteger();
     private volatile boolean stopping;
     private volatile IntSupplier clusterLevel = () -> FeatureLevel.BASE;
+    private volatile Author.Check authorCheck = (author, segment) -> null;
 
     /**
      * The size and time limits of routing.
@@ -117,6 +119,16 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
 
     @Override
     public CompletableFuture<CommandResult> submit(int segment, long commandId, Command command, long deadlineNanos) {
+        return submit(segment, new Envelope(commandId, command), deadlineNanos, Author.NONE);
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> submit(int segment, long commandId, Command command, Origin origin) {
+        return submit(segment, new Envelope(commandId, command), origin.deadlineNanos(), origin.author());
+    }
+
+    private CompletableFuture<CommandResult> submit(int segment, Envelope envelope, long deadlineNanos, Author author) {
+        Command command = envelope.command();
         byte[] encoded = CommandCodec.encode(command);
         Problem inadmissible = admissionProblem(command, encoded.length);
         if (inadmissible != null) {
@@ -137,9 +149,8 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
             metrics.overloaded();
             return refuse(problems.tooManyPending(limits.maxPending));
         }
-        Envelope envelope = new Envelope(commandId, command);
-        RoutedCommand routed =
-                new RoutedCommand(segment, envelope, encoded, responseDeadline(segment, deadlineNanos, now), this);
+        RoutedCommand routed = new RoutedCommand(
+                segment, envelope, encoded, responseDeadline(segment, deadlineNanos, now), author, this);
         pending.add(routed);
         route(routed);
         return routed.future();
@@ -180,6 +191,16 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
     /** Sets the source of the cluster's feature level. The default is the lowest level. */
     public void clusterLevel(IntSupplier level) {
         clusterLevel = level;
+    }
+
+    /** Sets the check of the commands that this node appends as a leader. The default accepts every author. */
+    public void checkAuthorsBy(Author.Check check) {
+        authorCheck = check;
+    }
+
+    @Override
+    public @Nullable SubmitFailure authorFailure(Author author, int segment) {
+        return authorCheck.failure(author, segment);
     }
 
     /** Refuses new commands from now on. Pending commands continue. */
@@ -304,8 +325,14 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
             fail(command, problems.overloaded(command.segment(), target, refusal.retryAfterMillis()));
             return;
         }
+        if (refusal.failure() == SubmitFailure.CREDENTIAL_ENDED) {
+            fail(command, command.possiblyApplied() ? unknown(command) : problems.author(command, refusal.failure()));
+            return;
+        }
         long now = System.nanoTime();
-        if (refusal.failure() != SubmitFailure.OVERLOADED && refusal.failure() != SubmitFailure.EXPIRED) {
+        if (refusal.failure() == SubmitFailure.CREDENTIAL_UNCONFIRMED) {
+            command.markUnconfirmed(); // not an outage: the leader serves other callers
+        } else if (refusal.failure() != SubmitFailure.OVERLOADED && refusal.failure() != SubmitFailure.EXPIRED) {
             outages.recordFailure(command.segment(), command.leader(), now);
         }
         command.pauseUntil(now + TimeUnit.MILLISECONDS.toNanos(random.nextInt(20, 51)));
@@ -316,6 +343,9 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
     }
 
     private Problem noLeader(RoutedCommand command, long nowNanos) {
+        if (command.wasUnconfirmed()) {
+            return problems.author(command, SubmitFailure.CREDENTIAL_UNCONFIRMED);
+        }
         int segment = command.segment();
         return problems.noLeader(segment, lastLeaders.get(segment), outages.outageMillis(segment, nowNanos));
     }

@@ -1,6 +1,8 @@
 package io.nexus.api.raft.routing;
 
+import io.nexus.api.raft.Author;
 import io.nexus.api.raft.CommandResult;
+import io.nexus.api.raft.SubmitFailure;
 import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.batch.CommandAttempt;
 import io.nexus.statemachine.codec.CommandCodec;
@@ -28,9 +30,11 @@ final class RoutedCommand implements CommandAttempt.Callback {
     private final byte[] encoded;
     private final long responseDeadlineNanos;
     private final CompletableFuture<CommandResult> future = new CompletableFuture<>();
+    private final Author author;
     private final Listener listener;
     private final AtomicReference<@Nullable CommandAttempt> current = new AtomicReference<>();
     private volatile boolean possiblyApplied;
+    private volatile boolean wasUnconfirmed;
     private volatile @Nullable String target;
     private volatile @Nullable String leader;
     private volatile long retryAtNanos = never();
@@ -43,13 +47,25 @@ final class RoutedCommand implements CommandAttempt.Callback {
 
         /** Reports that the current attempt has failed. Not called for an abandoned attempt. */
         void refused(RoutedCommand command, SubmitRefusal refusal);
+
+        /** Applies this node's {@link Author.Check}. */
+        default @Nullable SubmitFailure authorFailure(Author author, int segment) {
+            return null;
+        }
     }
 
     /**
      * @param responseDeadlineNanos the {@link System#nanoTime} at which the router gives up, shortly before the
      *     caller's deadline
      */
-    RoutedCommand(int segment, Envelope envelope, byte[] encoded, long responseDeadlineNanos, Listener listener) {
+    RoutedCommand(
+            int segment,
+            Envelope envelope,
+            byte[] encoded,
+            long responseDeadlineNanos,
+            Author author,
+            Listener listener) {
+        this.author = author;
         this.segment = segment;
         this.envelope = envelope;
         this.encoded = encoded;
@@ -80,6 +96,25 @@ final class RoutedCommand implements CommandAttempt.Callback {
     @Nullable
     String leader() {
         return leader;
+    }
+
+    /** Records that a leader could not confirm the author's credential, which then explains a timeout. */
+    void markUnconfirmed() {
+        wasUnconfirmed = true;
+    }
+
+    boolean wasUnconfirmed() {
+        return wasUnconfirmed;
+    }
+
+    @Override
+    public Author author() {
+        return author;
+    }
+
+    @Override
+    public @Nullable SubmitFailure authorFailure(int ofSegment) {
+        return listener.authorFailure(author, ofSegment);
     }
 
     int attemptCount() {

@@ -1,6 +1,8 @@
 package io.nexus.api.raft.routing;
 
 import io.nexus.api.error.Problem;
+import io.nexus.api.raft.Author;
+import io.nexus.api.raft.SubmitFailure;
 import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
 import java.util.function.IntFunction;
@@ -66,6 +68,10 @@ public final class RoutingProblems {
                         + " changed. Retry later.",
                 decapitalize(segmentName(segment)),
                 leader == null ? "unknown" : nodeName.apply(leader));
+    }
+
+    Problem author(RoutedCommand command, SubmitFailure failure) {
+        return Author.problem(failure, "The leader of " + decapitalize(segmentName(command.segment())));
     }
 
     Problem tooManyPending(int limit) {

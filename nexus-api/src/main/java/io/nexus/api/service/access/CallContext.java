@@ -1,5 +1,7 @@
 package io.nexus.api.service.access;
 
+import io.nexus.api.raft.Author;
+import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolResolver;
@@ -18,26 +20,41 @@ import java.util.concurrent.CompletableFuture;
  * <p>A context belongs to one call, because a limited caller's resolver remembers the pool groups that it has permitted.
  * {@link CallContextFactory} creates contexts. Thread-safe; never blocks.
  */
-public final class CallContext {
+public final class CallContext implements CommandRouter.Origin {
     private final Caller caller;
+    private final Author author;
+    private final RevocationFence fence;
     private final long deadlineNanos;
 
     /** A scope, and the components that it restricts. All unlimited calls share one instance. */
     record Caller(Scope scope, PoolDirectory directory, PoolResolver resolver, CommandIds ids) {}
 
-    CallContext(Caller caller, long deadlineNanos) {
+    CallContext(Caller caller, Author author, RevocationFence fence, long deadlineNanos) {
         this.caller = caller;
+        this.author = author;
+        this.fence = fence;
         this.deadlineNanos = deadlineNanos;
     }
 
     /** Returns the {@link System#nanoTime} value at which the call times out. */
+    @Override
     public long deadlineNanos() {
         return deadlineNanos;
     }
 
+    @Override
+    public Author author() {
+        return author;
+    }
+
+    /** Completes if the caller's credential may still write. A write that bypasses Raft must wait for this. */
+    public CompletableFuture<Void> confirmCredential() {
+        return fence.confirm(author, deadlineNanos);
+    }
+
     /** Returns the same caller's context for a step with its own deadline, such as a rollback. */
     public CallContext withDeadline(long stepDeadlineNanos) {
-        return new CallContext(caller, stepDeadlineNanos);
+        return new CallContext(caller, author, fence, stepDeadlineNanos);
     }
 
     public Scope scope() {

@@ -1,8 +1,13 @@
 package io.nexus.api.service.access;
 
+import io.nexus.api.raft.Author;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolResolver;
+import io.nexus.statemachine.model.Credential;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
 
 /**
  * Creates the {@link CallContext} of each call. A class that holds the factory can act with any scope, so only access
@@ -10,19 +15,43 @@ import io.nexus.api.service.directory.PoolResolver;
  */
 public final class CallContextFactory {
     private final CallContext.Caller unlimited;
+    private final RevocationFence fence;
+
+    /** Creates a factory whose callers' credentials never end. */
+    public CallContextFactory(PoolDirectory directory, PoolResolver resolver, CommandIds ids) {
+        this(
+                directory,
+                resolver,
+                ids,
+                new RevocationFence(
+                        new RevocationFence.Sources(
+                                List::of, () -> 0, List::of, InstantSource.system(), System::nanoTime),
+                        Duration.ZERO));
+    }
 
     /** Takes the node's unrestricted components. */
-    public CallContextFactory(PoolDirectory directory, PoolResolver resolver, CommandIds ids) {
+    public CallContextFactory(PoolDirectory directory, PoolResolver resolver, CommandIds ids, RevocationFence fence) {
+        this.fence = fence;
         this.unlimited = new CallContext.Caller(Scope.ALL, directory, resolver, ids);
     }
 
     /**
-     * Creates the context of one call.
+     * Creates the context of a call without a credential.
      *
      * @param scope {@link Scope#ALL} for an internal task
      * @param deadlineNanos a {@link System#nanoTime} value
      */
     public CallContext create(Scope scope, long deadlineNanos) {
+        return create(scope, Author.NONE, deadlineNanos);
+    }
+
+    /** Returns whether this node's catalogue is stale, and a peer reports that the credential has ended. */
+    public boolean hasEndedElsewhere(Credential credential) {
+        return fence.hasEndedElsewhere(credential);
+    }
+
+    /** Creates the context of one call. */
+    public CallContext create(Scope scope, Author author, long deadlineNanos) {
         CallContext.Caller caller = scope.isUnlimited()
                 ? unlimited
                 : new CallContext.Caller(
@@ -30,6 +59,6 @@ public final class CallContextFactory {
                         scope.restrict(unlimited.directory()),
                         scope.restrict(unlimited.resolver()),
                         scope.restrict(unlimited.ids()));
-        return new CallContext(caller, deadlineNanos);
+        return new CallContext(caller, author, fence, deadlineNanos);
     }
 }

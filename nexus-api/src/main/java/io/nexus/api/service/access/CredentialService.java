@@ -148,9 +148,11 @@ public final class CredentialService {
         }
         return call.submit(command).thenCompose(result -> {
             Outcome.CredentialAccepted accepted = (Outcome.CredentialAccepted) Outcomes.accepted(result);
-            return confirmation
-                    .unconfirmedNodes(result.token(), context.deadlineNanos())
-                    .thenApply(nodes -> new Change(accepted.credential(), accepted.changed(), nodes, result.token()));
+            CompletableFuture<List<String>> unconfirmed = command instanceof CreateCredential
+                    ? confirmation.unconfirmedNodes(result.token(), context.deadlineNanos())
+                    : confirmation.fence(result.token());
+            return unconfirmed.thenApply(
+                    nodes -> new Change(accepted.credential(), accepted.changed(), nodes, result.token()));
         });
     }
 

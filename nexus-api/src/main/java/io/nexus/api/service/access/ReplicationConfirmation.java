@@ -22,6 +22,8 @@ public final class ReplicationConfirmation {
     /** Four heartbeat intervals. */
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    private static final long CLOCK_RATE_MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private static final Executor NEXT_POLL =
             CompletableFuture.delayedExecutor(25, TimeUnit.MILLISECONDS, Runnable::run);
 
@@ -43,18 +45,28 @@ public final class ReplicationConfirmation {
      */
     public CompletableFuture<List<String>> unconfirmedNodes(Token write, long deadlineNanos) {
         long now = System.nanoTime();
-        return poll(write, now + Math.min(TIMEOUT_NANOS, (deadlineNanos - now) / 4 * 3));
+        return poll(write, now + Math.min(TIMEOUT_NANOS, (deadlineNanos - now) / 4 * 3), false);
     }
 
-    private CompletableFuture<List<String>> poll(Token write, long untilNanos) {
+    /**
+     * Like {@link #unconfirmedNodes}, for a write that may end a credential. It waits for every node, whatever the
+     * caller's deadline, until a node that lacks the write must know that it is stale; see {@link RevocationFence}.
+     */
+    CompletableFuture<List<String>> fence(Token write) {
+        return poll(write, System.nanoTime() + RevocationFence.CURRENT.toNanos() + CLOCK_RATE_MARGIN_NANOS, true);
+    }
+
+    private CompletableFuture<List<String>> poll(Token write, long untilNanos, boolean awaitsDownNodes) {
         List<NodeEntry> behind = cluster.plan().nodes().stream()
                 .filter(node -> cluster.changes().membershipState(node.nodeId()) != NodeStanding.REMOVED)
                 .filter(node -> !hasApplied(node.nodeId(), write))
                 .toList();
-        boolean mayConfirm =
-                behind.stream().anyMatch(node -> cluster.liveness(node.nodeId()).state() != ClusterView.State.DOWN);
+        boolean mayConfirm = behind.stream()
+                .anyMatch(node ->
+                        awaitsDownNodes || cluster.liveness(node.nodeId()).state() != ClusterView.State.DOWN);
         return mayConfirm && System.nanoTime() - untilNanos < 0
-                ? CompletableFuture.runAsync(() -> {}, NEXT_POLL).thenCompose(elapsed -> poll(write, untilNanos))
+                ? CompletableFuture.runAsync(() -> {}, NEXT_POLL)
+                        .thenCompose(elapsed -> poll(write, untilNanos, awaitsDownNodes))
                 : CompletableFuture.completedFuture(
                         behind.stream().map(NodeEntry::name).toList());
     }

@@ -15,7 +15,6 @@ import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.MultiSegmentChange;
 import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.RequestValidator;
-import io.nexus.api.service.TargetPins;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.lookup.Lookups;
 import io.nexus.api.service.lookup.PoolGroupLookups;
@@ -353,13 +352,7 @@ public final class AllocationService {
         return lookups.bySubscriber(id, pool, ReadConsistency.LINEARIZABLE, context)
                 .thenCompose(answer -> {
                     List<Allocation> selected = select.apply(answer.allocations());
-                    return pins.retain(
-                                    META_SEGMENT,
-                                    pinId,
-                                    idempotency,
-                                    selected,
-                                    TargetPins::key,
-                                    context.deadlineNanos())
+                    return pins.retain(META_SEGMENT, pinId, idempotency, selected, TargetPins::key, context)
                             .thenApply(pinned -> {
                                 if (answer.allocations().isEmpty() || (pinned.isEmpty() && !selected.isEmpty())) {
                                     throw Problem.of(

@@ -8,7 +8,6 @@ import io.nexus.api.error.Problems;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.RequestValidator;
-import io.nexus.api.service.TargetPins;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.bng.BngStatus;
 import io.nexus.api.service.bng.BngSurvey;
@@ -94,7 +93,7 @@ public final class BngReleaseService {
                         .mapToLong(PoolEntry::instance)
                         .max()
                         .orElse(0);
-                return pins.pin(META_SEGMENT, pinId, idempotency, List.of(newest), context.deadlineNanos())
+                return pins.pin(META_SEGMENT, pinId, idempotency, List.of(newest), context)
                         .thenCompose(first -> call.releaseInAllPools(first.get(0)));
             }
             String id = RequestValidator.pool("pool_id", poolId);
@@ -106,7 +105,7 @@ public final class BngReleaseService {
                                             idempotency,
                                             group.get().pools(),
                                             pool -> context.ids().of("pool", pool, ""),
-                                            context.deadlineNanos())
+                                            context)
                                     .thenCompose(call::releaseInPools)
                             : call.releaseInPool(id).thenApply(List::of))
                     .thenApply(BngReleaseService::released);

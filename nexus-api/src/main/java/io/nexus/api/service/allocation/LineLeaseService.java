@@ -188,7 +188,7 @@ public final class LineLeaseService {
         Command command = new DedupCommand.Once(new DedupCommand.Pin(List.of(value)), 0);
         // The key derives from the packet, so a limited caller could otherwise forge another tenant's.
         long commandId = context.scope().isUnlimited() ? key : context.ids().of("remember", "", Long.toString(key));
-        return Futures.guarded(() -> access.router().submit(segment, commandId, command, context.deadlineNanos()))
+        return Futures.guarded(() -> access.router().submit(segment, commandId, command, context))
                 .thenApply(result ->
                         ((Outcome.Pinned) Outcomes.accepted(result)).targets().get(0));
     }

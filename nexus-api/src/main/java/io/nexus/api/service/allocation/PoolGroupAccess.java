@@ -133,11 +133,10 @@ public record PoolGroupAccess(PoolCommands commands, CommandRouter router, PoolG
      */
     CompletableFuture<BindingResult> submitToHome(
             ResolvedGroup group, long commandId, Command command, CallContext context) {
-        return router.submit(group.entry.home(), commandId, command, context.deadlineNanos())
-                .thenApply(result -> {
-                    List<Allocation> bindings = ((Outcome.Accepted) Outcomes.accepted(result)).allocations();
-                    return new BindingResult(bindings.stream().findFirst(), result.token(), Outcomes.isReplay(result));
-                });
+        return router.submit(group.entry.home(), commandId, command, context).thenApply(result -> {
+            List<Allocation> bindings = ((Outcome.Accepted) Outcomes.accepted(result)).allocations();
+            return new BindingResult(bindings.stream().findFirst(), result.token(), Outcomes.isReplay(result));
+        });
     }
 
     /** Reads the binding from the home segment. */

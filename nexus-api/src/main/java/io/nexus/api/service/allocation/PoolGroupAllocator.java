@@ -5,7 +5,6 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.RequestValidator;
-import io.nexus.api.service.TargetPins;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.allocation.PoolGroupAccess.ResolvedGroup;
@@ -367,7 +366,7 @@ final class PoolGroupAllocator {
                                 pool.segment(),
                                 context.ids().next(),
                                 new LeaveSeat(pool.instance(), spec.holder(), offered.generation()),
-                                context.deadlineNanos())
+                                context)
                         .handle((result, thrown) -> thrown == null);
     }
 
@@ -444,12 +443,7 @@ final class PoolGroupAllocator {
         // skip. Otherwise a retry would use the claim once the pool is back in the pool group.
         List<Long> decision = List.of(response.isReplay() ? USED : SKIPPED);
         return new TargetPins(access.router())
-                .pin(
-                        group.entry().home(),
-                        CommandIds.after(~commandId),
-                        spec.idempotency(),
-                        decision,
-                        context.deadlineNanos())
+                .pin(group.entry().home(), CommandIds.after(~commandId), spec.idempotency(), decision, context)
                 .thenCompose(recorded ->
                         recorded.get(0) == SKIPPED ? skip(binding, response.isReplay()) : reuse(binding, isMember));
     }

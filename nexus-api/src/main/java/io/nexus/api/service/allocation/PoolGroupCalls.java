@@ -5,7 +5,6 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.RequestValidator;
-import io.nexus.api.service.TargetPins;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.PoolGroupAccess.ResolvedGroup;
 import io.nexus.api.service.lookup.PoolGroupReader;
@@ -244,12 +243,7 @@ final class PoolGroupCalls {
             ResolvedGroup group, List<Allocation> held, CallIds ids, CallContext context) {
         List<Long> first = held.stream().limit(1).map(TargetPins::key).toList();
         return new TargetPins(access.router())
-                .pin(
-                        group.entry().home(),
-                        CommandIds.after(ids.lookupId()),
-                        ids.idempotency(),
-                        first,
-                        context.deadlineNanos())
+                .pin(group.entry().home(), CommandIds.after(ids.lookupId()), ids.idempotency(), first, context)
                 .thenApply(pinned -> held.stream()
                         .filter(allocation -> pinned.contains(TargetPins.key(allocation)))
                         .findFirst());

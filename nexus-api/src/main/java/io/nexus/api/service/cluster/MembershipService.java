@@ -272,7 +272,7 @@ public final class MembershipService {
     }
 
     private CompletableFuture<Outcome.Accepted> submit(RosterCommand command, CallContext context) {
-        return router.submit(META_SEGMENT, context.ids().next(), command, context.deadlineNanos())
+        return router.submit(META_SEGMENT, context.ids().next(), command, context)
                 .thenApply(result -> {
                     if (result.outcome() instanceof Outcome.Rejected rejected) {
                         throw Outcomes.problem(rejected);

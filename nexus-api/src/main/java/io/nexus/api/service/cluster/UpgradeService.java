@@ -115,7 +115,7 @@ public final class UpgradeService {
                         META_SEGMENT,
                         context.ids().next(),
                         new RaiseFeatureLevel(FeatureLevel.HIGHEST, confirmed),
-                        context.deadlineNanos())
+                        context)
                 .thenApply(result -> {
                     if (result.outcome() instanceof Outcome.Rejected rejected) {
                         throw Outcomes.problem(rejected);

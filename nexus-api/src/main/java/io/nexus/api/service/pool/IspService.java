@@ -219,7 +219,7 @@ public final class IspService {
         if (local != null) {
             return CompletableFuture.completedFuture(new Read(local, asOf, replicaFreshness.selfId()));
         }
-        return router.submit(META_SEGMENT, context.ids().next(), new FindIsp(id), context.deadlineNanos())
+        return router.submit(META_SEGMENT, context.ids().next(), new FindIsp(id), context)
                 .thenApply(result -> {
                     throwIfRejected(result);
                     return new Read(

@@ -96,7 +96,7 @@ public final class PoolCommands {
     }
 
     private CompletableFuture<Outcome> submitOpen(PoolEntry pool, CallContext context) {
-        return router.submit(pool.segment(), context.ids().next(), new Command.OpenPool(pool), context.deadlineNanos())
+        return router.submit(pool.segment(), context.ids().next(), new Command.OpenPool(pool), context)
                 .thenApply(result -> {
                     if (!(result.outcome() instanceof Outcome.Rejected)) {
                         context.resolver().markOpen(pool);
@@ -139,7 +139,7 @@ public final class PoolCommands {
         }
 
         CompletableFuture<Result> submit(PoolEntry pool, int attempt) {
-            return router.submit(pool.segment(), commandId, command.apply(pool), context.deadlineNanos())
+            return router.submit(pool.segment(), commandId, command.apply(pool), context)
                     .thenCompose(result -> {
                         Outcome outcome = Outcome.Replayed.unwrap(result.outcome());
                         if (!(outcome instanceof Outcome.Rejected rejected)) {

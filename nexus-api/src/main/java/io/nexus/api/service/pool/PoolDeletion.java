@@ -81,10 +81,7 @@ final class PoolDeletion {
                             });
                 })
                 .thenCompose(ignored -> router.submit(
-                        META_SEGMENT,
-                        context.ids().next(),
-                        new Command.RemovePool(pool.instance()),
-                        context.deadlineNanos()))
+                        META_SEGMENT, context.ids().next(), new Command.RemovePool(pool.instance()), context))
                 .thenApply(PoolDeletion::token);
     }
 
@@ -141,8 +138,7 @@ final class PoolDeletion {
     }
 
     private CompletableFuture<Outcome> submit(int segment, Command command, CallContext context) {
-        return router.submit(segment, context.ids().next(), command, context.deadlineNanos())
-                .thenApply(CommandResult::outcome);
+        return router.submit(segment, context.ids().next(), command, context).thenApply(CommandResult::outcome);
     }
 
     private static void throwIfRejected(Outcome outcome) {

@@ -36,14 +36,14 @@ public final class PoolShrinking {
                 : commands.open(pool, context);
         ShrinkPool command = new ShrinkPool(pool.instance(), pool.revision());
         return opened.thenCompose(
-                        open -> router.submit(pool.segment(), context.ids().next(), command, context.deadlineNanos()))
+                        open -> router.submit(pool.segment(), context.ids().next(), command, context))
                 .thenCompose(emptinessCheck -> emptinessCheck.outcome() instanceof Outcome.Accepted
                         ? shrinkInCatalogue(command, context)
                         : CompletableFuture.completedFuture(false));
     }
 
     private CompletableFuture<Boolean> shrinkInCatalogue(ShrinkPool command, CallContext context) {
-        return router.submit(META_SEGMENT, context.ids().next(), command, context.deadlineNanos())
+        return router.submit(META_SEGMENT, context.ids().next(), command, context)
                 .thenCompose(result -> {
                     PoolEntry shrunk = result.outcome() instanceof Outcome.Accepted accepted ? accepted.pool() : null;
                     if (shrunk == null) {

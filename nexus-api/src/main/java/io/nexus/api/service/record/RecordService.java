@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes subscriber, session and device records. Reads and writes use only the local replica, so they
- * need no quorum. Writes replicate asynchronously, and the later of two concurrent ones wins.
+ * need no quorum, unless the {@link io.nexus.api.service.access.RevocationFence} cannot confirm a credential. Writes replicate asynchronously, and the later of two concurrent ones wins.
  *
  * <pre>
  * Write        Completes                            Suits
@@ -361,7 +361,7 @@ public final class RecordService {
     }
 
     private CompletableFuture<Records.Written> write(CallContext context, RecordWrite write) {
-        return withDeadline(context, records.write(write));
+        return context.confirmCredential().thenCompose(confirmed -> withDeadline(context, records.write(write)));
     }
 
     /** A write that times out may still reach the disk, so its outcome is unknown. */

@@ -65,6 +65,11 @@ public final class AccessInterceptor implements ServerInterceptor {
         return admission().scope();
     }
 
+    /** Like {@link #context()}, with a deadline other than the call's. */
+    public static CallContext context(long deadlineNanos) {
+        return admission().context(deadlineNanos);
+    }
+
     /** Creates the context of the call that the current thread is handling. */
     static CallContext context() {
         return admission().context(DeadlineInterceptor.deadlineNanos());
@@ -82,7 +87,9 @@ public final class AccessInterceptor implements ServerInterceptor {
             return new ServerCall.Listener<>() {};
         }
         Context context = Context.current().withValue(ADMISSION, admission);
-        if (!admission.mayBeAudited() && method.getType() != MethodDescriptor.MethodType.SERVER_STREAMING) {
+        if (!admission.mayBeAudited()
+                && !admission.needsAdmin()
+                && method.getType() != MethodDescriptor.MethodType.SERVER_STREAMING) {
             return Contexts.interceptCall(context, call, headers, next);
         }
         ObservedCall<Q, R> observed = new ObservedCall<>(call, admission);
@@ -116,6 +123,14 @@ public final class AccessInterceptor implements ServerInterceptor {
                     super.onMessage(message);
                 }
 
+                /** This starts a call with one request, which the client may have held back since its admission. */
+                @Override
+                public void onHalfClose() {
+                    if (!getMethodDescriptor().getType().clientSendsOneMessage() || !closeIfLapsed()) {
+                        super.onHalfClose();
+                    }
+                }
+
                 @Override
                 public void onCancel() {
                     finish(Status.Code.CANCELLED.name());
@@ -140,16 +155,19 @@ public final class AccessInterceptor implements ServerInterceptor {
             if (lapsed) {
                 return;
             }
-            Problem lapse = getMethodDescriptor().getType() == MethodDescriptor.MethodType.SERVER_STREAMING
-                    ? admission.recheck()
-                    : null;
-            if (lapse == null) {
+            if (getMethodDescriptor().getType() != MethodDescriptor.MethodType.SERVER_STREAMING || !closeIfLapsed()) {
                 super.sendMessage(message);
-            } else {
+            }
+        }
+
+        private boolean closeIfLapsed() {
+            Problem lapse = admission.recheck();
+            if (lapse != null) {
                 lapsed = true;
                 finish(lapse.reason().name());
                 AccessInterceptor.close(delegate(), lapse);
             }
+            return lapse != null;
         }
 
         @Override

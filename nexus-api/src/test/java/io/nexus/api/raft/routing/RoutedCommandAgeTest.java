@@ -2,6 +2,7 @@ package io.nexus.api.raft.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.raft.Author;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.SubmitFailure;
 import io.nexus.api.raft.SubmitRefusal;
@@ -22,7 +23,8 @@ final class RoutedCommandAgeTest implements RoutedCommand.Listener {
 
     private RoutedCommand routed(Command command) {
         long answerBy = System.nanoTime() + TimeUnit.HOURS.toNanos(1);
-        return new RoutedCommand(1, new Envelope(7, command), CommandCodec.encode(command), answerBy, this);
+        return new RoutedCommand(
+                1, new Envelope(7, command), CommandCodec.encode(command), answerBy, Author.NONE, this);
     }
 
     private CommandAttempt secondAttempt(Command command, SubmitFailure failure, int level) {

@@ -66,7 +66,14 @@ final class AuditedCallsTest {
         Meters meters = new Meters(MetricNames.base());
         log = AuditLog.open(new SecurityConfig.AuditLog(file, 1 << 20, 1), "n1", InstantSource.system(), meters);
         AccessControl access = new AccessControl(
-                new SecurityConfig(null, SecurityConfig.Authentication.REQUIRE, List.of(), List.of(), 0, null),
+                new SecurityConfig(
+                        null,
+                        SecurityConfig.Authentication.REQUIRE,
+                        List.of(),
+                        List.of(),
+                        0,
+                        Duration.ofHours(1),
+                        null),
                 new AccessControl.Dependencies(
                         credentials,
                         limits -> Scope.ALL,

@@ -21,6 +21,7 @@ import io.nexus.api.transport.http.json.JsonFields;
 import io.nexus.api.watch.keyspace.KeyPath;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.Credential;
+import io.nexus.statemachine.model.Reason;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.temporal.ChronoUnit;
@@ -416,7 +417,11 @@ public final class Exchange {
      * @param extraFields additional fields for the error body, if one is sent
      */
     void fail(Problem problem, ObjectNode extraFields) {
-        fail(StatusTable.row(problem.reason()).http(), problem, extraFields);
+        int status = StatusTable.row(problem.reason()).http();
+        if (problem.reason() == Reason.UNAUTHENTICATED) { // a leader may refuse a credential that this node admitted
+            status = RadiusRoutes.denialStatus(status, context.path(), context.header(RadiusRoutes.SECTION_HEADER));
+        }
+        fail(status, problem, extraFields);
     }
 
     /** Fails with a status other than the usual one for the reason. */

@@ -1,9 +1,12 @@
-package io.nexus.api.service;
+package io.nexus.api.service.allocation;
 
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.StatusTable;
 import io.nexus.api.raft.CommandRouter;
+import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.Outcomes;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.Allocation;
@@ -46,9 +49,9 @@ public record TargetPins(CommandRouter router) {
             Idempotency idempotency,
             List<T> targets,
             ToLongFunction<T> key,
-            long deadlineNanos) {
+            CallContext context) {
         List<Long> keys = targets.stream().map(key::applyAsLong).toList();
-        return pin(segment, commandId, idempotency, keys, deadlineNanos).thenApply(first -> {
+        return pin(segment, commandId, idempotency, keys, context).thenApply(first -> {
             Set<Long> pinned = new HashSet<>(first);
             return targets.stream()
                     .filter(target -> pinned.contains(key.applyAsLong(target)))
@@ -58,7 +61,7 @@ public record TargetPins(CommandRouter router) {
 
     /** Returns the values that the first attempt passed. */
     public CompletableFuture<List<Long>> pin(
-            int segment, long commandId, Idempotency idempotency, List<Long> values, long deadlineNanos) {
+            int segment, long commandId, Idempotency idempotency, List<Long> values, CallContext context) {
         if (!idempotency.hasReceipts(router)) {
             return CompletableFuture.completedFuture(values);
         }
@@ -67,7 +70,7 @@ public record TargetPins(CommandRouter router) {
                         segment,
                         commandId,
                         idempotency.once(router, new DedupCommand.Pin(values)),
-                        deadline(idempotency, deadlineNanos)),
+                        context.withDeadline(deadline(idempotency, context.deadlineNanos()))),
                 result -> CompletableFuture.completedFuture(((Outcome.Pinned) Outcomes.accepted(result)).targets()),
                 problem -> maySkip(idempotency, problem)
                         ? CompletableFuture.completedFuture(values)
