@@ -7,7 +7,7 @@ import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.raft.Author;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.access.CallContextFactory;
-import io.nexus.api.service.access.CredentialSource;
+import io.nexus.api.service.access.CredentialReplica;
 import io.nexus.api.service.access.Scope;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Reason;
@@ -54,7 +54,7 @@ public final class AccessControl {
      * @param clock the cluster's time, for expiry
      */
     public record Dependencies(
-            CredentialSource credentials,
+            CredentialReplica credentials,
             Function<Credential.Limits, Scope> scopes,
             CallContextFactory contexts,
             Predicate<X509Certificate[]> isTrusted,
@@ -90,8 +90,10 @@ public final class AccessControl {
         if (outOfService != null) {
             return refuse(operation, request, outOfService);
         }
-        Authenticator.Result identity = authenticator.authenticate(request);
-        return judge(operation, rule, request.source(), identity, identity.refusal());
+        // In the other order, an old list of credentials could pass for one that has caught up.
+        CredentialReplica.State state = dependencies.credentials().state();
+        Authenticator.Result identity = authenticator.authenticate(request, state);
+        return judge(operation, rule, request.source(), state, identity, identity.refusal());
     }
 
     /** Refuses a request for a reason that only its transport knows, so that the audit log records it. */
@@ -104,12 +106,16 @@ public final class AccessControl {
             String operation,
             AccessRule rule,
             InetAddress source,
+            CredentialReplica.State state,
             Authenticator.Result identity,
             @Nullable Problem unauthenticated) {
         Credential credential = identity.credential();
         Problem refusal = unauthenticated;
         if (refusal == null) {
             refusal = endedElsewhere(credential);
+        }
+        if (refusal == null && credential != null) {
+            refusal = StartupRules.refusal(state, operation, rule);
         }
         if (refusal == null && credential != null) {
             refusal = authorize(operation, rule, credential);
@@ -239,7 +245,8 @@ public final class AccessControl {
 
         /** Judges a further operation of the same sender: one call on an admitted stream. */
         public Admission next(String nextOperation) {
-            return judge(nextOperation, AccessRules.of(nextOperation), source, identity, recheck());
+            CredentialReplica.State state = dependencies.credentials().state();
+            return judge(nextOperation, AccessRules.of(nextOperation), source, state, identity, recheck());
         }
 
         /** Returns whether only the role {@code admin} may call the operation. */

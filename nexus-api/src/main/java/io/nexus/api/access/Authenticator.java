@@ -3,11 +3,11 @@ package io.nexus.api.access;
 import io.nexus.api.common.ApiKeys;
 import io.nexus.api.config.SecurityConfig;
 import io.nexus.api.error.Problem;
-import io.nexus.api.service.access.CredentialSource;
+import io.nexus.api.service.access.CredentialReplica;
+import io.nexus.api.service.access.CredentialReplica.State;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Reason;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -22,8 +22,11 @@ import org.jspecify.annotations.Nullable;
  * because clients and proxies may send them for other purposes. Thread-safe; never blocks.
  */
 final class Authenticator {
+    private static final String NO_CREDENTIALS =
+            "The request has no credentials. Send an API key or a client certificate.";
+
     private final SecurityConfig config;
-    private final CredentialSource source;
+    private final CredentialReplica source;
     private final Predicate<X509Certificate[]> isTrusted;
     private final InstantSource clock;
     private final CommonNames commonNames = new CommonNames();
@@ -49,7 +52,7 @@ final class Authenticator {
      */
     Authenticator(
             SecurityConfig config,
-            CredentialSource source,
+            CredentialReplica source,
             Predicate<X509Certificate[]> isTrusted,
             InstantSource clock) {
         this.config = config;
@@ -59,14 +62,13 @@ final class Authenticator {
         this.index = new CredentialIndex(source.credentials(), config.adminKeyHashes());
     }
 
-    Result authenticate(ClientRequest request) {
+    /** @param state the replica's state, which the caller has read before this call reads the credentials */
+    Result authenticate(ClientRequest request, State state) {
         if (config.authentication() == SecurityConfig.Authentication.OFF) {
             return Result.ANONYMOUS;
         }
-        // In the other order, credentials that arrive between the two reads would make a valid key look unknown.
-        boolean isLoaded = source.isLoaded();
         CredentialIndex credentials = index();
-        String failure = "The request has no credentials. Send an API key or a client certificate.";
+        String failure = null;
 
         String authorization = request.header(CredentialHeader.AUTHORIZATION);
         String apiKey = request.header(CredentialHeader.X_API_KEY);
@@ -74,13 +76,13 @@ final class Authenticator {
             String key = apiKey == null && authorization != null ? AuthorizationHeader.key(authorization) : apiKey;
             Credential found = key == null ? null : credentials.byKeyHash(ApiKeys.hash(key));
             if (found != null) {
-                return checked(found, null);
+                return checked(found, null, state);
             }
             failure = key == null
                     ? "The Authorization header must be `Bearer KEY`, or Basic with the API key as the password."
                     : "The API key is not known to this cluster.";
             if (key != null && ApiKeys.hasKeyPrefix(key)) {
-                return unknown(failure, isLoaded);
+                return new Result(null, null, unlessOutdated(failure, state));
             }
         }
 
@@ -92,7 +94,7 @@ final class Authenticator {
             Credential found = credentials.bySignature(signature);
             if (found != null) {
                 return signature.isRecent(clock.instant())
-                        ? checked(found, null)
+                        ? checked(found, null, state)
                         : new Result(
                                 found,
                                 null,
@@ -107,7 +109,7 @@ final class Authenticator {
             String name = commonNames.of(chain[0]);
             Credential found = credentials.byCommonName(name);
             if (found != null) {
-                return checked(found, chain);
+                return checked(found, chain, state);
             }
             failure = "The client certificate's common name \"" + name
                     + "\" has no role. Grant one with `nexus key create --certificate`.";
@@ -117,9 +119,17 @@ final class Authenticator {
         if (network != null) {
             return new Result(network, null, null);
         }
-        return config.authentication() == SecurityConfig.Authentication.OPTIONAL
-                ? Result.ANONYMOUS
-                : unknown(failure, isLoaded);
+        if (config.authentication() == SecurityConfig.Authentication.OPTIONAL) {
+            return Result.ANONYMOUS;
+        }
+        if (failure != null) {
+            return new Result(null, null, unlessOutdated(failure, state));
+        }
+        // The status page asks for a key when it gets 401, and must be able to do so in a cluster without a quorum.
+        return new Result(
+                null,
+                null,
+                state == State.CATCHING_UP ? unlessOutdated(NO_CREDENTIALS, state) : unauthenticated(NO_CREDENTIALS));
     }
 
     /** Returns the reason why an earlier, successful authentication no longer holds, or null if it still does. */
@@ -129,19 +139,25 @@ final class Authenticator {
         if (credential == null) {
             return null;
         }
+        State state = source.state();
         Credential current = index().current(credential);
         return current == null
                 ? revoked(credential)
-                : checked(current, earlier.certificates()).refusal();
+                : checked(current, earlier.certificates(), state).refusal();
     }
 
-    private Result checked(Credential credential, X509Certificate @Nullable [] chain) {
+    private Result checked(Credential credential, X509Certificate @Nullable [] chain, State state) {
         Problem refusal = null;
         if (credential.isRevoked()) {
-            refusal = revoked(credential);
+            // Only the revocation of a key is permanent.
+            refusal = credential.isKey()
+                    ? revoked(credential)
+                    : unlessOutdated(revoked(credential).message(), state);
         } else if (credential.expiresMillis() != 0 && credential.isExpired(clock.millis())) {
-            refusal = unauthenticated("Credential " + credential.name() + " expired at "
-                    + Instant.ofEpochMilli(credential.expiresMillis()) + ".");
+            refusal = unlessOutdated(
+                    "Credential " + credential.name() + " expired at "
+                            + Instant.ofEpochMilli(credential.expiresMillis()) + ".",
+                    state);
         } else if (chain != null && !isTrusted.test(chain)) {
             refusal =
                     unauthenticated("The client certificate has expired, was revoked, or its CA is no longer trusted.");
@@ -149,17 +165,12 @@ final class Authenticator {
         return new Result(credential, chain, refusal);
     }
 
-    /** A node without the meta group's rows cannot know that a credential is wrong, so the client should try another. */
-    private static Result unknown(String message, boolean isLoaded) {
-        return new Result(
-                null,
-                null,
-                isLoaded
-                        ? unauthenticated(message)
-                        : Problem.retry(
-                                Reason.NODE_STARTING,
-                                Duration.ofSeconds(1),
-                                "This node has not received the cluster's credentials yet. Until then, it accepts only the admin keys in its configuration."));
+    /** Returns a final refusal, or NODE_STARTING if a change that this node has missed may have made the sender valid. */
+    private Problem unlessOutdated(String message, State state) {
+        return state == State.CAUGHT_UP && source.isRecent()
+                ? unauthenticated(message)
+                : StartupRules.starting(
+                        "This node's credentials may be outdated, so retry or use another node. " + message);
     }
 
     private static Problem revoked(Credential credential) {

@@ -1,8 +1,7 @@
 package io.nexus.api.node;
 
-import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
-
 import io.nexus.api.access.AccessControl;
+import io.nexus.api.access.StartupRules;
 import io.nexus.api.admin.recovery.IncarnationReconciler;
 import io.nexus.api.admin.verify.AuditMetrics;
 import io.nexus.api.cluster.bootstrap.BootstrapService;
@@ -16,6 +15,7 @@ import io.nexus.api.common.concurrent.ShutdownSequence;
 import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.config.NodeConfig;
 import io.nexus.api.consensus.FatalHandler;
+import io.nexus.api.error.Problem;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.metrics.ProcessMetrics;
@@ -24,7 +24,6 @@ import io.nexus.api.raft.metrics.ConsensusMetrics;
 import io.nexus.api.raft.transport.EpollCheck;
 import io.nexus.api.replication.FeedMetrics;
 import io.nexus.api.replication.records.RecordMetrics;
-import io.nexus.api.service.access.NewReplicaCredentials;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.api.tls.NodeTls;
@@ -118,32 +117,41 @@ public final class NexusNode implements AutoCloseable {
         EpollCheck.warnOnce();
         NodeBase opened = new NodeBaseFactory(setup, meters, fatal, components).open();
         base = opened;
-        AccessControl access = newAccessControl(opened);
-        NodeReadiness ready = new NodeReadiness(opened, this::problems, () -> warnings(opened, access));
+        CredentialCatchUp credentials =
+                new CredentialCatchUp(opened.credentials(), opened.gate().cluster(), System::nanoTime);
+        AccessControl access = newAccessControl(opened, credentials);
+        NodeReadiness ready = new NodeReadiness(opened, credentials, this::problems, () -> warnings(opened, access));
         readiness = ready;
         PeerServer peerServer = startServers(opened, access, ready);
         opened.bootstrap().start();
         var unused = opened.bootstrap()
                 .committed()
                 .whenCompleteAsync(
-                        (topology, failure) -> startInCluster(opened, peerServer, topology, failure), startupExecutor);
+                        (topology, failure) -> startInCluster(opened, peerServer, credentials, topology, failure),
+                        startupExecutor);
     }
 
-    private AccessControl newAccessControl(NodeBase base) {
+    private AccessControl newAccessControl(NodeBase base, CredentialCatchUp credentials) {
         StartupGate gate = base.gate();
         StorePoolDirectory pools = base.pools();
         AccessControl access = new AccessControl(
                 setup.config().security(),
                 new AccessControl.Dependencies(
-                        new NewReplicaCredentials(
-                                base.credentials(), () -> gate.cluster().stalenessMillis(META_SEGMENT) >= 0),
+                        credentials,
                         limits -> Scope.of(limits, pools, pools.catalogueDirectory()),
                         base.contexts(),
                         chain -> base.tls() != null && base.tls().isStillTrusted(chain, false),
                         gate.clockWithFallback(InstantSource.system()),
                         base.auditLog(),
                         meters));
-        access.shutOffBy(new FormerMemberRefusal(base.bootstrap().formerMembership()));
+        FormerMemberRefusal formerMember =
+                new FormerMemberRefusal(base.bootstrap().formerMembership());
+        access.shutOffBy(operation -> {
+            Problem removed = formerMember.refusal(operation);
+            return removed != null || credentials.hasCatalogue()
+                    ? removed
+                    : StartupRules.refusalWithoutCatalogue(operation);
+        });
         SecurityWarnings.of(setup.config(), access)
                 .forEach(warning -> LOG.atWarn().log("Insecure configuration: {}", warning));
         return access;
@@ -210,7 +218,11 @@ public final class NexusNode implements AutoCloseable {
     }
 
     private void startInCluster(
-            NodeBase base, PeerServer peerServer, @Nullable ClusterPlan topology, @Nullable Throwable failure) {
+            NodeBase base,
+            PeerServer peerServer,
+            CredentialCatchUp credentials,
+            @Nullable ClusterPlan topology,
+            @Nullable Throwable failure) {
         if (closing) {
             return;
         }
@@ -233,6 +245,7 @@ public final class NexusNode implements AutoCloseable {
             RunningNode node = new RunningNode(base, topology, fatal);
             running = node;
             node.start(peerServer);
+            credentials.onJoined();
         } catch (IOException | RuntimeException e) {
             fatal.fatal("The node could not start its Raft groups.", e);
         }

@@ -4,10 +4,12 @@ import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.identity.FormerMembership;
 import io.nexus.api.common.Warning;
 import io.nexus.api.common.Warning.Kind;
+import io.nexus.api.config.SecurityConfig;
 import io.nexus.api.node.NodeCondition.Phase;
 import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.raft.group.DiskStallDetector;
 import io.nexus.api.service.Readiness;
+import io.nexus.api.service.access.CredentialReplica.State;
 import io.nexus.statemachine.model.ClusterPlan;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,6 +36,7 @@ final class NodeReadiness implements Readiness {
 
     private final NodeBase base;
     private final StartupGate gate;
+    private final CredentialCatchUp credentials;
     private final ClusterView cluster;
     private final RaftGroupView groups;
     private final Supplier<List<String>> membershipProblems;
@@ -47,9 +50,14 @@ final class NodeReadiness implements Readiness {
      *
      * @param membershipProblems supplies the problems of a node that has joined
      */
-    NodeReadiness(NodeBase base, Supplier<List<String>> membershipProblems, Supplier<List<Warning>> warnings) {
+    NodeReadiness(
+            NodeBase base,
+            CredentialCatchUp credentials,
+            Supplier<List<String>> membershipProblems,
+            Supplier<List<Warning>> warnings) {
         this.base = base;
         this.gate = base.gate();
+        this.credentials = credentials;
         this.formerMembership = base.bootstrap().formerMembership();
         this.cluster = gate.cluster();
         this.groups = gate.groups();
@@ -63,7 +71,11 @@ final class NodeReadiness implements Readiness {
 
     @Override
     public boolean servesLookups() {
-        return gate.isOpen() && formerMembership.reason() == null;
+        State state = credentials.state();
+        boolean admitsReaders = state == State.CAUGHT_UP
+                || state == State.OUTDATED
+                || base.setup().config().security().authentication() != SecurityConfig.Authentication.REQUIRE;
+        return credentials.hasCatalogue() && admitsReaders && formerMembership.reason() == null;
     }
 
     @Override
@@ -161,10 +173,16 @@ final class NodeReadiness implements Readiness {
         return cluster.liveness(nodeId).state() == ClusterView.State.UP;
     }
 
+    private boolean isCaughtUp(int segment) {
+        return segment == ClusterPlan.META_SEGMENT
+                ? credentials.state() == State.CAUGHT_UP
+                : cluster.stalenessMillis(segment) >= 0;
+    }
+
     private synchronized List<Integer> segmentsNotCaughtUp() {
         ClusterPlan topology = cluster.plan();
         topology.groups()
-                .filter(segment -> !caughtUpOnce.get(segment) && cluster.stalenessMillis(segment) >= 0)
+                .filter(segment -> !caughtUpOnce.get(segment) && isCaughtUp(segment))
                 .forEach(caughtUpOnce::set);
         return topology.groups()
                 .filter(segment -> !caughtUpOnce.get(segment) && !topology.isSingleReplica(segment))

@@ -11,7 +11,7 @@ import io.nexus.api.config.SecurityConfig;
 import io.nexus.api.config.SecurityConfig.Authentication;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
-import io.nexus.api.service.access.NewReplicaCredentials;
+import io.nexus.api.service.access.CredentialReplica.State;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.tls.CertificateAuthority;
 import io.nexus.statemachine.model.Credential;
@@ -24,11 +24,11 @@ import java.net.InetAddress;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -37,6 +37,8 @@ import org.junit.jupiter.api.Test;
 class AccessControlTest {
     private static final String LOOKUP = "GET /lookup";
     private static final String ALLOCATE = "POST /allocate";
+    private static final String STATUS = "nexus.v1.ClusterService/Status";
+    private static final String DIAGNOSE = "nexus.v1.DiagnosticsService/Diagnose";
 
     private final TestAccess stored = new TestAccess();
     private final Meters meters = new Meters(MetricNames.base());
@@ -242,10 +244,14 @@ class AccessControlTest {
     }
 
     @Test
-    void configuredAdminKey_worksBeforeTheMetaGroupArrives_andCanBeRevoked() throws IOException {
+    void configuredAdminKey_getsOnlyTheStatusOfAnEmptyNode_andCanBeRevoked() throws IOException {
         AccessControl access = required();
-        stored.loaded = false;
-        Admission admin = access.admit("POST /api/v1/verify", bearer(adminKey));
+        stored.state = State.EMPTY;
+        assertThat(served(access, adminKey))
+                .contains(STATUS, DIAGNOSE)
+                .allMatch(operation -> operation.matches(
+                        ".*(Reflection|openapi|[sS]tatus|[hH]ashring|Diagnose|nodes|activity|whoami).*"));
+        Admission admin = access.admit(STATUS, bearer(adminKey));
         assertThat(outcome(admin)).startsWith("config-");
         assertThat(outcome(access.admit(LOOKUP, bearer(ApiKeys.generate())))).isEqualTo("NODE_STARTING");
 
@@ -259,11 +265,11 @@ class AccessControlTest {
     void credentialsThatArriveDuringARequest_doNotMakeAValidKeyUnknown() throws IOException {
         AccessControl access = required();
         String key = ApiKeys.generate();
-        stored.loaded = false;
+        stored.state = State.CATCHING_UP;
         stored.changeDuringNextRequest(() -> {
             stored.put(new Credential(
                     "bng", Kind.API_KEY, List.of(ApiKeys.hash(key)), Role.ADMIN, Limits.NONE, 0, 1, 0, 0));
-            stored.loaded = true;
+            stored.state = State.CAUGHT_UP;
         });
 
         assertThat(outcome(access.admit(LOOKUP, bearer(key)))).isEqualTo("NODE_STARTING");
@@ -271,18 +277,60 @@ class AccessControlTest {
     }
 
     @Test
-    void newNode_judgesUnknownKeysOnlyAfterItHasCaughtUp() {
-        assertThat(new NewReplicaCredentials(stored, () -> false).isLoaded())
-                .as("a restarted node")
-                .isTrue();
+    void nodeThatIsCatchingUp_admitsNoCredential_andCallsNoneUnknown() throws IOException {
+        AccessControl access = required();
+        stored.state = State.CATCHING_UP;
+        for (String key : List.of(adminKey, stored.key("old", Role.ADMIN, Limits.NONE), ApiKeys.generate())) {
+            assertThat(served(access, key)).isEmpty();
+        }
+        assertThat(outcome(access.admit(LOOKUP, from("192.0.2.9")))).isEqualTo("NODE_STARTING");
+    }
 
-        stored.loaded = false;
-        AtomicBoolean caughtUp = new AtomicBoolean();
-        NewReplicaCredentials replaying = new NewReplicaCredentials(stored, caughtUp::get);
-        stored.loaded = true;
-        assertThat(replaying.isLoaded()).isFalse();
-        caughtUp.set(true);
-        assertThat(replaying.isLoaded()).isTrue();
+    @Test
+    void restartedNodeWithoutAQuorum_servesReadsAndRecovery_butNoOtherWrite() throws IOException {
+        AccessControl access = required();
+        stored.state = State.OUTDATED;
+        String recover = "nexus.v1.RecoveryService/Recover";
+        assertThat(served(access, adminKey))
+                .contains(LOOKUP, STATUS, DIAGNOSE, recover, "nexus.v1.BackupService/ReadSegment")
+                .filteredOn(operation -> !operation.matches("GET .*|.*/(Get|List|Lookup|Read|Describe|Stream|Watch).*"))
+                .allMatch(operation ->
+                        operation.matches(".*(Reflection|Status|Diagnose|Recover|Audit|verify|History|Calls).*"));
+        Admission stream = access.admit("nexus.v1.StreamService/Calls", bearer(adminKey));
+        assertThat(outcome(stream.next(LOOKUP))).startsWith("config-");
+        assertThat(outcome(stream.next(ALLOCATE))).isEqualTo("NODE_STARTING");
+        assertThat(outcome(access.admit(STATUS, from("192.0.2.9")))).isEqualTo("UNAUTHENTICATED");
+    }
+
+    @Test
+    void nodeThatIsCutOff_refusesFinallyOnlyWhatNoLaterChangeCanUndo() throws IOException {
+        AccessControl access = required();
+        String valid = stored.key("valid", Role.BNG, Limits.NONE);
+        String revoked = stored.key("revoked", Role.BNG, Limits.NONE);
+        stored.revoke("revoked");
+        String expired = ApiKeys.generate();
+        stored.put(new Credential(
+                "expired", Kind.API_KEY, List.of(ApiKeys.hash(expired)), Role.BNG, Limits.NONE, 0, 1, 2, 0));
+        stored.recent = false;
+
+        assertThat(outcome(access.admit(LOOKUP, bearer(valid)))).isEqualTo("valid");
+        assertThat(outcome(access.admit(LOOKUP, bearer(revoked)))).isEqualTo("UNAUTHENTICATED");
+        assertThat(outcome(access.admit(LOOKUP, bearer(expired)))).isEqualTo("NODE_STARTING");
+        assertThat(outcome(access.admit(LOOKUP, bearer(ApiKeys.generate())))).isEqualTo("NODE_STARTING");
+    }
+
+    /** Returns the operations that admit the key, without the public ones. All others must answer NODE_STARTING. */
+    private static List<String> served(AccessControl access, String key) throws IOException {
+        List<String> served = new ArrayList<>();
+        for (String operation : AccessRules.all().keySet()) {
+            Admission admission = access.admit(operation, bearer(key));
+            if (admission.refusal() != null) {
+                assertThat(outcome(admission)).as(operation).isEqualTo("NODE_STARTING");
+            } else if (AccessRules.of(operation).permission() != Permission.PUBLIC) {
+                served.add(operation);
+            }
+        }
+        return served;
     }
 
     @Test

@@ -6,7 +6,7 @@ import io.nexus.api.metrics.Meters;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.access.CallContextFactory;
-import io.nexus.api.service.access.CredentialSource;
+import io.nexus.api.service.access.CredentialReplica;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.directory.StorePoolDirectory;
@@ -26,10 +26,11 @@ import java.util.stream.Stream;
  * Access control with credentials in the heap. Authentication is optional, so a call without credentials may do
  * anything, and a call with a key from {@link #key} is held to its role and limits.
  */
-public final class TestAccess implements CredentialSource {
+public final class TestAccess implements CredentialReplica {
     private volatile List<Credential> credentials = List.of();
     private final AtomicReference<Runnable> changeAfterUse = new AtomicReference<>();
-    volatile boolean loaded = true;
+    volatile State state = State.CAUGHT_UP;
+    volatile boolean recent = true;
 
     public AccessControl control(StorePoolDirectory pools, CallContextFactory contexts, Meters meters) {
         try {
@@ -111,7 +112,12 @@ public final class TestAccess implements CredentialSource {
     }
 
     @Override
-    public boolean isLoaded() {
-        return loaded;
+    public State state() {
+        return state;
+    }
+
+    @Override
+    public boolean isRecent() {
+        return recent;
     }
 }

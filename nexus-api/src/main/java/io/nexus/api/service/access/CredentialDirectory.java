@@ -3,6 +3,7 @@ package io.nexus.api.service.access;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.replication.FeedListener;
+import io.nexus.crdt.Position;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.Step;
 import io.nexus.statemachine.catalogue.CatalogueKeys;
@@ -33,6 +34,7 @@ public final class CredentialDirectory implements CredentialSource, FeedListener
 
     private volatile List<Credential> credentials = List.of();
     private volatile boolean isLoaded;
+    private volatile long appliedSeq;
 
     /** Loads the credentials. Call it before the first change set. Blocks on disk. */
     public CredentialDirectory(NodeStore store) {
@@ -45,15 +47,26 @@ public final class CredentialDirectory implements CredentialSource, FeedListener
         return credentials;
     }
 
-    @Override
+    /** Returns false while this node has no replica of the meta group. */
     public boolean isLoaded() {
         return isLoaded;
+    }
+
+    /** Returns whether this copy has every change set that the store had when the call began. */
+    public boolean matchesStore() {
+        return storedSeq() <= appliedSeq && isLoaded;
+    }
+
+    private long storedSeq() {
+        Position position = store.segment(META_SEGMENT).position();
+        return position == null ? 0 : position.seq();
     }
 
     @Override
     public void onStep(Step changeSet) {
         if (changeSet.stream() == META_SEGMENT) {
             apply(changeSet.changes());
+            appliedSeq = changeSet.seq();
         }
     }
 
@@ -80,10 +93,12 @@ public final class CredentialDirectory implements CredentialSource, FeedListener
 
     private synchronized void reload() {
         SegmentStore meta = store.segment(META_SEGMENT);
+        long seq = storedSeq();
         byNumber.clear();
         meta.scan(CatalogueKeys.prefix(CatalogueKeys.CREDENTIAL), this::applyRow);
         credentials = List.copyOf(byNumber.values());
         isLoaded = meta.get(CatalogueKeys.plan()) != null;
+        appliedSeq = seq;
     }
 
     /** A null value deletes the credential. So does an unreadable row, because it may be a revocation. */

@@ -10,10 +10,4 @@ public interface CredentialSource {
      * returned until a credential changes.
      */
     List<Credential> credentials();
-
-    /**
-     * Returns false while this node has no replica of the meta group, so that it cannot judge an unknown credential. A
-     * result of true holds only for the lists that {@link #credentials} returns afterwards.
-     */
-    boolean isLoaded();
 }

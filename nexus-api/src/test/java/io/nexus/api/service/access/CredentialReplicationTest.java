@@ -44,7 +44,9 @@ final class CredentialReplicationTest {
         assertThat(directory.credentials()).extracting(Credential::name).containsExactly("a");
 
         create("b");
+        assertThat(directory.matchesStore()).isFalse();
         directory.onInstalled(META_SEGMENT);
+        assertThat(directory.matchesStore()).isTrue();
         List<Credential> installed = directory.credentials();
         assertThat(installed).extracting(Credential::name).containsExactly("a", "b");
 
@@ -53,6 +55,7 @@ final class CredentialReplicationTest {
         assertThat(directory.credentials()).isSameAs(installed);
         submit(new RevokeCredential("a", new AdminGuard(false, List.of())));
         assertThat(directory.credentials()).extracting(Credential::isRevoked).containsExactly(true, false);
+        assertThat(directory.matchesStore()).isTrue();
     }
 
     @Test
