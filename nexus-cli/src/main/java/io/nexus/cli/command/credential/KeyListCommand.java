@@ -1,5 +1,6 @@
 package io.nexus.cli.command.credential;
 
+import io.nexus.api.v1.Consistency;
 import io.nexus.api.v1.CredentialInfo;
 import io.nexus.api.v1.CredentialServiceGrpc;
 import io.nexus.api.v1.ListCredentialsRequest;
@@ -33,13 +34,9 @@ final class KeyListCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        ListCredentialsResponse.Builder all = page("").toBuilder();
-        while (!all.getNextPageToken().isEmpty()) {
-            ListCredentialsResponse next = page(all.getNextPageToken());
-            all.addAllCredentials(next.getCredentialsList()).setNextPageToken(next.getNextPageToken());
-        }
+        ListCredentialsResponse all = fetch(server, server.servers(), freshness.consistency());
         if (server.json()) {
-            server.show(all.build());
+            server.show(all);
         } else if (all.getCredentialsCount() == 0) {
             server.print("There are no credentials. Create one with `nexus key create NAME --role ROLE`.");
         } else {
@@ -48,12 +45,23 @@ final class KeyListCommand implements Callable<Integer> {
         return ExitCode.OK.code();
     }
 
-    private ListCredentialsResponse page(String pageToken) {
-        ListCredentialsRequest request = ListCredentialsRequest.newBuilder()
-                .setConsistency(freshness.consistency())
-                .setPageToken(pageToken)
-                .build();
-        return server.call(client -> client.ask(CredentialServiceGrpc.getListCredentialsMethod(), request));
+    /** Fetches all pages of the list from one of the given nodes. */
+    static ListCredentialsResponse fetch(ServerOptions server, List<String> nodes, Consistency consistency) {
+        ListCredentialsResponse.Builder all = ListCredentialsResponse.newBuilder();
+        do {
+            ListCredentialsRequest request = ListCredentialsRequest.newBuilder()
+                    .setConsistency(consistency)
+                    .setPageToken(all.getNextPageToken())
+                    .build();
+            ListCredentialsResponse page =
+                    server.call(nodes, client -> client.ask(CredentialServiceGrpc.getListCredentialsMethod(), request));
+            if (request.getPageToken().isEmpty()) {
+                all.mergeFrom(page);
+            } else {
+                all.addAllCredentials(page.getCredentialsList()).setNextPageToken(page.getNextPageToken());
+            }
+        } while (!all.getNextPageToken().isEmpty());
+        return all.build();
     }
 
     private static Table table(List<CredentialInfo> credentials) {
