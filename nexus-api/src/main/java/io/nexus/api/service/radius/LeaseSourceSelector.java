@@ -91,15 +91,8 @@ final class LeaseSourceSelector {
         return routes.addTo(selected, packet, space, context);
     }
 
-    /** RFC 2869, section 5.18; RFC 3162, section 2.6; RFC 6911, sections 3.4 and 3.5. */
     private static String namedPool(RadiusPacket packet, RadiusAttribute attribute) {
-        return packet.text(
-                switch (attribute) {
-                    case FRAMED_IP_ADDRESS -> "reply:Framed-Pool";
-                    case FRAMED_IPV6_ADDRESS -> "reply:Stateful-IPv6-Address-Pool";
-                    case FRAMED_IPV6_PREFIX -> "reply:Framed-IPv6-Pool";
-                    case DELEGATED_IPV6_PREFIX -> "reply:Delegated-IPv6-Prefix-Pool";
-                });
+        return packet.text("reply:" + AddressAttributes.poolAttribute(attribute));
     }
 
     private CompletableFuture<LeaseSource> source(String id, CallContext context) {

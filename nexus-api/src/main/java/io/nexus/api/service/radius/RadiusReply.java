@@ -27,8 +27,9 @@ final class RadiusReply {
     private RadiusReply() {}
 
     /**
-     * Values by attribute name. The ISP's own attributes override the DNS servers and the interval, but no attribute that a pool supplies, and its
-     * Class is sent beside ours. A user who has a DNS server of an address family gets no further one of that family.
+     * Values by attribute name. The ISP's own attributes override the DNS servers and the interval, but
+     * choose no address (see {@link AddressAttributes#conflicts}), and its Class is sent beside ours. A user who has a DNS
+     * server of an address family gets no further one of that family.
      *
      * @param classValue empty for none
      */
@@ -68,8 +69,7 @@ final class RadiusReply {
         putDnsServers(reply, isp == null || isp.dns().isEmpty() ? dnsServers : isp.dns());
         if (isp != null) {
             isp.attributes().forEach((name, value) -> {
-                if (sources.stream()
-                        .noneMatch(source -> source.attribute().text().equalsIgnoreCase(name))) {
+                if (!AddressAttributes.conflicts(name, value, sources)) {
                     reply.put(name, List.of(value));
                 }
             });

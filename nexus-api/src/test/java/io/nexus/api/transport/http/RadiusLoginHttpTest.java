@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which address a login gets, and when it gets none. */
@@ -146,7 +147,18 @@ final class RadiusLoginHttpTest extends RadiusHttpTestBase {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"Framed-IP-Address", "framed-ip-address"})
+    @ValueSource(
+            strings = {
+                "Framed-IP-Address",
+                "framed-ip-address",
+                "Framed-Address",
+                "Attr-8",
+                "reply:Framed-IP-Address",
+                "Framed-IP-Address:0",
+                "Framed-Pool",
+                "Attr-88",
+                "Delegated-IPv6-Prefix"
+            })
     void attributeOfAnIsp_doesNotReplaceTheAllocatedAddress(String name) {
         http.send(
                 "PUT",
@@ -156,6 +168,23 @@ final class RadiusLoginHttpTest extends RadiusHttpTestBase {
 
         assertThat(line.access().body()).doesNotContain("10.7.0.4");
         assertThat(RadiusLine.holder(http, line.ip())).isEqualTo("eve@a.example");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Framed-IP-Address,10.7.0.4,false", "Framed-IP-Address,255.255.255.254,true", "Framed-Pool,on-bng,true"
+    })
+    void ispWithoutAnIpv4Pool_leavesTheChoiceToTheBng_butSendsNoFixedAddress(
+            String name, String value, boolean isSent) {
+        http.send(
+                "PUT",
+                "/api/v1/isps/a",
+                "{\"realm\":\"a.example\",\"pools\":[\"pd\"],\"radius_attributes\":{\"" + name + "\":\"" + value
+                        + "\"}}");
+
+        String reply = line("eve@a.example", 1).query("").access().body();
+
+        assertThat(reply).contains("Delegated-IPv6-Prefix");
+        assertThat(reply.contains(value)).isEqualTo(isSent);
     }
 
     @Test
