@@ -568,6 +568,27 @@ tests:
               summary: More than 1% of the RADIUS access requests in nexus take over 500 ms.
               runbook_url: docs/operations/runbook.md#nexusradiusslow
 
+  - name: NexusRadiusRefused
+    interval: 1m
+    input_series:
+      - series: nexus_radius_refusals_total{job="nexus", instance="n1", request="access", reason="UNAUTHENTICATED"}
+        values: 0+1x10
+      - series: nexus_radius_refusals_total{job="nexus", instance="n2", request="accounting", reason="UNAUTHENTICATED"}
+        values: 0+5x10
+      - series: nexus_radius_refusals_total{job="nexus", instance="n2", request="access", reason="RATE_LIMITED"}
+        values: 0x10
+      - series: nexus_radius_refusals_total{job="nexus-ok", instance="n1", request="access", reason="PERMISSION_DENIED"}
+        values: 0 1x9
+    alert_rule_test:
+      - {alertname: NexusRadiusRefused, eval_time: 5m, exp_alerts: []}
+      - alertname: NexusRadiusRefused
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {job: nexus, reason: UNAUTHENTICATED, severity: critical}
+            exp_annotations:
+              summary: nexus keeps refusing RADIUS requests as UNAUTHENTICATED.
+              runbook_url: docs/operations/runbook.md#nexusradiusrefused
+
   - name: NexusFsyncSlow
     interval: 1m
     input_series:
@@ -753,6 +774,46 @@ tests:
             exp_annotations:
               summary: A ca certificate of nexus expires within 2 days, or has expired.
               runbook_url: docs/operations/runbook.md#nexuscertificateexpiryimminent
+
+  - name: NexusCredentialExpiring
+    interval: 1m
+    input_series:
+      - series: nexus_credential_expiry_timestamp_seconds{job="nexus", instance="n1", credential="noc", role="reader"}
+        values: 1123200x10
+      - series: nexus_credential_expiry_timestamp_seconds{job="nexus", instance="n2", credential="noc", role="reader"}
+        values: 1123200x10
+      - series: nexus_credential_expiry_timestamp_seconds{job="nexus-ok", instance="n1", credential="noc", role="reader"}
+        values: 1296000x10
+    alert_rule_test:
+      - {alertname: NexusCredentialExpiring, eval_time: 4m, exp_alerts: []}
+      - alertname: NexusCredentialExpiring
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {job: nexus, credential: noc, severity: warning}
+            exp_annotations:
+              summary: Credential noc of nexus expires within 14 days, or has expired.
+              runbook_url: docs/operations/runbook.md#nexuscredentialexpiring
+
+  - name: NexusCredentialExpiryImminent
+    interval: 1m
+    input_series:
+      - series: nexus_credential_expiry_timestamp_seconds{job="nexus", instance="n1", credential="radius", role="bng"}
+        values: 86400x10
+      - series: nexus_credential_expiry_timestamp_seconds{job="nexus", instance="n2", credential="radius", role="bng"}
+        values: 86400x10
+      - series: nexus_credential_expiry_timestamp_seconds{job="nexus-ok", instance="n1", credential="radius", role="bng"}
+        values: 259200x10
+      - series: nexus_credential_expiry_timestamp_seconds{job="nexus-ok", instance="n1", credential="noc", role="reader"}
+        values: 86400x10
+    alert_rule_test:
+      - {alertname: NexusCredentialExpiryImminent, eval_time: 4m, exp_alerts: []}
+      - alertname: NexusCredentialExpiryImminent
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {job: nexus, credential: radius, severity: critical}
+            exp_annotations:
+              summary: BNG credential radius of nexus expires within 2 days, or has expired.
+              runbook_url: docs/operations/runbook.md#nexuscredentialexpiryimminent
 
   - name: NexusTlsHandshakesFailing
     interval: 1m

@@ -255,6 +255,16 @@ groups:
           summary: More than 1% of the RADIUS {{ $labels.request }} requests in {{ $labels.job }} take over 500 ms.
           runbook_url: docs/operations/runbook.md#nexusradiusslow
 
+      # The window is shorter than the wait, so a single refusal does not fire the alert.
+      - alert: NexusRadiusRefused
+        expr: sum by (job, reason) (increase(nexus_radius_refusals_total[3m])) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.job }} keeps refusing RADIUS requests as {{ $labels.reason }}.'
+          runbook_url: docs/operations/runbook.md#nexusradiusrefused
+
   - name: nexus-resources
     rules:
       - alert: NexusFsyncSlow
@@ -342,6 +352,24 @@ groups:
         annotations:
           summary: A {{ $labels.certificate }} certificate of {{ $labels.job }} expires within 2 days, or has expired.
           runbook_url: docs/operations/runbook.md#nexuscertificateexpiryimminent
+
+      - alert: NexusCredentialExpiring
+        expr: min by (job, credential) (nexus_credential_expiry_timestamp_seconds) - time() < 14 * 86400
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Credential {{ $labels.credential }} of {{ $labels.job }} expires within 14 days, or has expired.
+          runbook_url: docs/operations/runbook.md#nexuscredentialexpiring
+
+      - alert: NexusCredentialExpiryImminent
+        expr: min by (job, credential) (nexus_credential_expiry_timestamp_seconds{role="bng"}) - time() < 2 * 86400
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: BNG credential {{ $labels.credential }} of {{ $labels.job }} expires within 2 days, or has expired.
+          runbook_url: docs/operations/runbook.md#nexuscredentialexpiryimminent
 
       - alert: NexusTlsHandshakesFailing
         expr: sum by (job, port) (increase(nexus_tls_handshake_failures_total[5m])) > 0

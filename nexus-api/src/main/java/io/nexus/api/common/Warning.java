@@ -31,6 +31,7 @@ public record Warning(Kind kind, String nodeId, String message) {
         CERTIFICATE_EXPIRY,
         /** A certificate, key or CRL file has a problem other than the expiry of a certificate. */
         TLS_FILES,
+        CREDENTIAL_EXPIRY,
         INSECURE_CONFIGURATION,
         AUDIT_LOG_FAILED,
         /** A BNG is silent, or sends too few Interim-Updates. */

@@ -18,6 +18,7 @@ public final class MetricNames {
     public static final String ALLOCATION_DURATION = "nexus_allocation_duration_seconds";
     public static final String LOOKUP_DURATION = "nexus_lookup_duration_seconds";
     public static final String RADIUS_DURATION = "nexus_radius_duration_seconds";
+    public static final String RADIUS_REFUSALS = "nexus_radius_refusals_total";
     public static final String COMMIT_DURATION = "nexus_raft_commit_duration_seconds";
     public static final String FSYNC_DURATION = "nexus_raft_fsync_duration_seconds";
     public static final String BATCH_LATENCY = "nexus_consensus_batch_seconds";
@@ -74,6 +75,7 @@ public final class MetricNames {
     public static final String WATCH_REFUSED = "nexus_watch_refused_total";
     public static final String WATCH_LAG = "nexus_watch_lag_steps";
     public static final String TLS_EXPIRY = "nexus_tls_certificate_expiry_timestamp_seconds";
+    public static final String CREDENTIAL_EXPIRY = "nexus_credential_expiry_timestamp_seconds";
     public static final String TLS_HANDSHAKE_FAILURES = "nexus_tls_handshake_failures_total";
     public static final String PEER_REFUSALS = "nexus_peer_refusals_total";
     public static final String METRICS_CAPPED = "nexus_metrics_capped_total";
@@ -97,6 +99,11 @@ public final class MetricNames {
             histogram(ALLOCATION_DURATION, "Allocate request latency, for all pools and transports"),
             histogram(LOOKUP_DURATION, "Latency of lookups by subscriber or address, for all transports"),
             histogram(RADIUS_DURATION, "Latency of requests from FreeRADIUS: access or accounting", "request"),
+            counter(
+                    RADIUS_REFUSALS,
+                    "Requests from FreeRADIUS refused as UNAUTHENTICATED, PERMISSION_DENIED or RATE_LIMITED",
+                    "request",
+                    "reason"),
             histogram(COMMIT_DURATION, "Time on the leader from proposing a batch until it is committed and applied"),
             histogram(FSYNC_DURATION, "Raft log fsync latency, for all segments"),
             summary(BATCH_LATENCY, "Batch latency from proposal to response"),
@@ -177,6 +184,11 @@ public final class MetricNames {
             counter(WATCH_REFUSED, "Watches rejected by limits.watchers"),
             gauge(WATCH_LAG, "Change sets not yet delivered to the slowest watcher"),
             gauge(TLS_EXPIRY, "Earliest expiry in the file, as Unix time: node, api, ca or client_ca", "certificate"),
+            gauge(
+                    CREDENTIAL_EXPIRY,
+                    "Expiry as Unix time, until the credential is revoked or has been expired for 7 days",
+                    "credential",
+                    "role"),
             counter(TLS_HANDSHAKE_FAILURES, "Failed or timed-out TLS handshakes of incoming connections", "port"),
             counter(PEER_REFUSALS, "Calls refused because the certificate identifies no member or another one", "port"),
             counter(

@@ -24,6 +24,7 @@ import io.nexus.api.raft.metrics.ConsensusMetrics;
 import io.nexus.api.raft.transport.EpollCheck;
 import io.nexus.api.replication.FeedMetrics;
 import io.nexus.api.replication.records.RecordMetrics;
+import io.nexus.api.service.access.CredentialExpiry;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.api.tls.NodeTls;
@@ -120,7 +121,11 @@ public final class NexusNode implements AutoCloseable {
         CredentialCatchUp credentials =
                 new CredentialCatchUp(opened.credentials(), opened.gate().cluster(), System::nanoTime);
         AccessControl access = newAccessControl(opened, credentials);
-        NodeReadiness ready = new NodeReadiness(opened, credentials, this::problems, () -> warnings(opened, access));
+        CredentialExpiry expiry = new CredentialExpiry(
+                opened.credentials()::credentials, opened.gate().clockWithFallback(InstantSource.system()));
+        expiry.registerGauge(meters);
+        NodeReadiness ready =
+                new NodeReadiness(opened, credentials, this::problems, () -> warnings(opened, access, expiry));
         readiness = ready;
         PeerServer peerServer = startServers(opened, access, ready);
         opened.bootstrap().start();
@@ -251,7 +256,7 @@ public final class NexusNode implements AutoCloseable {
         }
     }
 
-    private List<Warning> warnings(NodeBase base, AccessControl access) {
+    private List<Warning> warnings(NodeBase base, AccessControl access, CredentialExpiry expiry) {
         String self = base.identity().nodeId();
         RunningNode node = running;
         List<Warning> all = new ArrayList<>(node == null ? List.of() : node.warnings());
@@ -270,6 +275,7 @@ public final class NexusNode implements AutoCloseable {
         }
         SecurityWarnings.of(setup.config(), access)
                 .forEach(text -> all.add(Kind.INSECURE_CONFIGURATION.about(self, text)));
+        all.addAll(expiry.warnings());
         base.auditLog().warning().ifPresent(text -> all.add(Kind.AUDIT_LOG_FAILED.about(self, text)));
         return all;
     }

@@ -1,5 +1,6 @@
 package io.nexus.api.tls;
 
+import io.nexus.api.common.ExpiryNotice;
 import io.nexus.api.common.Warning;
 import io.nexus.api.common.Warning.Kind;
 import java.io.IOException;
@@ -9,7 +10,6 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,10 +18,6 @@ import java.util.stream.Stream;
 
 /** Finds the conditions in a node's TLS files that need the operator's attention but do not stop the node. */
 final class TlsWarnings {
-    private static final Duration EXPIRY_NOTICE_MAX = Duration.ofDays(30);
-    /** cert-manager and ACME clients renew when a third of the lifetime is left, so a quarter means that they failed. */
-    private static final int EXPIRY_NOTICE_LIFETIME_DIVISOR = 4;
-
     private TlsWarnings() {}
 
     /** Returns the warnings about expiry and revocation. */
@@ -53,7 +49,8 @@ final class TlsWarnings {
 
     private static void addExpiry(Set<Warning> warnings, Path file, List<X509Certificate> certificates, Instant now) {
         List<X509Certificate> expiring = certificates.stream()
-                .filter(certificate -> isExpiring(certificate, now))
+                .filter(certificate -> ExpiryNotice.isDue(
+                        certificate.getNotBefore().toInstant(), Certificates.expiry(certificate), now))
                 .toList();
         if (!expiring.isEmpty()) {
             X509Certificate first = Certificates.firstToExpire(expiring);
@@ -62,13 +59,6 @@ final class TlsWarnings {
                     + (now.isAfter(expiry) ? " expired at " : " expires at ") + expiry
                     + ". Replace it; the node reloads the file."));
         }
-    }
-
-    private static boolean isExpiring(X509Certificate certificate, Instant now) {
-        Instant expiry = Certificates.expiry(certificate);
-        Duration share = Duration.between(certificate.getNotBefore().toInstant(), expiry)
-                .dividedBy(EXPIRY_NOTICE_LIFETIME_DIVISOR);
-        return now.isAfter(expiry.minus(share.compareTo(EXPIRY_NOTICE_MAX) < 0 ? share : EXPIRY_NOTICE_MAX));
     }
 
     /** Returns a warning for each world-readable key. It is no error, because Kubernetes mounts secrets that way. */

@@ -16,14 +16,24 @@ import java.util.stream.Stream;
 final class WarningCheck {
     /** The checks by the name of a kind. Any other kind, such as a newer node's, belongs to {@link Check#WARNINGS}. */
     private static final Map<String, Check> CHECKS = Map.of(
-            Kind.NO_MAJORITY.name(), Check.QUORUM,
-            Kind.NODE_UNREACHABLE.name(), Check.NODES,
-            Kind.CLOCK_OFFSET.name(), Check.CLOCKS,
-            Kind.UPGRADE_NOT_FINALIZED.name(), Check.VERSIONS,
-            Kind.PEER_TLS_FAILED.name(), Check.PORTS,
-            Kind.CERTIFICATE_EXPIRY.name(), Check.CERTIFICATES,
-            Kind.TLS_FILES.name(), Check.CERTIFICATES,
-            Kind.INSECURE_CONFIGURATION.name(), Check.SECURITY);
+            Kind.NO_MAJORITY.name(),
+            Check.QUORUM,
+            Kind.NODE_UNREACHABLE.name(),
+            Check.NODES,
+            Kind.CLOCK_OFFSET.name(),
+            Check.CLOCKS,
+            Kind.UPGRADE_NOT_FINALIZED.name(),
+            Check.VERSIONS,
+            Kind.PEER_TLS_FAILED.name(),
+            Check.PORTS,
+            Kind.CERTIFICATE_EXPIRY.name(),
+            Check.CERTIFICATES,
+            Kind.TLS_FILES.name(),
+            Check.CERTIFICATES,
+            Kind.CREDENTIAL_EXPIRY.name(),
+            Check.SECURITY,
+            Kind.INSECURE_CONFIGURATION.name(),
+            Check.SECURITY);
 
     private WarningCheck() {}
 

@@ -10,7 +10,6 @@ import io.nexus.api.access.AccessControl;
 import io.nexus.api.admin.verify.Verifications;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
-import io.nexus.api.metrics.LatencyHistogram;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.service.allocation.AllocationService;
@@ -90,7 +89,7 @@ public final class HttpServer implements AutoCloseable {
     private final Services services;
     private final AccessControl access;
     private final Meters meters;
-    private final Map<String, LatencyHistogram> histogramsByRoute;
+    private final Map<String, RadiusMeters> radiusMetersByRoute;
     private final GracefulHandler graceful = new GracefulHandler();
     private @Nullable Javalin javalin;
 
@@ -133,9 +132,9 @@ public final class HttpServer implements AutoCloseable {
         this.settings = settings;
         this.services = services;
         this.meters = meters;
-        this.histogramsByRoute = Map.of(
-                RadiusRoutes.ACCESS_PATH, meters.histogram(MetricNames.RADIUS_DURATION, "request", "access"),
-                RadiusRoutes.ACCOUNTING_PATH, meters.histogram(MetricNames.RADIUS_DURATION, "request", "accounting"));
+        this.radiusMetersByRoute = Map.of(
+                RadiusRoutes.ACCESS_PATH, new RadiusMeters(meters, "access"),
+                RadiusRoutes.ACCOUNTING_PATH, new RadiusMeters(meters, "accounting"));
     }
 
     /** Returns once the server is listening. Throws an unchecked exception if the address cannot be bound. */
@@ -263,13 +262,14 @@ public final class HttpServer implements AutoCloseable {
         Long start = context.attribute(START_NANOS_ATTRIBUTE);
         meters.counter(MetricNames.HTTP_REQUESTS, "route", route, "status", Integer.toString(context.statusCode()))
                 .inc();
-        meters.countRejection(context.attribute(Exchange.REASON_ATTRIBUTE));
+        String reason = context.attribute(Exchange.REASON_ATTRIBUTE);
+        meters.countRejection(reason);
         if (start != null) {
             long nanos = System.nanoTime() - start;
             meters.timer(MetricNames.HTTP_LATENCY, "route", route).update(nanos, TimeUnit.NANOSECONDS);
-            LatencyHistogram histogram = histogramsByRoute.get(route);
-            if (histogram != null) {
-                histogram.record(nanos);
+            RadiusMeters radius = radiusMetersByRoute.get(route);
+            if (radius != null) {
+                radius.record(nanos, reason);
             }
         }
     }

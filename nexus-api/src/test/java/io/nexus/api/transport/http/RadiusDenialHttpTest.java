@@ -1,8 +1,10 @@
 package io.nexus.api.transport.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.nexus.api.common.ApiKeys;
+import io.nexus.api.metrics.PrometheusText;
 import io.nexus.api.transport.http.HttpFixture.Answer;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Credential.Limits;
@@ -32,6 +34,10 @@ class RadiusDenialHttpTest extends RadiusHttpTestBase {
         assertThat(http.post("/api/v1/radius/access", "{}", "X-API-Key", unknown, SECTION, "post-auth")
                         .status())
                 .isEqualTo(401);
+        assertRefusals("accounting", "UNAUTHENTICATED", 2);
+        assertRefusals("accounting", "PERMISSION_DENIED", 2);
+        assertRefusals("access", "UNAUTHENTICATED", 1);
+        assertRefusals("access", "PERMISSION_DENIED", 0);
     }
 
     @Test
@@ -50,6 +56,14 @@ class RadiusDenialHttpTest extends RadiusHttpTestBase {
         assertThat(limited.status()).isEqualTo(503);
         assertThat(limited.text("reason")).isEqualTo("RATE_LIMITED");
         assertThat(limited.header("Retry-After")).isEqualTo("1");
+        assertRefusals("accounting", "RATE_LIMITED", 1);
+    }
+
+    private void assertRefusals(String request, String reason, int count) {
+        await().untilAsserted(() -> assertThat(
+                        PrometheusText.write(http.cluster.meters).lines())
+                .contains("nexus_radius_refusals_total{request=\"%s\",reason=\"%s\"} %d"
+                        .formatted(request, reason, count)));
     }
 
     private Answer report(String key) {

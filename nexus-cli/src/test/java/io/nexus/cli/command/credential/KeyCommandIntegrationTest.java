@@ -60,6 +60,10 @@ final class KeyCommandIntegrationTest {
                 .doesNotContain(ApiKeys.hash(key));
         assertThat(run(ExitCode.OK, "list /nexus/ -o json").out).doesNotContain("bng-1");
 
+        assertThat(run(ExitCode.OK, "status").out).doesNotContain("bng-1");
+        run(ExitCode.OK, "key expire bng-1");
+        assertThat(run(ExitCode.OK, "status").out).contains("The bng credential 'bng-1' expired at");
+
         run(ExitCode.OK, "key expire bng-1 --at 2020-01-01");
         assertThat(runWith(node, key, ExitCode.DENIED, "pool list").err).contains("expired");
         run(ExitCode.OK, "key expire bng-1 --never");
