@@ -1,6 +1,7 @@
 package io.nexus.api.config;
 
 import io.nexus.api.cluster.PeerAddresses;
+import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.Parsed;
 import java.io.IOException;
@@ -51,6 +52,7 @@ public final class ConfigLoader {
     /**
      * The effective value of one key.
      *
+     * @param value the text for the log, in which key hashes are shortened
      * @param source {@code default}, the file name or the name of the environment variable
      */
     public record Setting(String key, String value, String source) {}
@@ -152,7 +154,12 @@ public final class ConfigLoader {
 
     private void set(ConfigKey key, Object value, String source) {
         values.put(key, value);
-        settings.put(key, new Setting(key.path(), ValueKind.format(value), source));
+        Object shown = key == ConfigKey.ADMIN_KEY_HASHES && value instanceof List<?> hashes
+                ? hashes.stream()
+                        .map(hash -> Credential.fingerprint(hash.toString()) + "...")
+                        .toList()
+                : value;
+        settings.put(key, new Setting(key.path(), ValueKind.format(shown), source));
     }
 
     /** Checks the constraints that involve two keys. */

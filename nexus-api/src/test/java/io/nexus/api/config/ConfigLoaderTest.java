@@ -208,6 +208,16 @@ final class ConfigLoaderTest {
     }
 
     @Test
+    void settings_shortenAdminKeyHashes() {
+        List<String> hashes = List.of("a".repeat(64), "b".repeat(64));
+
+        Loaded loaded = read(null, Map.of(ConfigKey.ADMIN_KEY_HASHES.env(), String.join(",", hashes)));
+
+        assertThat(loaded.settings()).extracting(Setting::value).contains("aaaaaaaa...,bbbbbbbb...");
+        assertThat(good(loaded).security().adminKeyHashes()).isEqualTo(hashes);
+    }
+
+    @Test
     void environmentNames_areDistinctAndReadable() {
         assertThat(Arrays.stream(ConfigKey.values()).map(ConfigKey::env))
                 .doesNotHaveDuplicates()
