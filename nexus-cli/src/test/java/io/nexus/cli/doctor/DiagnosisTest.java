@@ -238,6 +238,13 @@ final class DiagnosisTest {
         assertThat(diagnose().survey().denial()).contains("unknown key");
     }
 
+    @Test
+    void expiringCredential_isOneSecurityFinding() {
+        nodes.forEach(node -> warn(node, Kind.CREDENTIAL_EXPIRY.name(), "", "expiry"));
+
+        assertThat(only(WARNING, Check.SECURITY).problem()).endsWith(": expiry.");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             NO_MAJORITY            | FAILURE | QUORUM       | as seen from this node, segments [1] have no majority

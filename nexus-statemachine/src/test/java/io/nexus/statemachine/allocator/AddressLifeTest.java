@@ -118,6 +118,16 @@ class AddressLifeTest {
     }
 
     @Test
+    void soft_yieldsToARequestForTheAddress_althoughThePoolHasRoom() {
+        pool(HoldPolicy.SOFT, HOLD, REST);
+        fill(0, 1);
+        Prefix held = segment.allocation(release(1, "sub-0")).prefix();
+        segment.pass(REST);
+        assertThat(segment.allocation(exactly(1, "new", held)).prefix()).isEqualTo(held);
+        assertThat(give("sub-0")).isNotEqualTo(held);
+    }
+
+    @Test
     void soft_neverYieldsBeforeTheQuarantine() {
         pool(HoldPolicy.SOFT, HOLD, REST);
         fill(0, 5);
