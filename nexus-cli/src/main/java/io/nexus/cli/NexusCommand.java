@@ -163,6 +163,9 @@ public final class NexusCommand {
         if (String.valueOf(failure.getMessage()).contains(HandshakeException.WRONG_PORT_ADVICE)) {
             return Optional.of("Pass that address with --server HOST:PORT.");
         }
+        if (String.valueOf(failure.getMessage()).contains(HandshakeException.REVOKED_ADVICE)) {
+            return Optional.empty();
+        }
         String advice = code == ExitCode.DENIED
                 ? "Pass credentials with --profile FILE, --api-key-file FILE, $NEXUS_API_KEY, or --tls-cert FILE and --tls-key FILE."
                 : "Set up TLS with --profile FILE or --tls-ca FILE. For plaintext, pass no credentials and --profile /dev/null.";

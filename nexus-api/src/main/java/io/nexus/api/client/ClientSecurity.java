@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * The TLS settings and credentials of a client. Immutable. Pass it to {@link ClientSettings#withSecurity}.
  *
  * <pre>{@code
- * ClientSecurity.tls(Path.of("ca.crt")).withApiKey(key)
+ * ClientSecurity.tls(Path.of("ca.crt"), Path.of("crl.pem")).withApiKey(key)
  * ClientSecurity.tls(Path.of("ca.crt")).withCertificate(Path.of("bng.crt"), Path.of("bng.key"))
  * }</pre>
  *
@@ -78,7 +78,23 @@ public final class ClientSecurity {
      * @throws IllegalArgumentException if the file is unreadable or has no certificate
      */
     public static ClientSecurity tls(Path caFile) {
-        return new ClientSecurity("TLS with the CA " + caFile, null, new FileTrustManager(caFile), null, null);
+        return new ClientSecurity("TLS with the CA " + caFile, null, new FileTrustManager(caFile, null), null, null);
+    }
+
+    /**
+     * Like {@link #tls(Path)}, but also refuses a node whose certificate is in a certificate revocation list (CRL). An
+     * outdated CRL still applies. A new CRL does not close the connections that are already open.
+     *
+     * @param crlFile one or more CRLs in PEM, such as the {@code crl.pem} that {@code nexus cert revoke} writes
+     * @throws IllegalArgumentException if a file is unreadable or invalid
+     */
+    public static ClientSecurity tls(Path caFile, Path crlFile) {
+        return new ClientSecurity(
+                "TLS with the CA " + caFile + " and the CRL " + crlFile,
+                null,
+                new FileTrustManager(caFile, Objects.requireNonNull(crlFile)),
+                null,
+                null);
     }
 
     /** Returns a transport that the application has configured. An API key can still be added. */

@@ -1,9 +1,7 @@
 package io.nexus.api.tls;
 
-import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
-import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Collections;
@@ -53,30 +51,6 @@ public final class Certificates {
 
     static X509Certificate firstToExpire(List<X509Certificate> certificates) {
         return Collections.min(certificates, Comparator.comparing(Certificates::expiry));
-    }
-
-    static boolean isSignedBy(X509Certificate certificate, X509Certificate issuer) {
-        if (!certificate.getIssuerX500Principal().equals(issuer.getSubjectX500Principal())) {
-            return false;
-        }
-        try {
-            certificate.verify(issuer.getPublicKey());
-            return true;
-        } catch (GeneralSecurityException e) {
-            return false;
-        }
-    }
-
-    static boolean isSignedBy(X509CRL crl, X509Certificate issuer) {
-        if (!crl.getIssuerX500Principal().equals(issuer.getSubjectX500Principal())) {
-            return false;
-        }
-        try {
-            crl.verify(issuer.getPublicKey());
-            return true;
-        } catch (GeneralSecurityException e) {
-            return false;
-        }
     }
 
     public static String describe(X509Certificate certificate) {

@@ -2,6 +2,7 @@ package io.nexus.api.tls;
 
 import static java.util.stream.Collectors.toSet;
 
+import io.nexus.api.client.security.RevocationCheck;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
@@ -12,11 +13,10 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
@@ -24,8 +24,7 @@ import javax.net.ssl.X509TrustManager;
 /**
  * Verifies certificate chains against one fixed set of CAs and CRLs. It does not check host names. Thread-safe.
  *
- * <p>The JDK validates the path. Its revocation checker is not used, because it rejects every certificate whose issuer
- * has no current CRL, so a late CRL would stop the cluster.
+ * <p>The JDK validates the path. {@link RevocationCheck} applies the CRLs.
  */
 final class ChainVerifier {
     private static final int CACHED_CHAINS_MAX = 10_000;
@@ -95,25 +94,9 @@ final class ChainVerifier {
 
     /** Checks the first certificate and each of its direct and indirect issuers against their issuer's CRLs. */
     void verifyNotRevoked(List<X509Certificate> chain) throws CertificateException {
-        if (crls.isEmpty()) {
-            return;
-        }
-        List<X509Certificate> candidates =
-                Stream.concat(chain.stream(), authorities.stream()).toList();
-        List<X509Certificate> path = new ArrayList<>(List.of(chain.get(0)));
-        for (int i = 0; i < path.size(); i++) {
-            X509Certificate certificate = path.get(i);
-            for (X509Certificate issuer : candidates) {
-                if (!Certificates.isSignedBy(certificate, issuer)) {
-                    continue;
-                }
-                if (crls.stream().anyMatch(crl -> crl.isRevoked(certificate) && Certificates.isSignedBy(crl, issuer))) {
-                    throw new CertificateException(Certificates.describe(certificate) + " is revoked");
-                }
-                if (!path.contains(issuer)) {
-                    path.add(issuer);
-                }
-            }
+        Optional<X509Certificate> revoked = RevocationCheck.findRevoked(chain, authorities, crls);
+        if (revoked.isPresent()) {
+            throw new CertificateException(Certificates.describe(revoked.get()) + " is revoked");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.nexus.api.tls;
 
+import io.nexus.api.client.security.RevocationCheck;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
@@ -86,7 +87,7 @@ record TlsMaterial(KeyAndChain node, KeyAndChain api, ChainVerifier peers, Chain
     private void checkCrlSignatures(Path file) {
         for (X509CRL crl : crls) {
             List<X509Certificate> issuers = knownIssuers(crl);
-            if (!issuers.isEmpty() && issuers.stream().noneMatch(issuer -> Certificates.isSignedBy(crl, issuer))) {
+            if (!issuers.isEmpty() && issuers.stream().noneMatch(issuer -> RevocationCheck.isSignedBy(crl, issuer))) {
                 throw new TlsFileException(
                         file,
                         "contains a CRL that is not signed by its issuer "

@@ -17,9 +17,11 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.nexus.api.tls.CertificateAuthority;
 import io.nexus.api.tls.CertificateAuthority.Validity;
 import io.nexus.api.tls.CertifiedKey;
+import io.nexus.api.tls.PemWriter;
 import io.nexus.api.v1.AllocateResponse;
 import io.nexus.api.v1.AllocationServiceGrpc;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -146,6 +148,34 @@ final class ClientSecurityTest extends ClientFixture {
         OTHER_CA.certifiedKey().write(caFile, dir.resolve("ca.key"));
 
         assertThat(allocate(node.address(), security).value().getIp()).isEqualTo("tls");
+    }
+
+    @Test
+    void revokedNode_isRefusedBeforeItGetsTheKey_evenWhileTheCrlIsTruncated() throws IOException {
+        CertifiedKey leaked = CA.issueNode("n1", List.of("127.0.0.1"), DAY);
+        List<BigInteger> serials = List.of(leaked.certificate().getSerialNumber());
+        ScriptedNode node = tlsNode(leaked, ClientAuth.NONE);
+        Path crlFile = dir.resolve("crl.pem");
+        PemWriter.writeCrls(crlFile, List.of(OTHER_CA.crl(serials)));
+        ClientSecurity security = ClientSecurity.tls(caFile, crlFile).withApiKey("secret");
+        allocate(node.address(), security).value();
+        callers.clear();
+
+        PemWriter.writeCrls(crlFile, List.of(OTHER_CA.crl(serials), CA.crl(serials)));
+        assertThat(failure(node, security))
+                .contains(node.address() + " is revoked", serials.get(0).toString(16));
+
+        String pem = Files.readString(crlFile);
+        Files.writeString(crlFile, pem.substring(0, pem.lastIndexOf("-----END")));
+        assertThat(failure(node, security)).contains("is revoked");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ClientSecurity.tls(caFile, crlFile))
+                .withMessageContaining("crl.pem is truncated");
+        assertThat(callers).isEmpty();
+        assertThat(allocate(tlsNode(ClientAuth.NONE).address(), security)
+                        .value()
+                        .getIp())
+                .isEqualTo("tls");
     }
 
     @Test

@@ -51,7 +51,7 @@ public final class LocalSecurity {
                     .addNodes(new ClusterDirectory.Request(
                             nodes, sharedHosts, CertificateStore.DEFAULT_DAYS, null, null));
             Profile written = Profile.read(profileFile(absolute));
-            Profile profile = new Profile(servers, written.tlsCa(), null, null, written.apiKey());
+            Profile profile = new Profile(servers, written.tlsCa(), written.tlsCrl(), null, null, written.apiKey());
             profile.write(profileFile(absolute));
             return new LocalSecurity(absolute, profile);
         } catch (IOException e) {
@@ -73,7 +73,8 @@ public final class LocalSecurity {
 
     /** Returns the settings with which a client connects as the admin. */
     public ClientSecurity clientSecurity() {
-        return ClientSecurity.tls(caFile()).withApiKey(adminKey());
+        return ClientSecurity.tls(caFile(), dir.resolve(CertificateStore.CRL_FILE))
+                .withApiKey(adminKey());
     }
 
     /** Returns the admin profile, which lists all nodes. */

@@ -7,6 +7,7 @@ import io.nexus.api.tls.PemFiles;
 import io.nexus.api.tls.PemWriter;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.profile.Profile;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -36,7 +37,7 @@ import java.util.stream.Stream;
 public final class CertificateStore {
     public static final String CA_FILE = AuthorityFiles.TRUSTED;
     public static final String CA_KEY_FILE = AuthorityFiles.KEY;
-    public static final String CRL_FILE = "crl.pem";
+    public static final String CRL_FILE = Profile.CRL_FILE_NAME;
     public static final String ADMIN = "admin";
     public static final String ISSUED = "issued";
     /** The longest validity that Apple's verifiers accept for a server certificate. */
@@ -233,7 +234,7 @@ public final class CertificateStore {
     /** Records the certificate last, so that a repeated command redoes an interrupted one. */
     private IssuedCertificate save(String name, boolean isNode, CertifiedKey issuedKey) throws IOException {
         String kind = isNode ? "node" : "client";
-        Path home = copyTrustFiles(name, isNode);
+        Path home = copyTrustFiles(name);
         issuedKey.write(home.resolve(kind + ".crt"), home.resolve(kind + ".key"));
         IssuedCertificate previous = newest().get(name);
         int number = previous == null ? 1 : previous.number() + 1;
@@ -244,7 +245,7 @@ public final class CertificateStore {
         return saved;
     }
 
-    /** Adds the certificates to the revocation list of the directory and of every node. */
+    /** Adds the certificates to the revocation list of the directory and of every subdirectory. */
     public void revoke(Collection<X509Certificate> certificates) throws IOException {
         certificates.forEach(certificate -> revoked.add(certificate.getSerialNumber()));
         publish();
@@ -253,10 +254,10 @@ public final class CertificateStore {
     /** Signs the revocation lists, and updates them and {@code ca.crt} in every subdirectory. */
     void publish() throws IOException {
         writeCrl();
-        copyTrustFiles(ADMIN, false);
+        copyTrustFiles(ADMIN);
         for (IssuedCertificate certificate : newest().values()) {
             if (!isRevoked(certificate) || Files.isDirectory(dir.resolve(certificate.name()))) {
-                copyTrustFiles(certificate.name(), certificate.isNode());
+                copyTrustFiles(certificate.name());
             }
         }
     }
@@ -269,13 +270,11 @@ public final class CertificateStore {
                         .toList());
     }
 
-    /** Creates a subdirectory with {@code ca.crt} and, for a node, the revocation lists. Returns its path. */
-    Path copyTrustFiles(String name, boolean isNode) throws IOException {
+    /** Creates a subdirectory with {@code ca.crt} and the revocation lists. Returns its path. */
+    Path copyTrustFiles(String name) throws IOException {
         Path home = Files.createDirectories(dir.resolve(name));
         PemWriter.writeCertificates(home.resolve(CA_FILE), trusted());
-        if (isNode) {
-            PemWriter.writeCrls(home.resolve(CRL_FILE), PemFiles.crls(dir.resolve(CRL_FILE)));
-        }
+        PemWriter.writeCrls(home.resolve(CRL_FILE), PemFiles.crls(dir.resolve(CRL_FILE)));
         return home;
     }
 }

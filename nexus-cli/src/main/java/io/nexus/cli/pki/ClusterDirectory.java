@@ -122,15 +122,15 @@ public final class ClusterDirectory {
     private void createCluster(List<String> servers, String adminKey) throws IOException {
         store.requireUnused(CertificateStore.ADMIN);
         store.initialize();
-        new Profile(servers, CA_FILE, null, null, adminKey)
-                .write(store.copyTrustFiles(CertificateStore.ADMIN, false).resolve(Profile.FILE_NAME));
+        new Profile(servers, CA_FILE, null, null, null, adminKey)
+                .write(store.copyTrustFiles(CertificateStore.ADMIN).resolve(Profile.FILE_NAME));
     }
 
     /** Writes a client's certificate, key and CLI profile. */
     public IssuedCertificate addClient(String name, int days) throws IOException {
         store.requireUnused(Names.requireName(name));
         IssuedCertificate issued = store.issueClient(name, days);
-        new Profile(servers(existingNodes()), CA_FILE, Path.of("client.crt"), Path.of("client.key"), null)
+        new Profile(servers(existingNodes()), CA_FILE, null, Path.of("client.crt"), Path.of("client.key"), null)
                 .write(store.dir().resolve(name).resolve(Profile.FILE_NAME));
         return issued;
     }

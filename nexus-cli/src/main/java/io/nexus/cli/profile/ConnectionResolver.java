@@ -5,6 +5,7 @@ import io.nexus.api.common.ApiKeys;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -172,10 +173,29 @@ public final class ConnectionResolver {
 
     private ClientSecurity transport(boolean requiresTls) {
         Path ca = options.ca != null || options.tls ? options.ca : profile.tlsCa();
+        String crlSource = options.crl != null ? "--tls-crl" : inProfile(Profile.TLS_CRL);
         if (ca != null) {
-            return from(options.ca != null ? "--tls-ca" : inProfile(Profile.TLS_CA), () -> ClientSecurity.tls(ca));
+            ClientSecurity withoutCrl =
+                    from(options.ca != null ? "--tls-ca" : inProfile(Profile.TLS_CA), () -> ClientSecurity.tls(ca));
+            Path crl = crl();
+            return crl == null ? withoutCrl : from(crlSource, () -> ClientSecurity.tls(ca, crl));
+        }
+        if (options.crl != null || (profile.tlsCrl() != null && !options.tls)) {
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    crlSource + " needs the CA certificates from --tls-ca or a profile's " + Profile.TLS_CA + ".");
         }
         return options.tls || requiresTls ? ClientSecurity.tls() : ClientSecurity.plaintext();
+    }
+
+    /** Returns the revocation list. The profile's list also applies with {@code --tls-ca}, since it binds only its issuer. */
+    private @Nullable Path crl() {
+        Path named = options.crl != null ? options.crl : profile.tlsCrl();
+        if (named != null || profile.equals(Profile.EMPTY)) {
+            return named;
+        }
+        Path beside = profileFile.toAbsolutePath().resolveSibling(Profile.CRL_FILE_NAME);
+        return Files.exists(beside, LinkOption.NOFOLLOW_LINKS) ? beside : null;
     }
 
     private void warnIfReadableByOthers(Path file) {

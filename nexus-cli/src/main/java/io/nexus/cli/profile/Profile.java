@@ -15,22 +15,31 @@ import org.jspecify.annotations.Nullable;
  *
  * @param servers gRPC addresses in the forms of {@link ServerAddress}
  * @param tlsCa the PEM file with the CA certificates that verify the nodes
+ * @param tlsCrl the PEM file with the certificate revocation lists; null for {@link #CRL_FILE_NAME}
  * @param tlsCert the PEM file with the client certificate
  * @param tlsKey the PEM file with the private key of the client certificate
  */
 public record Profile(
         List<String> servers,
         @Nullable Path tlsCa,
+        @Nullable Path tlsCrl,
         @Nullable Path tlsCert,
         @Nullable Path tlsKey,
         @Nullable String apiKey) {
     /** The name of the profile in a directory. */
     public static final String FILE_NAME = "profile.yaml";
 
-    public static final Profile EMPTY = new Profile(List.of(), null, null, null, null);
+    /**
+     * The revocation list that applies without {@code tls_crl}, if it exists beside the profile. {@code nexus init} relies
+     * on this default, because an older CLI refuses a profile that has the key.
+     */
+    public static final String CRL_FILE_NAME = "crl.pem";
+
+    public static final Profile EMPTY = new Profile(List.of(), null, null, null, null, null);
 
     static final String SERVERS = "servers";
     static final String TLS_CA = "tls_ca";
+    static final String TLS_CRL = "tls_crl";
     static final String TLS_CERT = "tls_cert";
     static final String TLS_KEY = "tls_key";
     static final String API_KEY = "api_key";
@@ -60,6 +69,7 @@ public record Profile(
             yaml.append(servers.stream().map(Profile::quote).collect(Collectors.joining(", ", SERVERS + ": [", "]\n")));
         }
         append(yaml, TLS_CA, relativize(directory, tlsCa));
+        append(yaml, TLS_CRL, relativize(directory, tlsCrl));
         append(yaml, TLS_CERT, relativize(directory, tlsCert));
         append(yaml, TLS_KEY, relativize(directory, tlsKey));
         append(yaml, API_KEY, apiKey);
@@ -98,7 +108,7 @@ public record Profile(
     /** Omits the API key. */
     @Override
     public String toString() {
-        return "Profile[servers=" + servers + ", tlsCa=" + tlsCa + ", tlsCert=" + tlsCert + ", tlsKey=" + tlsKey
-                + ", apiKey=" + (apiKey == null ? "none" : "hidden") + "]";
+        return "Profile[servers=" + servers + ", tlsCa=" + tlsCa + ", tlsCrl=" + tlsCrl + ", tlsCert=" + tlsCert
+                + ", tlsKey=" + tlsKey + ", apiKey=" + (apiKey == null ? "none" : "hidden") + "]";
     }
 }

@@ -25,8 +25,8 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 
 /** Parses one profile. An error names the file, the line and the key, and never contains an API key. */
 final class ProfileParser {
-    private static final List<String> KEYS =
-            List.of(Profile.SERVERS, Profile.TLS_CA, Profile.TLS_CERT, Profile.TLS_KEY, Profile.API_KEY);
+    private static final List<String> KEYS = List.of(
+            Profile.SERVERS, Profile.TLS_CA, Profile.TLS_CRL, Profile.TLS_CERT, Profile.TLS_KEY, Profile.API_KEY);
 
     private final Path file;
     private final Map<String, Node> values = new HashMap<>();
@@ -38,7 +38,12 @@ final class ProfileParser {
     Profile parse() {
         compose(SecretFiles.read(file, "profile")).filter(root -> !isNull(root)).ifPresent(this::readKeys);
         return new Profile(
-                servers(), path(Profile.TLS_CA), path(Profile.TLS_CERT), path(Profile.TLS_KEY), text(Profile.API_KEY));
+                servers(),
+                path(Profile.TLS_CA),
+                path(Profile.TLS_CRL),
+                path(Profile.TLS_CERT),
+                path(Profile.TLS_KEY),
+                text(Profile.API_KEY));
     }
 
     private Optional<Node> compose(String text) {

@@ -21,6 +21,10 @@ public final class SecurityOptions {
     @Nullable
     Path ca;
 
+    @Option(names = "--tls-crl", paramLabel = "FILE", description = "Refuse the nodes in this revocation list.")
+    @Nullable
+    Path crl;
+
     @Option(names = "--tls-cert", paramLabel = "FILE", description = "Client certificate.")
     @Nullable
     Path certificate;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.api.tls.CertificateAuthority;
+import io.nexus.api.tls.PemWriter;
 import io.nexus.cli.common.CommandException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +42,7 @@ final class ConnectionResolverTest {
         file = dir.resolve(Profile.FILE_NAME);
         ca = dir.resolve("ca.crt");
         CA.certifiedKey().write(ca, dir.resolve("ca.key"));
-        new Profile(List.of(LISTED), ca, null, null, KEY).write(file);
+        new Profile(List.of(LISTED), ca, null, null, null, KEY).write(file);
     }
 
     @Test
@@ -107,10 +108,44 @@ final class ConnectionResolverTest {
         assertThat(resolve(LISTED, UNLISTED).security().apiKey()).isEmpty();
 
         options.tls = false;
-        new Profile(List.of(LISTED), null, null, null, KEY).write(file);
+        new Profile(List.of(LISTED), null, null, null, null, KEY).write(file);
         assertThat(resolve().security().isPlaintext()).isFalse();
         assertThat(resolve(UNLISTED).security().apiKey()).isEmpty();
         assertThat(warnings).hasSize(2).allMatch(warning -> warning.contains("is not sent"));
+    }
+
+    @Test
+    void crl_comesFromTheOption_theProfile_orTheFileBesideIt() throws IOException {
+        assertThat(resolve().description()).doesNotContain("CRL");
+
+        Path beside = writeCrl("crl.pem");
+        assertThat(resolve().description()).contains("the CRL " + beside);
+
+        Path named = writeCrl("named.pem");
+        new Profile(List.of(LISTED), ca, named, null, null, KEY).write(file);
+        options.ca = ca;
+        assertThat(resolve().description()).contains("the CRL " + named);
+
+        options.crl = writeCrl("option.pem");
+        assertThat(resolve().description()).contains("the CRL " + options.crl);
+    }
+
+    @Test
+    void unusableCrl_isAnError() throws IOException {
+        Files.writeString(dir.resolve("crl.pem"), "");
+        assertThatThrownBy(this::resolve).hasMessageContaining("crl.pem is empty");
+
+        new Profile(List.of(LISTED), ca, Path.of("absent.pem"), null, null, KEY).write(file);
+        assertThatThrownBy(this::resolve).hasMessageContainingAll("tls_crl: Cannot read", "absent.pem: no such file");
+
+        options.crl = writeCrl("option.pem");
+        options.tls = true;
+        assertThatThrownBy(this::resolve).hasMessageStartingWith("--tls-crl needs the CA certificates");
+    }
+
+    private Path writeCrl(String name) throws IOException {
+        PemWriter.writeCrls(dir.resolve(name), List.of(CA.crl(List.of())));
+        return dir.resolve(name);
     }
 
     @Test

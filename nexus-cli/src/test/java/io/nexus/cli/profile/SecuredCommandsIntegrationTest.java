@@ -69,6 +69,22 @@ final class SecuredCommandsIntegrationTest {
                 .contains("requires TLS", "This command used plaintext", "--tls-ca");
     }
 
+    /** Revokes in a copy of the cluster's directory, so that the node and the other tests see no change. */
+    @Test
+    void revokedNode_isRefusedThroughTheAdminProfile() throws IOException {
+        Path copy = dir.resolve("copy");
+        for (String name : List.of("ca.crt", "ca.key", "crl.pem", "issued/n1.1.crt", "admin/profile.yaml")) {
+            Files.createDirectories(copy.resolve(name).getParent());
+            Files.copy(node.security().dir().resolve(name), copy.resolve(name));
+        }
+
+        run(ExitCode.OK, "cert revoke n1 --dir " + copy);
+
+        assertThat(run(ExitCode.UNAVAILABLE, "verify --profile " + copy.resolve("admin")))
+                .contains(node.grpc() + " is revoked")
+                .doesNotContain("plaintext");
+    }
+
     @Test
     void bench_callsTheNodeAndReadsItsMetrics() throws IOException {
         String output =

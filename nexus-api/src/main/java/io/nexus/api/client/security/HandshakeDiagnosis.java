@@ -44,6 +44,10 @@ public final class HandshakeDiagnosis {
     /** Returns the explanation for a client with TLS, or null if no handshake began. */
     @Nullable
     String forTls(String node) {
+        if (has(RevokedCertificateException.class)) {
+            return "The certificate of " + node + " is revoked (" + rootMessage() + "). "
+                    + HandshakeException.REVOKED_ADVICE;
+        }
         if (has(CertificateExpiredException.class)) {
             return "The certificate of " + node + " has expired (" + rootMessage()
                     + "). Renew it, or correct this machine's clock.";

@@ -8,6 +8,9 @@ public final class HandshakeException extends IOException {
     /** Ends the message if the address is an HTTP port, which no TLS setting can correct. */
     public static final String WRONG_PORT_ADVICE = "Use the node's gRPC address, whose port is 9000 by default.";
 
+    /** Ends the message if the node's certificate is revoked, which no setting of the client should override. */
+    public static final String REVOKED_ADVICE = "Use another node, or give this node a new certificate.";
+
     HandshakeException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

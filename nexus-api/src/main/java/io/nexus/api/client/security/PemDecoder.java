@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * both a key and its certificates. No message quotes key material.
  *
  * <p>The server's decoder is strict: it refuses a truncated block, a stray character in a block and a second key. The
- * client's decoder is lenient and skips these.
+ * client's decoder for certificates and keys is lenient and skips these.
  */
 public final class PemDecoder {
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----");
@@ -65,7 +65,7 @@ public final class PemDecoder {
     }
 
     /**
-     * Returns the server's decoder.
+     * Returns the decoder for the server's files and for all CRLs.
      *
      * @param text the file's content as ISO 8859-1
      * @param refusal creates the exception for the file and a problem, such as "is empty."

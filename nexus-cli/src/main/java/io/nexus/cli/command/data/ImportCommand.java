@@ -54,8 +54,8 @@ import picocli.CommandLine.Spec;
         })
 public final class ImportCommand implements Callable<Integer> {
     private static final int MAX_PROBLEMS_SHOWN = 20;
-    private static final List<String> CONNECTION_OPTIONS =
-            List.of("--server", "--profile", "--api-key-file", "--tls", "--tls-ca", "--tls-cert", "--tls-key");
+    private static final List<String> CONNECTION_OPTIONS = List.of(
+            "--server", "--profile", "--api-key-file", "--tls", "--tls-ca", "--tls-crl", "--tls-cert", "--tls-key");
 
     @Mixin
     ClusterOptions cluster = new ClusterOptions();

@@ -1,5 +1,6 @@
 package io.nexus.cli.command.setup;
 
+import io.nexus.api.tls.Certificates;
 import io.nexus.api.tls.PemFiles;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
@@ -201,6 +202,10 @@ public final class CertCommand {
             store.revoke(certificates);
             out.println("Revoked " + Plurals.count(certificates.size(), "certificate") + ". Copy "
                     + dir.resolve(CertificateStore.CRL_FILE) + " to every node, which reloads it without a restart.");
+            if (certificates.stream().anyMatch(Certificates::isNodeCertificate)) {
+                out.println(
+                        "Copy it to every client too, beside its profile. Until then, the client trusts the revoked node.");
+            }
         }
 
         /** The file may be relative to the working directory or, as in the list, to the cluster's directory. */

@@ -70,8 +70,8 @@ final class RotateCaCommand extends DirectoryCommand {
     }
 
     private void printTrustFiles(CertificateStore store, PrintWriter out) {
-        printFiles(store, "ca.crt, crl.pem", "ca.crt", out);
-        out.println("  " + dir.resolve(CertificateStore.CA_FILE)
+        printFiles(store, "ca.crt, crl.pem", "ca.crt, crl.pem", out);
+        out.println("  " + dir.resolve(CertificateStore.CA_FILE) + " and " + dir.resolve(CertificateStore.CRL_FILE)
                 + " to every other client, including copies of the admin profile");
     }
 

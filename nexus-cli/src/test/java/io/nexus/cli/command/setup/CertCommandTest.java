@@ -36,6 +36,7 @@ class CertCommandTest {
                 .isEqualTo(new Profile(
                         List.of("192.0.2.1:9000", "192.0.2.2:9000"),
                         home.resolve("ca.crt"),
+                        null,
                         home.resolve("client.crt"),
                         home.resolve("client.key"),
                         null));
@@ -67,7 +68,8 @@ class CertCommandTest {
         cluster.run(0, "cert renew");
 
         cluster.run(0, "cert revoke issued/n1.1.crt");
-        cluster.run(0, "cert revoke n2");
+        assertThat(cluster.run(0, "cert revoke n2")).contains("Copy it to every client");
+        cluster.run(0, "cert client bng-1");
 
         assertThat(List.of("n1.1", "n1.2", "n2.1", "n2.2"))
                 .filteredOn(name -> isRevoked("issued/" + name + ".crt"))
@@ -75,7 +77,9 @@ class CertCommandTest {
         assertThat(cluster.run(0, "cert renew")).contains("n1").doesNotContain("Renewed n2");
         cluster.run(0, "init --node n3=192.0.2.3");
         assertThat(cluster.config("n3").peerAddresses("machine").others()).containsExactly("192.0.2.1:9002");
-        assertThat(dir.resolve("n3/crl.pem")).hasSameTextualContentAs(dir.resolve("crl.pem"));
+        for (String name : List.of("n3", "admin", "bng-1")) {
+            assertThat(dir.resolve(name + "/crl.pem")).hasSameTextualContentAs(dir.resolve("crl.pem"));
+        }
     }
 
     @Test
