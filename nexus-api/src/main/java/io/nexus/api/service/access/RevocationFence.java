@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>also refuses the credentials that any peer reports as ended in its heartbeat replies;
  *   <li>refuses administrative writes;
- *   <li>refuses all writes that have a credential once the staleness exceeds {@code security.revocation_window}.
+ *   <li>refuses all writes that have a credential once the staleness is unknown or exceeds {@code security.revocation_window}.
  * </ul>
  *
  * <p>The meta group's leader has applied every earlier entry, so it needs none of these rules. Thread-safe; never blocks.
@@ -45,7 +45,7 @@ public final class RevocationFence implements Author.Check {
 
     private final Sources sources;
     private final Duration window;
-    private final long startedNanos;
+
     private volatile Ends ends = new Ends(List.of(), Map.of());
 
     /**
@@ -74,7 +74,6 @@ public final class RevocationFence implements Author.Check {
     public RevocationFence(Sources sources, Duration window) {
         this.sources = sources;
         this.window = window;
-        this.startedNanos = sources.nanos().getAsLong();
     }
 
     @Override
@@ -142,14 +141,8 @@ public final class RevocationFence implements Author.Check {
         return stalenessMillis >= 0 && stalenessMillis <= CURRENT.toMillis();
     }
 
-    /**
-     * A node that starts in isolation cannot know its staleness. It counts the window from its start, so that it can serve
-     * its single-replica pools.
-     */
     private boolean isWithinWindow(long stalenessMillis) {
-        return stalenessMillis >= 0
-                ? stalenessMillis <= window.toMillis()
-                : sources.reports().get().isEmpty() && sources.nanos().getAsLong() - startedNanos <= window.toNanos();
+        return stalenessMillis >= 0 && stalenessMillis <= window.toMillis();
     }
 
     private boolean hasEndedLocally(long credentialId) {

@@ -29,14 +29,9 @@ final class RevocationFenceTest {
     private List<Credential> credentials = List.of();
     private List<PeerReport> reports = List.of();
     private long stalenessMillis;
-    private long nanos;
     private final RevocationFence fence = new RevocationFence(
             new RevocationFence.Sources(
-                    () -> credentials,
-                    () -> stalenessMillis,
-                    () -> reports,
-                    () -> Instant.ofEpochMilli(NOW),
-                    () -> nanos),
+                    () -> credentials, () -> stalenessMillis, () -> reports, () -> Instant.ofEpochMilli(NOW), () -> 0),
             WINDOW);
 
     @Test
@@ -90,14 +85,8 @@ final class RevocationFenceTest {
     }
 
     @Test
-    void nodeThatStartsInIsolation_countsTheWindowFromItsStart() {
+    void leaderThatHasNotCaughtUpSinceItsStart_hasNoWindow() {
         stalenessMillis = -1;
-        nanos = WINDOW.toNanos();
-        assertThat(fence.failure(ALLOCATING, SEGMENT)).isNull();
-        reports = List.of(report(Set.of()));
-        assertThat(fence.failure(ALLOCATING, SEGMENT)).isEqualTo(CREDENTIAL_UNCONFIRMED);
-        reports = List.of();
-        nanos++;
         assertThat(fence.failure(ALLOCATING, SEGMENT)).isEqualTo(CREDENTIAL_UNCONFIRMED);
     }
 
@@ -113,8 +102,8 @@ final class RevocationFenceTest {
     @Test
     void recordWrite_failsOnAStaleNode_unlessItIsWithinTheWindow() {
         stalenessMillis = 5_000;
-        assertThat(fence.confirm(ALLOCATING, nanos)).isCompleted();
-        assertThatThrownBy(() -> fence.confirm(ADMINISTERING, nanos).join()).hasMessageContaining("cannot tell");
+        assertThat(fence.confirm(ALLOCATING, 0)).isCompleted();
+        assertThatThrownBy(() -> fence.confirm(ADMINISTERING, 0).join()).hasMessageContaining("cannot tell");
     }
 
     @Test
