@@ -240,7 +240,8 @@ public final class AccessControl {
          */
         public @Nullable Problem recheck() {
             Problem outOfService = rule.permission() == Permission.PUBLIC ? null : shutoff.refusal(operation);
-            return outOfService != null ? outOfService : authenticator.recheck(identity);
+            Problem lapse = outOfService != null ? outOfService : authenticator.recheck(identity);
+            return lapse != null ? lapse : endedElsewhere(identity.credential());
         }
 
         /** Judges a further operation of the same sender: one call on an admitted stream. */

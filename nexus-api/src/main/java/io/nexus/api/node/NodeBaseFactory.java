@@ -104,7 +104,7 @@ final class NodeBaseFactory {
         RevocationFence fence = new RevocationFence(
                 new RevocationFence.Sources(
                         credentials::credentials,
-                        () -> cluster.stalenessMillis(ClusterPlan.META_SEGMENT),
+                        () -> credentials.stalenessMillis(cluster.stalenessMillis(ClusterPlan.META_SEGMENT)),
                         gate::peerReports,
                         gate.clockWithFallback(InstantSource.system()),
                         System::nanoTime),

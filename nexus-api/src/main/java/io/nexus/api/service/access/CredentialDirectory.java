@@ -57,6 +57,14 @@ public final class CredentialDirectory implements CredentialSource, FeedListener
         return storedSeq() <= appliedSeq && isLoaded;
     }
 
+    /**
+     * Returns the staleness of this copy, given that of the store. It is unknown (-1) while the store has a change set that
+     * this copy lacks, because heartbeats already confirm that change set to the other nodes.
+     */
+    public long stalenessMillis(long storeStalenessMillis) {
+        return matchesStore() ? storeStalenessMillis : -1;
+    }
+
     private long storedSeq() {
         Position position = store.segment(META_SEGMENT).position();
         return position == null ? 0 : position.seq();

@@ -227,7 +227,8 @@ public final class RecordService {
         requireUnlimited(context);
         String key = kind.key(RecordValidator.id(id));
         requireCluster();
-        return deferred.put(key, RecordValidator.fields(kind, rawFields), maxDelay, yieldsTo);
+        Map<String, Object> fields = RecordValidator.fields(kind, rawFields);
+        return context.confirmCredential().thenCompose(confirmed -> deferred.put(key, fields, maxDelay, yieldsTo));
     }
 
     /**
