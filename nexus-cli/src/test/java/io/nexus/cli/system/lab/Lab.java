@@ -172,6 +172,11 @@ public final class Lab implements AutoCloseable {
         return List.copyOf(nodes);
     }
 
+    /** Returns the nodes of all hosts, including the spare ones. */
+    public List<LabNode> hosts() {
+        return List.copyOf(hosts);
+    }
+
     /** A host whose node is not in the cluster. */
     public LabNode spare() {
         return hosts.stream()
@@ -213,6 +218,11 @@ public final class Lab implements AutoCloseable {
     public void shape(Shape shape) {
         network.shape(
                 shape.among(hosts.size(), nodes.stream().map(LabNode::number).toList()));
+    }
+
+    /** Drops the packets that one node sends to a port of another, until the network is shaped or healed. */
+    public void dropPackets(LabNode from, LabNode to, Port port) {
+        network.dropPackets(from.number(), to.number(), port);
     }
 
     /** The network of a lab that was created {@link #withHostNames}. */

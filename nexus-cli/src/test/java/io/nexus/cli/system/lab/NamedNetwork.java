@@ -133,6 +133,11 @@ final class NamedNetwork implements Network {
     }
 
     @Override
+    public void dropPackets(int from, int to, Port port) {
+        network.dropPackets(from, to, port);
+    }
+
+    @Override
     public void close() {
         network.close();
     }

@@ -28,6 +28,9 @@ interface Network extends AutoCloseable {
     /** From now on; returns when it is so. */
     void shape(Shape shape);
 
+    /** Drops the packets that one node sends to a port of another, as a firewall would, until the next {@link #shape}. */
+    void dropPackets(int from, int to, Port port);
+
     /** Removes everything that was made for it. */
     @Override
     void close();

@@ -26,7 +26,10 @@ final class ProxiedNetwork implements Network {
     private final SocketOwners owners;
     private final List<ServerSocket> listening = new ArrayList<>();
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
+    private final Set<Route> dropped = ConcurrentHashMap.newKeySet();
     private volatile Shape shape;
+
+    private record Route(int from, int to, int port) {}
 
     /**
      * @param basePort first of four ports that are free on all loopback addresses
@@ -77,19 +80,26 @@ final class ProxiedNetwork implements Network {
             int from = owners.nodeOf(caller.getPort(), port);
             target.connect(new InetSocketAddress(inner(node), port), 1000);
             open.add(target);
-            start("pipe-back-" + node, () -> pipe(target, caller, node, from));
-            pipe(caller, target, from, node);
+            start("pipe-back-" + node, () -> pipe(target, caller, new Route(node, from, caller.getPort())));
+            pipe(caller, target, new Route(from, node, port));
         } catch (IOException e) {
             end(caller, target);
         }
     }
 
-    private void pipe(Socket in, Socket out, int from, int to) {
+    private void pipe(Socket in, Socket out, Route route) {
         try {
-            new Pipe(in, out, () -> from < 0 || to < 0 ? Shape.Link.CLEAR : shape.link(from, to)).run();
+            new Pipe(in, out, () -> link(route)).run();
         } finally {
             end(in, out);
         }
+    }
+
+    private Shape.Link link(Route route) {
+        if (route.from < 0 || route.to < 0) {
+            return Shape.Link.CLEAR;
+        }
+        return dropped.contains(route) ? Shape.Link.CUT : shape.link(route.from, route.to);
     }
 
     private void end(Socket... sockets) {
@@ -148,6 +158,12 @@ final class ProxiedNetwork implements Network {
     @Override
     public void shape(Shape next) {
         shape = next;
+        dropped.clear();
+    }
+
+    @Override
+    public void dropPackets(int from, int to, Port port) {
+        dropped.add(new Route(from, to, basePort + port.offset));
     }
 
     @Override

@@ -140,6 +140,11 @@ final class SwitchedNetwork implements Network {
         }
     }
 
+    @Override
+    public void dropPackets(int from, int to, Port port) {
+        tell("drop " + (from + 1) + " " + (to + 1) + " " + (PORT + port.offset));
+    }
+
     private void tell(String command) {
         try {
             commands.write(command + "\n");

@@ -11,6 +11,8 @@ import io.nexus.api.v1.LookupResponse;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.system.lab.Lab;
 import io.nexus.cli.system.lab.LabNode;
+import io.nexus.cli.system.nemesis.RevocationChecker.LateWrite;
+import io.nexus.cli.system.nemesis.RevocationChecker.Outage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,12 +21,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** A cluster under load, to which faults are done, and whose whole history is checked in the end. One thread. */
 final class Nemesis implements AutoCloseable {
@@ -34,6 +38,9 @@ final class Nemesis implements AutoCloseable {
     private static final Duration READY = Scene.READY;
     /** Hosts for nodes that join. */
     private static final int SPARES = 1;
+
+    /** Longer than any fault may leave the meta group without a leader. */
+    private static final Duration REVOCATION_WINDOW = Patience.ofSeconds(60);
 
     private static final int WORKERS = 8;
     private static final int WORKERS_OF_SMALL = 3;
@@ -49,6 +56,9 @@ final class Nemesis implements AutoCloseable {
     private final Scene scene;
     private final String loadKey = ApiKeys.generate();
     private final Usages usages = new Usages();
+    private final List<Outage> outages = new ArrayList<>();
+    /** Null in a plaintext run. */
+    private @Nullable RevocationLoad revocations;
 
     /**
      * How a run is set up.
@@ -79,7 +89,11 @@ final class Nemesis implements AutoCloseable {
         this.settings = settings;
         this.random = new Random(settings.seed);
         this.report = report;
-        Map<String, String> configuration = Map.of("NEXUS_SEGMENTS", "" + settings.segments);
+        Map<String, String> configuration = Map.of(
+                "NEXUS_SEGMENTS",
+                "" + settings.segments,
+                "NEXUS_REVOCATION_WINDOW",
+                REVOCATION_WINDOW.toSeconds() + "s");
         this.lab = new Lab(
                 dir,
                 new Lab.Setup(
@@ -107,6 +121,8 @@ final class Nemesis implements AutoCloseable {
             client.createPool(pool(SMALL_POOL, "10.30.0.0/28")).join();
             client.createPool(pool(LEASE_POOL, "10.31.0.0/24")).join();
             if (settings.secure) {
+                client.createPool(pool(RevocationLoad.TARGET.pool(), RevocationLoad.TARGET.cidr()))
+                        .join();
                 storeLoadKey(client);
             }
             lookups.allocate(client);
@@ -115,6 +131,9 @@ final class Nemesis implements AutoCloseable {
         load.start(POOL, WORKERS, 60, settings.seed);
         load.start(SMALL_POOL, WORKERS_OF_SMALL, 8, settings.seed + 1);
         leases.start();
+        if (settings.secure) {
+            revocations = new RevocationLoad(lab, load, settings.seed + 2);
+        }
         scene.letLoadRun(2000);
         usages.sample(lab);
     }
@@ -166,10 +185,14 @@ final class Nemesis implements AutoCloseable {
      */
     void step(List<Fault> faults) throws Exception {
         scene.awaitInStep();
+        endOutage();
         LabNode victim = victim(faults);
         String name = Report.name(faults);
         report.begin(name, victim.name());
         load.pauses().watch();
+        long now = System.nanoTime();
+        boolean affectsNetwork = faults.stream().anyMatch(fault -> fault.layer() == Fault.Layer.NETWORK);
+        outages.add(new Outage(now, now + Long.MAX_VALUE / 2, affectsNetwork));
         for (Fault fault : faults) {
             fault.inject().on(scene, victim);
         }
@@ -191,6 +214,14 @@ final class Nemesis implements AutoCloseable {
         scene.letLoadRun(1000);
         report.end(name, load.pauses().longestMillis(), resumed, limit);
         usages.sample(lab);
+    }
+
+    /** The last fault's outage stays open until the replicas have caught up. */
+    private void endOutage() {
+        if (!outages.isEmpty()) {
+            Outage open = outages.remove(outages.size() - 1);
+            outages.add(new Outage(open.fromNanos(), System.nanoTime(), open.affectsNetwork()));
+        }
     }
 
     private LabNode victim(List<Fault> faults) {
@@ -224,12 +255,37 @@ final class Nemesis implements AutoCloseable {
             report.violation("the stores are not equal in the end");
         }
         lab.nodes().forEach(node -> checkEnd(node, histories));
+        if (revocations != null) {
+            checkRevocations(revocations);
+        }
+    }
+
+    private void checkRevocations(RevocationLoad ended) {
+        Set<String> stored = new HashSet<>();
+        for (LabNode node : lab.nodes()) {
+            try (NexusClient admin = lab.adminClient(List.of(node.grpcAddress()), READY)) {
+                stored.addAll(WriteKind.storedNames(admin, RevocationLoad.TARGET));
+            }
+        }
+        List<LateWrite> writes = ended.lateWrites();
+        report.violations(new RevocationChecker(REVOCATION_WINDOW, outages).check(writes, stored));
+        ended.neverAccepted().forEach(kind -> report.violation("no valid key could write a " + kind));
+        report.tally("writes with a revoked key", writes.size());
+        report.tally("writes with a revoked key that took effect", (int)
+                writes.stream().map(LateWrite::name).filter(stored::contains).count());
+    }
+
+    private void stopLoad() throws InterruptedException {
+        leases.close();
+        load.close();
+        if (revocations != null) {
+            revocations.stop();
+        }
     }
 
     /** Ends the load, and checks what was recorded. */
     Map<String, List<Op>> checkHistory() throws InterruptedException {
-        leases.close();
-        load.close();
+        stopLoad();
         Map<String, List<Op>> histories = load.histories();
         report.violations(new HistoryChecker().check(histories));
         report.violations(new AddressChecker().check(histories, load.addressReads()));
@@ -271,8 +327,7 @@ final class Nemesis implements AutoCloseable {
     @Override
     public void close() throws InterruptedException, IOException {
         try {
-            leases.close();
-            load.close();
+            stopLoad();
             if (!report.violations().isEmpty()) {
                 keepHistory();
             }
@@ -285,6 +340,10 @@ final class Nemesis implements AutoCloseable {
         List<String> lines = new ArrayList<>();
         load.histories().values().forEach(ops -> ops.forEach(op -> lines.add(op.toString())));
         load.addressReads().forEach(read -> lines.add(read.toString()));
+        if (revocations != null) {
+            revocations.lateWrites().forEach(write -> lines.add(write.toString()));
+            outages.forEach(outage -> lines.add(outage.toString()));
+        }
         Files.write(dir.resolve("history.txt"), lines);
     }
 }

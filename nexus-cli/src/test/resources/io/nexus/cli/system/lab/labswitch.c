@@ -4,6 +4,7 @@
  *
  *   labswitch SEED DEVICE...      creates the devices, says "ready", then reads from standard input, one line each:
  *     set FROM TO LOSS DELAY JITTER   lose LOSS of 100 frames, keep the others DELAY ms, plus or minus JITTER
+ *     drop FROM TO PORT               lose the TCP segments for that destination port; up to four ports
  *     clear                           lose and keep nothing
  *   and answers "ok". Ends with its standard input; the devices go with it.
  */
@@ -19,9 +20,9 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { HOSTS = 16, FRAME = 2048, WAITING = 20000 };
+enum { HOSTS = 16, FRAME = 2048, WAITING = 20000, PORTS = 4 };
 
-struct rule { int loss, delay, jitter; };
+struct rule { int loss, delay, jitter, port_count, ports[PORTS]; };
 struct frame { int64_t due; int64_t number; int to; int size; unsigned char *bytes; };
 
 static struct rule rules[HOSTS][HOSTS];
@@ -61,8 +62,16 @@ static struct frame take(void) {
   return top;
 }
 
+/* Returns the destination port of a TCP segment over IPv4, or -1 for any other frame. */
+static int tcp_port(const unsigned char *bytes, int size) {
+  if (size < 34 || bytes[12] != 0x08 || bytes[13] != 0x00 || bytes[23] != 6) return -1;
+  int tcp = 14 + 4 * (bytes[14] & 15);
+  return size < tcp + 4 ? -1 : bytes[tcp + 2] << 8 | bytes[tcp + 3];
+}
+
 static void pass(int from, int to, const unsigned char *bytes, int size) {
   struct rule r = rules[from][to];
+  for (int i = 0; i < r.port_count; i++) if (r.ports[i] == tcp_port(bytes, size)) return;
   if (r.loss > 0 && lrand48() % 100 < r.loss) return;
   if (r.delay == 0 && r.jitter == 0) {
     if (write(taps[to], bytes, size) < 0) return; /* lost */
@@ -90,11 +99,14 @@ static void forward(int from) {
 }
 
 static void command(const char *line) {
-  int from, to;
-  struct rule r;
+  int from, to, port;
+  struct rule r = {0};
   if (sscanf(line, "set %d %d %d %d %d", &from, &to, &r.loss, &r.delay, &r.jitter) == 5 && from >= 0 && from < hosts
       && to >= 0 && to < hosts) {
     rules[from][to] = r;
+  } else if (sscanf(line, "drop %d %d %d", &from, &to, &port) == 3 && from >= 0 && from < hosts && to >= 0 && to < hosts
+      && rules[from][to].port_count < PORTS) {
+    rules[from][to].ports[rules[from][to].port_count++] = port;
   } else if (strncmp(line, "clear", 5) == 0) {
     memset(rules, 0, sizeof rules);
   } else {
