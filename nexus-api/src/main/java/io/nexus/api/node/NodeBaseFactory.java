@@ -116,7 +116,7 @@ final class NodeBaseFactory {
                 store,
                 pools,
                 ids,
-                new CallContextFactory(pools, resolver, ids, fence),
+                new CallContextFactory(pools, resolver, ids, credentials::credentials, fence),
                 credentials,
                 fence,
                 records,

@@ -91,7 +91,7 @@ final class EndedAfterAdmissionTest {
 
     private Admission admit(String operation) {
         CallContextFactory contexts = new CallContextFactory(
-                cluster.catalogueDirectory, LocalCluster.deadline().resolver(), new CommandIds(), fence);
+                cluster.catalogueDirectory, LocalCluster.deadline().resolver(), new CommandIds(), List::of, fence);
         return cluster.access
                 .control(cluster.catalogueDirectory, contexts, cluster.meters)
                 .admit(operation, new ClientRequest() {

@@ -149,7 +149,7 @@ public final class LocalCluster implements AutoCloseable {
         router.steps(catalogueDirectory::onStep);
         PoolResolver poolResolver =
                 new PoolResolver(directory, catalogueDirectory.catalogueDirectory(), router, ids, nanoClock::get);
-        contexts = new CallContextFactory(directory, poolResolver, ids);
+        contexts = new CallContextFactory(directory, poolResolver, ids, access::credentials);
         latestContexts = contexts;
         ReplicaFreshness ages =
                 new ReplicaFreshness(store, new SteadyCluster(NODE, plan(), ageMillis::get), new Groups(), lookups);

@@ -27,7 +27,7 @@ public final class CallContext implements CommandRouter.Origin {
     private final long deadlineNanos;
 
     /** A scope, and the components that it restricts. All unlimited calls share one instance. */
-    record Caller(Scope scope, PoolDirectory directory, PoolResolver resolver, CommandIds ids) {}
+    record Caller(Scope scope, PoolDirectory directory, PoolResolver resolver, CommandIds ids, TenantPools tenants) {}
 
     CallContext(Caller caller, Author author, RevocationFence fence, long deadlineNanos) {
         this.caller = caller;
@@ -74,6 +74,11 @@ public final class CallContext implements CommandRouter.Origin {
     /** Returns command ids that only callers with the same limits share. */
     public CommandIds ids() {
         return caller.ids;
+    }
+
+    /** Returns which pools belong to one tenant, whatever the caller's scope. */
+    public TenantPools tenants() {
+        return caller.tenants;
     }
 
     /** Calls {@link PoolResolver#resolvePool} with this deadline. */

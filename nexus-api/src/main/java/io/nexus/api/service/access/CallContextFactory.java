@@ -8,6 +8,7 @@ import io.nexus.statemachine.model.Credential;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Creates the {@link CallContext} of each call. A class that holds the factory can act with any scope, so only access
@@ -17,12 +18,19 @@ public final class CallContextFactory {
     private final CallContext.Caller unlimited;
     private final RevocationFence fence;
 
-    /** Creates a factory whose callers' credentials never end. */
+    /** Creates a factory for a cluster without credentials. */
     public CallContextFactory(PoolDirectory directory, PoolResolver resolver, CommandIds ids) {
+        this(directory, resolver, ids, List::of);
+    }
+
+    /** Creates a factory whose callers' credentials never end. */
+    public CallContextFactory(
+            PoolDirectory directory, PoolResolver resolver, CommandIds ids, Supplier<List<Credential>> credentials) {
         this(
                 directory,
                 resolver,
                 ids,
+                credentials,
                 new RevocationFence(
                         new RevocationFence.Sources(
                                 List::of, () -> 0, List::of, InstantSource.system(), System::nanoTime),
@@ -30,9 +38,15 @@ public final class CallContextFactory {
     }
 
     /** Takes the node's unrestricted components. */
-    public CallContextFactory(PoolDirectory directory, PoolResolver resolver, CommandIds ids, RevocationFence fence) {
+    public CallContextFactory(
+            PoolDirectory directory,
+            PoolResolver resolver,
+            CommandIds ids,
+            Supplier<List<Credential>> credentials,
+            RevocationFence fence) {
         this.fence = fence;
-        this.unlimited = new CallContext.Caller(Scope.ALL, directory, resolver, ids);
+        this.unlimited = new CallContext.Caller(
+                Scope.ALL, directory, resolver, ids, new TenantPools(directory, resolver.ispPools(), credentials));
     }
 
     /**
@@ -58,7 +72,8 @@ public final class CallContextFactory {
                         scope,
                         scope.restrict(unlimited.directory()),
                         scope.restrict(unlimited.resolver()),
-                        scope.restrict(unlimited.ids()));
+                        scope.restrict(unlimited.ids()),
+                        unlimited.tenants());
         return new CallContext(caller, author, fence, deadlineNanos);
     }
 }

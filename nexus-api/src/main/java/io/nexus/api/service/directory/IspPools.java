@@ -4,7 +4,6 @@ import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.IspSpec;
-import io.nexus.statemachine.model.PoolEntry;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
@@ -27,19 +26,9 @@ public record IspPools(CatalogueDirectory catalogue) {
         return of(isp).anyMatch(poolId::equals);
     }
 
-    /**
-     * Returns whether an ISP uses the pool together with one of the others. The pools of an address space that no ISP uses
-     * count as those of one more ISP.
-     *
-     * @param space the address space of the others
-     */
-    public boolean sharesIsp(PoolEntry pool, Collection<String> others, String space) {
-        String id = pool.spec().id();
-        List<IspSpec> users =
-                isps().filter(isp -> of(isp).anyMatch(others::contains)).toList();
-        return users.isEmpty()
-                ? pool.spec().space().equals(space) && !isUsed(id)
-                : users.stream().anyMatch(isp -> uses(isp, id));
+    /** Returns the ISPs that use one of the pools. */
+    public List<IspSpec> usersOf(Collection<String> poolIds) {
+        return isps().filter(isp -> of(isp).anyMatch(poolIds::contains)).toList();
     }
 
     /** Returns whether the subscriber's realm belongs to an ISP, and only other ISPs use the pool. */
@@ -48,7 +37,7 @@ public record IspPools(CatalogueDirectory catalogue) {
         return own != null && !uses(own.spec(), poolId) && isUsed(poolId);
     }
 
-    private boolean isUsed(String poolId) {
+    public boolean isUsed(String poolId) {
         return isps().anyMatch(isp -> uses(isp, poolId));
     }
 

@@ -141,7 +141,7 @@ final class LineLogin implements LoginTransaction {
         return isp != null && !isp.pools().isEmpty()
                 ? ispPools.uses(isp, id)
                 : policy.sources().stream()
-                        .anyMatch(source -> ispPools.sharesIsp(pool, source.poolIds(), source.space()));
+                        .anyMatch(source -> context.tenants().haveSameTenant(pool, source.poolIds(), source.space()));
     }
 
     /** A new name is stored with its realm in lower case, unless an address is reserved for the exact spelling. */

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.local.LocalRouter;
 import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.model.Credential.Limits;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.Role;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -130,6 +132,17 @@ class RadiusSilenceHttpTest extends RadiusHttpTestBase {
         pass(6, 60, user(3).with(firstProxy).up().with("Packet-Src-IP-Address", "203.0.113.2"));
 
         assertThat(sibling.leased()).containsExactly(false);
+        assertThat(foreign.leased()).containsExactly(true);
+    }
+
+    @Test
+    void aliasOfABng_inATenantsPoolWithoutAnIsp_isNoEvidenceInOtherPools() {
+        http.pool("foreign", "10.3.0.0/29", "\"ttl\":180");
+        http.cluster.access.key("tenant", Role.BNG, new Limits(List.of("short"), List.of(), List.of()));
+        String[] firstProxy = {"Packet-Src-IP-Address", "203.0.113.1"};
+        RadiusLine foreign = user(2).query("pool_id=foreign").with(firstProxy).up();
+        pass(6, 60, user(3).with(firstProxy).up().with("Packet-Src-IP-Address", "203.0.113.2"));
+
         assertThat(foreign.leased()).containsExactly(true);
     }
 

@@ -342,6 +342,23 @@ final class TenantIsolationHttpTest {
     }
 
     @Test
+    void withoutAnIsp_theOneLinePolicyCountsOnlyThePoolsOfTheSameCredentials() {
+        for (int i = 1; i <= 3; i++) {
+            http.pool("shared-" + i, "10.%d.0.0/24".formatted(i), "\"ttl\":3600");
+        }
+        Caller green = caller("green", Role.BNG, List.of("shared-1"), List.of(), List.of());
+        caller("noc", Role.READER, List.of("shared-2"), List.of(), List.of());
+        String login = ACCESS + "?second_line=reject&pool_id=";
+        green.expect(200, "POST", login + "shared-1", onLine(1, "zoe"));
+        green.expect(204, "POST", ACCOUNTING, onLine(1, "zoe").replace("}", ",'Acct-Status-Type':'Start'}"));
+
+        admin.expect(200, "POST", login + "shared-2", onLine(2, "zoe"));
+        admin.expect(204, "POST", ACCOUNTING, onLine(2, "zoe").replace("}", ",'Acct-Status-Type':'Start'}"));
+        assertThat(admin.send("POST", login + "shared-3", onLine(3, "zoe")).text("reason"))
+                .isEqualTo("SUBSCRIBER_LIMIT");
+    }
+
+    @Test
     void aReportWithoutClass_reachesItsSessionAlthoughAnotherTenantHasTheNameAndAddress() {
         List<String> tenants = List.of("red", "blue");
         for (int stopping = 0; stopping < 2; stopping++) {

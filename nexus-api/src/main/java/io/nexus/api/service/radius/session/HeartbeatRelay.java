@@ -45,24 +45,23 @@ public final class HeartbeatRelay {
         send(leases, instance, rows, heartbeat, nowMillis, context);
         BngRow own = rows.get(instance);
         if (own != null && own.alias() != null) {
-            send(leases, instance, rowsOfSameIsp(own.alias(), instance, context), heartbeat, nowMillis, context);
+            send(leases, instance, rowsOfSameTenant(own.alias(), instance, context), heartbeat, nowMillis, context);
         }
     }
 
     /**
-     * Returns the alias's rows in the pools that share an ISP with this one. A tenant's reports can give a BNG any alias in
+     * Returns the alias's rows in the pools of the same tenant as this one. A tenant's reports can give a BNG any alias in
      * the tenant's pool, and heartbeats under the name of a silent BNG would free another tenant's addresses in use.
      */
-    private static Map<Integer, BngRow> rowsOfSameIsp(Bng alias, int instance, CallContext context) {
+    private static Map<Integer, BngRow> rowsOfSameTenant(Bng alias, int instance, CallContext context) {
         PoolEntry origin = context.directory().byInstance(instance);
         Map<Integer, BngRow> rows = new TreeMap<>(context.directory().poolsOf(alias));
         rows.keySet().removeIf(other -> {
             PoolEntry pool = context.directory().byInstance(other);
             return origin == null
                     || pool == null
-                    || !context.resolver()
-                            .ispPools()
-                            .sharesIsp(
+                    || !context.tenants()
+                            .haveSameTenant(
                                     pool,
                                     List.of(origin.spec().id()),
                                     origin.spec().space());
