@@ -27,7 +27,13 @@ public final class CallContext implements CommandRouter.Origin {
     private final long deadlineNanos;
 
     /** A scope, and the components that it restricts. All unlimited calls share one instance. */
-    record Caller(Scope scope, PoolDirectory directory, PoolResolver resolver, CommandIds ids, TenantPools tenants) {}
+    record Caller(
+            Scope scope,
+            PoolDirectory directory,
+            PoolResolver resolver,
+            CommandIds ids,
+            TenantPools tenants,
+            TenantIds tenantIds) {}
 
     CallContext(Caller caller, Author author, RevocationFence fence, long deadlineNanos) {
         this.caller = caller;
@@ -79,6 +85,11 @@ public final class CallContext implements CommandRouter.Origin {
     /** Returns which pools belong to one tenant, whatever the caller's scope. */
     public TenantPools tenants() {
         return caller.tenants;
+    }
+
+    /** Returns which ids a tenant may have chosen, whatever the caller's scope. */
+    public TenantIds tenantIds() {
+        return caller.tenantIds;
     }
 
     /** Calls {@link PoolResolver#resolvePool} with this deadline. */

@@ -46,7 +46,12 @@ public final class CallContextFactory {
             RevocationFence fence) {
         this.fence = fence;
         this.unlimited = new CallContext.Caller(
-                Scope.ALL, directory, resolver, ids, new TenantPools(directory, resolver.ispPools(), credentials));
+                Scope.ALL,
+                directory,
+                resolver,
+                ids,
+                new TenantPools(directory, resolver.ispPools(), credentials),
+                new TenantIds(directory, resolver.ispPools().catalogue(), credentials));
     }
 
     /**
@@ -73,7 +78,8 @@ public final class CallContextFactory {
                         scope.restrict(unlimited.directory()),
                         scope.restrict(unlimited.resolver()),
                         scope.restrict(unlimited.ids()),
-                        unlimited.tenants());
+                        unlimited.tenants(),
+                        unlimited.tenantIds());
         return new CallContext(caller, author, fence, deadlineNanos);
     }
 }

@@ -91,6 +91,7 @@ public final class PoolGroupService {
             poolIds.forEach(pool -> RequestValidator.pool("pools", pool));
             context.scope().requireUnclaimed(id);
             poolIds.forEach(context.scope()::requireTarget);
+            context.tenantIds().requireGroupId(context.scope(), id, poolIds);
             return catalogue
                     .call("create group", id, idempotency, context, poolIds)
                     .submit(new CreateGroup(id, poolIds))
@@ -109,12 +110,15 @@ public final class PoolGroupService {
             poolIds.forEach(pool -> RequestValidator.pool("pools", pool));
             poolIds.forEach(context.scope()::requireTarget);
             return existing("group to update", id, idempotency, context)
-                    .thenCompose(group -> catalogue
-                            .call("update group", id, idempotency, context, poolIds, revision)
-                            .submit(new UpdateGroup(
-                                    group.instance(),
-                                    ProvisioningGuard.expectedRevision(group.revision(), revision, context),
-                                    poolIds)))
+                    .thenCompose(group -> {
+                        context.tenantIds().requireStillAttributable(context.scope(), group, poolIds);
+                        return catalogue
+                                .call("update group", id, idempotency, context, poolIds, revision)
+                                .submit(new UpdateGroup(
+                                        group.instance(),
+                                        ProvisioningGuard.expectedRevision(group.revision(), revision, context),
+                                        poolIds));
+                    })
                     .thenApply(result -> written(result, context));
         });
     }

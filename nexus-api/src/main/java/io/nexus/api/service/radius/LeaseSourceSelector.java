@@ -9,6 +9,7 @@ import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.session.LeaseSource;
 import io.nexus.api.service.radius.session.RadiusLease;
+import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.RadiusAttribute;
@@ -18,6 +19,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the source of each address attribute of a login. A static address in the reply goes first, then a pool that the
@@ -43,7 +45,7 @@ final class LeaseSourceSelector {
 
     /** @param poolIds empty for a user whom Nexus does not serve: only static addresses in its pools are registered then */
     CompletableFuture<List<LeaseSource>> select(
-            RadiusPacket packet, List<String> poolIds, String space, CallContext context) {
+            RadiusPacket packet, List<String> poolIds, @Nullable IspSpec isp, String space, CallContext context) {
         List<RadiusAttribute> named = new ArrayList<>();
         for (RadiusAttribute attribute : RadiusAttribute.values()) {
             if (!poolIds.isEmpty() && !namedPool(packet, attribute).isEmpty()) {
@@ -53,10 +55,10 @@ final class LeaseSourceSelector {
         List<CompletableFuture<LeaseSource>> candidates = new ArrayList<>();
         for (RadiusAttribute attribute : named) {
             String id = namedPool(packet, attribute);
-            if (leases.isKnown(id, context)) {
-                candidates.add(source(id, context));
-            } else {
+            if (!leases.isKnown(id, context)) {
                 catalogue.replicaFreshness().requireRecentCatalogue(); // otherwise it is a pool on the BNG
+            } else if (!context.tenantIds().isForeignToLogin(id, poolIds, isp)) {
+                candidates.add(source(id, context));
             }
         }
         poolIds.forEach(id -> candidates.add(source(id, context)));

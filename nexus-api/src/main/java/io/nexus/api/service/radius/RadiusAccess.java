@@ -80,7 +80,7 @@ public final class RadiusAccess {
             catalogue.replicaFreshness().requireRecentCatalogue(); // the response is final, and the realm may be new
         }
         List<String> poolIds = options.poolIds().isEmpty() && isp != null ? isp.pools() : options.poolIds();
-        return selector.select(packet, poolIds, options.space(), context).thenCompose(sources -> {
+        return selector.select(packet, poolIds, isp, options.space(), context).thenCompose(sources -> {
             if (!isUnmanaged || !sources.isEmpty()) {
                 return login(packet.requireSubscriber(), sources, options, isp, context);
             }

@@ -2,10 +2,13 @@ package io.nexus.api.transport.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.statemachine.command.CatalogueCommand;
 import io.nexus.statemachine.model.Credential.Limits;
 import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Role;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -15,11 +18,13 @@ final class GrantsHttpTest {
     private static final String ISP = "{'realm':'green.example','pools':['green'],'radius_attributes':{%s}}";
 
     private final HttpFixture http = new HttpFixture();
+    private String operatorKey = "";
     private String key = "";
 
     @BeforeEach
     void createPoolAndIsp() {
-        key = http.cluster.access.key("operator", Role.ADMIN, Limits.NONE);
+        operatorKey = http.cluster.access.key("operator", Role.ADMIN, Limits.NONE);
+        key = operatorKey;
         expect(201, "POST", "pools", "{'id':'green','cidr':'100.67.0.0/24'}");
         expect(201, "PUT", "isps/green", ISP.formatted("'Filter-Id':'wholesale','Idle-Timeout':'60'"));
     }
@@ -129,20 +134,70 @@ final class GrantsHttpTest {
         expect(204, "DELETE", "isps/green", "");
     }
 
+    @Test
+    void ispWrite_neverReplacesARevisionThatWasNotChecked() {
+        String operators = ISP.formatted("'Filter-Id':'%s'");
+        assertOperatorWinsRace("PUT", "isps/green", ISP.formatted(""), operators.formatted("first"));
+        assertThat(expect(200, "GET", "isps/green", "")).contains("first");
+
+        key = operatorKey;
+        expect(200, "PUT", "isps/green", ISP.formatted(""));
+        assertOperatorWinsRace("DELETE", "isps/green", "", operators.formatted("second"));
+        assertThat(expect(200, "GET", "isps/green", "")).contains("second");
+    }
+
+    @Test
+    void groupWrite_neverReplacesARevisionThatWasNotChecked() {
+        expect(201, "POST", "pools", "{'id':'blue','cidr':'100.65.0.0/24'}");
+        expect(201, "POST", "groups", "{'id':'spare','pools':['green']}");
+
+        assertOperatorWinsRace("PUT", "groups/spare", "{'pools':['green']}", "{'pools':['blue']}");
+
+        key = operatorKey;
+        assertThat(expect(200, "GET", "groups/spare", "")).contains("blue").doesNotContain("green");
+    }
+
+    /**
+     * Lets the operator write between the check of a tenant's request and its commit. The tenant first guesses the revision
+     * that the operator's write creates, and then names none.
+     */
+    private void assertOperatorWinsRace(String method, String path, String tenantsBody, String operatorsBody) {
+        actAs(List.of(), List.of(), Grants.NONE);
+        long next = send("GET", path, "").json().path("revision").asLong() + 1;
+        AtomicBoolean hasRaced = new AtomicBoolean();
+        http.cluster.router.fail(command -> {
+            if (!(command instanceof CatalogueCommand.FindGroup) && !hasRaced.getAndSet(true)) {
+                assertThat(sendAs(operatorKey, "PUT", path, operatorsBody)
+                                .json()
+                                .path("revision")
+                                .asLong())
+                        .isEqualTo(next);
+            }
+            return false;
+        });
+
+        assertThat(sendAs(key, method, path, tenantsBody, "If-Match", "\"" + next + "\"")
+                        .text("reason"))
+                .isEqualTo("VERSION_MISMATCH");
+        assertThat(send(method, path, tenantsBody).text("reason")).isEqualTo("VERSION_MISMATCH");
+        assertThat(hasRaced).isTrue();
+    }
+
     /** Sends the following requests as a provisioner of the ISP green with these further limits. */
     private void actAs(List<String> pools, List<String> spaces, Grants grants) {
         key = http.cluster.access.key("tenant", Role.PROVISIONER, new Limits(pools, spaces, List.of("green"), grants));
     }
 
     private HttpFixture.Answer send(String method, String path, String body) {
-        return http.send(
-                method,
-                "/api/v1/" + path,
-                body.isEmpty() ? null : body.replace('\'', '"'),
-                "Accept",
-                "application/json",
-                "Authorization",
-                "Bearer " + key);
+        return sendAs(key, method, path, body);
+    }
+
+    private HttpFixture.Answer sendAs(String apiKey, String method, String path, String body, String... moreHeaders) {
+        String[] headers = Stream.concat(
+                        Stream.of("Accept", "application/json", "Authorization", "Bearer " + apiKey),
+                        Stream.of(moreHeaders))
+                .toArray(String[]::new);
+        return http.send(method, "/api/v1/" + path, body.isEmpty() ? null : body.replace('\'', '"'), headers);
     }
 
     private String expect(int status, String method, String path, String body) {

@@ -404,6 +404,59 @@ final class TenantIsolationHttpTest {
                 .isEqualTo("10.0.0.99");
     }
 
+    @Test
+    void aTenantsIdForAPoolOrGroup_doesNotCaptureAnotherIspsFramedPool() {
+        http.pool("red-2", "10.2.0.0/24", "\"space\":\"other\"");
+        http.pool("red-3", "10.3.0.0/24", "\"space\":\"other\"");
+        http.pool("garden", "10.4.0.0/24", "\"space\":\"other\"");
+        admin.expect(201, "POST", "/api/v1/groups", "{'id':'gardens','pools':['garden']}");
+        admin.expect(200, "PUT", "/api/v1/isps/red-isp", "{'realm':'red.example','pools':['red-1','red-3']}");
+        Caller tenant = caller("tenant", Role.PROVISIONER, List.of("red-2"), List.of("red"), List.of("red-isp"));
+        tenant.expect(201, "POST", "/api/v1/pools", "{'id':'pool','cidr':'10.1.0.0/24','space':'red'}");
+        tenant.expect(201, "POST", "/api/v1/groups", "{'id':'by-space','pools':['red-1']}");
+        tenant.expect(201, "POST", "/api/v1/groups", "{'id':'by-pool','pools':['red-2']}");
+        tenant.expect(201, "POST", "/api/v1/groups", "{'id':'red-isp-spare','pools':['red-3']}");
+
+        // The tenant can drop red-3 from its scope, after which only a group's id would show who chose it.
+        assertThat(tenant.expect(403, "POST", "/api/v1/groups", "{'id':'by-isp','pools':['red-3']}")
+                        .body())
+                .contains("starts with red-isp- or");
+        tenant.expect(403, "PUT", "/api/v1/groups/by-pool", "{'pools':['red-3']}");
+        tenant.expect(200, "PUT", "/api/v1/isps/red-isp", "{'realm':'red.example','pools':['red-1']}");
+        http.cluster.access.revoke("tenant");
+
+        for (String id : List.of("pool", "by-space", "by-pool", "red-isp-spare")) {
+            assertThat(addressFromNamedPool("blue", id)).as(id).isEmpty();
+            assertThat(addressFromNamedPool("red", id)).as(id).isNotEmpty();
+        }
+        assertThat(addressFromNamedPool("blue", "garden")).startsWith("10.4.0.");
+        assertThat(addressFromNamedPool("blue", "gardens")).startsWith("10.4.0.");
+
+        caller("vouching", Role.READER, List.of("pool"), List.of(), List.of());
+        admin.expect(200, "PUT", "/api/v1/isps/blue-isp", "{'realm':'blue.example','pools':['blue-1','by-pool']}");
+        assertThat(addressFromNamedPool("blue", "pool")).startsWith("10.1.0.");
+        assertThat(addressFromNamedPool("blue", "by-pool")).startsWith("10.2.0.");
+    }
+
+    private String addressFromNamedPool(String tenant, String id) {
+        String login = packet(id + "@" + tenant + ".example", ",'reply:Framed-Pool':'" + id + "'");
+        return RadiusLine.reply(admin.expect(200, "POST", ACCESS, login), "Framed-IP-Address");
+    }
+
+    @Test
+    void aGroupThatTwoIspsList_canBeChangedByEitherTenantButNotDeleted() {
+        admin.expect(200, "PUT", "/api/v1/isps/red-isp", "{'realm':'red.example','pools':['blue-group']}");
+        Caller tenant = caller("tenant", Role.PROVISIONER, List.of(), List.of(), List.of("red-isp"));
+
+        tenant.expect(200, "PATCH", "/api/v1/pools/blue-1", "{'ttl':600}");
+        tenant.expect(200, "PUT", "/api/v1/groups/blue-group", "{'pools':['blue-1']}");
+        for (String path : List.of("/api/v1/pools/blue-1", "/api/v1/groups/blue-group")) {
+            assertThat(tenant.send("DELETE", path, null).text("reason")).isEqualTo("POOL_IN_USE");
+        }
+        tenant.expect(200, "PUT", "/api/v1/isps/red-isp", "{'realm':'red.example'}");
+        tenant.expect(403, "DELETE", "/api/v1/groups/blue-group", null);
+    }
+
     private static String onLine(int line, String user) {
         return "{'User-Name':'%s','NAS-Identifier':'bng','Calling-Station-Id':'02:00:00:00:00:1%2$d','Acct-Session-Id':'L%2$d'}"
                 .formatted(user, line);
