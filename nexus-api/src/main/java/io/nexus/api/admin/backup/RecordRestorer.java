@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 public final class RecordRestorer {
     private final Records records;
     private final CommandRouter router;
-
     private final Executor readers;
 
     /**
@@ -40,7 +39,6 @@ public final class RecordRestorer {
     public RecordRestorer(Records records, CommandRouter router, Executor readers) {
         this.records = records;
         this.router = router;
-
         this.readers = readers;
     }
 

@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes subscriber, session and device records. Reads and writes use only the local replica, so they
- * need no quorum, unless the {@link io.nexus.api.service.access.RevocationFence} cannot confirm a credential. Writes replicate asynchronously, and the later of two concurrent ones wins.
+ * need no quorum. A write fails if the node cannot {@linkplain CallContext#confirmCredential confirm its credential}.
+ * Writes replicate asynchronously, and the later of two concurrent ones wins.
  *
  * <pre>
  * Write        Completes                            Suits
