@@ -150,7 +150,7 @@ public final class CredentialService {
             Outcome.CredentialAccepted accepted = (Outcome.CredentialAccepted) Outcomes.accepted(result);
             CompletableFuture<List<String>> unconfirmed = command instanceof CreateCredential
                     ? confirmation.unconfirmedNodes(result.token(), context.deadlineNanos())
-                    : confirmation.fence(result.token());
+                    : confirmation.fence(result.token(), accepted.credential());
             return unconfirmed.thenApply(
                     nodes -> new Change(accepted.credential(), accepted.changed(), nodes, result.token()));
         });

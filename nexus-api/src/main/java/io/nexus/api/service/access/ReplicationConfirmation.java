@@ -4,9 +4,11 @@ import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.PeerReport;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.Token;
+import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.model.NodeStanding;
 import io.nexus.statemachine.storage.NodeStore;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -22,7 +24,8 @@ public final class ReplicationConfirmation {
     /** Four heartbeat intervals. */
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private static final long CLOCK_RATE_MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** The longest wait after a revocation or a change of an expiry. It has a margin for different clock rates. */
+    public static final Duration FENCE_WAIT = RevocationFence.CURRENT.plusMillis(100);
 
     private static final Executor NEXT_POLL =
             CompletableFuture.delayedExecutor(25, TimeUnit.MILLISECONDS, Runnable::run);
@@ -30,6 +33,11 @@ public final class ReplicationConfirmation {
     private final ClusterView cluster;
     private final NodeStore store;
     private final Function<String, @Nullable PeerReport> reports;
+
+    /** Guarded by this, like {@link #lastEndNanos}. */
+    private @Nullable Credential lastChanged;
+
+    private long lastEndNanos;
 
     /** @param reports returns the latest report of the peer with the given node id */
     public ReplicationConfirmation(
@@ -51,9 +59,21 @@ public final class ReplicationConfirmation {
     /**
      * Like {@link #unconfirmedNodes}, for a write that may end a credential. It waits for every node, whatever the
      * caller's deadline, until a node that lacks the write must know that it is stale; see {@link RevocationFence}.
+     *
+     * <p>A repeated revocation continues the wait of the first. Otherwise a client with a shorter timeout for each attempt
+     * would never get a response while a node is down.
      */
-    CompletableFuture<List<String>> fence(Token write) {
-        return poll(write, System.nanoTime() + RevocationFence.CURRENT.toNanos() + CLOCK_RATE_MARGIN_NANOS, true);
+    CompletableFuture<List<String>> fence(Token write, Credential changed) {
+        return poll(write, endOfWait(changed, System.nanoTime()), true);
+    }
+
+    synchronized long endOfWait(Credential changed, long nowNanos) {
+        // Only a revocation is final. An equal expiry may belong to a later change, which needs its own wait.
+        if (!changed.isRevoked() || !changed.equals(lastChanged)) {
+            lastChanged = changed;
+            lastEndNanos = nowNanos + FENCE_WAIT.toNanos();
+        }
+        return lastEndNanos;
     }
 
     private CompletableFuture<List<String>> poll(Token write, long untilNanos, boolean awaitsDownNodes) {

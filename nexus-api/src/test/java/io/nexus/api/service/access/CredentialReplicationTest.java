@@ -82,6 +82,32 @@ final class CredentialReplicationTest {
                 .isCompletedWithValue(List.of("lagging", "down"));
     }
 
+    @Test
+    void repeatedRevocation_continuesItsWait_butAnExpiryStartsAgain() {
+        ReplicationConfirmation confirmation =
+                new ReplicationConfirmation(new ThreeNodes(), cluster.store, nodeId -> null);
+        long wait = ReplicationConfirmation.FENCE_WAIT.toNanos();
+
+        assertThat(confirmation.endOfWait(ended("a", 0), 1)).isEqualTo(1 + wait);
+        assertThat(confirmation.endOfWait(ended("a", 0), 2)).isEqualTo(2 + wait);
+        assertThat(confirmation.endOfWait(ended("a", 9), 3)).isEqualTo(3 + wait);
+        assertThat(confirmation.endOfWait(ended("a", 9), 4)).isEqualTo(3 + wait);
+        assertThat(confirmation.endOfWait(ended("b", 9), 5)).isEqualTo(5 + wait);
+    }
+
+    private static Credential ended(String name, long revokedMillis) {
+        return new Credential(
+                name,
+                Credential.Kind.CERTIFICATE,
+                List.of(name),
+                Role.BNG,
+                Credential.Limits.NONE,
+                0,
+                1,
+                5,
+                revokedMillis);
+    }
+
     private Token create(String name) {
         Credential credential = new Credential(
                 name, Credential.Kind.CERTIFICATE, List.of(name), Role.BNG, Credential.Limits.NONE, 0, 0, 0, 0);

@@ -1,5 +1,6 @@
 package io.nexus.cli.command.credential;
 
+import io.nexus.api.service.access.ReplicationConfirmation;
 import io.nexus.api.v1.CredentialChange;
 import io.nexus.api.v1.CredentialInfo;
 import io.nexus.api.v1.CredentialServiceGrpc;
@@ -76,8 +77,11 @@ final class KeyExpireCommand implements Callable<Integer> {
         } else {
             request.setExpiresAtMs(expiry.millis());
         }
-        CredentialChange change = server.call(client ->
-                client.ask(CredentialServiceGrpc.getExpireCredentialMethod(), requestId.applyTo(request.build())));
+        CredentialChange change = server.call(
+                server.servers(),
+                ReplicationConfirmation.FENCE_WAIT,
+                client -> client.ask(
+                        CredentialServiceGrpc.getExpireCredentialMethod(), requestId.applyTo(request.build())));
         CredentialOutput.report(server, change, "Credential " + name + expiryText(change.getCredential()));
         return ExitCode.OK.code();
     }

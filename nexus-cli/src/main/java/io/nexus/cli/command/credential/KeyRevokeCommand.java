@@ -2,6 +2,7 @@ package io.nexus.cli.command.credential;
 
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.NexusClientException;
+import io.nexus.api.service.access.ReplicationConfirmation;
 import io.nexus.api.v1.Consistency;
 import io.nexus.api.v1.CredentialChange;
 import io.nexus.api.v1.CredentialServiceGrpc;
@@ -46,6 +47,7 @@ final class KeyRevokeCommand implements Callable<Integer> {
                 .build());
         CredentialChange change = server.call(
                 nodesThatKnowTheName(),
+                ReplicationConfirmation.FENCE_WAIT,
                 client -> client.ask(CredentialServiceGrpc.getRevokeCredentialMethod(), request));
         CredentialOutput.report(
                 server,

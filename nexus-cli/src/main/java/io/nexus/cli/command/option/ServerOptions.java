@@ -45,6 +45,17 @@ public final class ServerOptions extends ConnectionOptions {
         }
     }
 
+    /** Makes a call whose response the node may delay on purpose. The delay extends the call and each attempt. */
+    public <R> R call(List<String> nodes, Duration delay, Function<NexusClient, CompletableFuture<R>> request) {
+        Duration timeout = Duration.ofMillis(timeoutMillis());
+        ClientSettings settings = ClientSettings.only(nodes, timeout.plus(delay))
+                .withAttemptTimeout(
+                        ClientSettings.only(nodes, timeout).attemptTimeout().plus(delay));
+        try (NexusClient client = new NexusClient(settings.withSecurity(security()))) {
+            return Responses.await(request.apply(client));
+        }
+    }
+
     /** Fetches the node names. This costs an extra call, so JSON output does not use it. */
     public NodeNames names() {
         try (NexusClient client = client(servers())) {
