@@ -164,7 +164,7 @@ public final class NexusCommand {
             return Optional.of("Pass that address with --server HOST:PORT.");
         }
         if (String.valueOf(failure.getMessage()).contains(HandshakeException.REVOKED_ADVICE)) {
-            return Optional.empty();
+            return Optional.of("Name other nodes with --server HOST:PORT,HOST:PORT.");
         }
         String advice = code == ExitCode.DENIED
                 ? "Pass credentials with --profile FILE, --api-key-file FILE, $NEXUS_API_KEY, or --tls-cert FILE and --tls-key FILE."

@@ -82,7 +82,7 @@ final class SecuredCommandsIntegrationTest {
 
         assertThat(run(ExitCode.UNAVAILABLE, "verify --profile " + copy.resolve("admin")))
                 .contains(node.grpc() + " is revoked")
-                .doesNotContain("plaintext");
+                .doesNotContain("plaintext", "nexus serve");
     }
 
     @Test
