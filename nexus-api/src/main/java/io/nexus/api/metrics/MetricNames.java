@@ -19,6 +19,11 @@ public final class MetricNames {
     public static final String LOOKUP_DURATION = "nexus_lookup_duration_seconds";
     public static final String RADIUS_DURATION = "nexus_radius_duration_seconds";
     public static final String RADIUS_REFUSALS = "nexus_radius_refusals_total";
+    public static final String RADIUS_PACKETS = "nexus_radius_packets_total";
+    public static final String RADIUS_RESPONSES = "nexus_radius_responses_total";
+    public static final String RADIUS_DROPS = "nexus_radius_drops_total";
+    public static final String RADIUS_PENDING = "nexus_radius_pending";
+    public static final String RADIUS_SILENT_UPSTREAMS = "nexus_radius_silent_upstreams";
     public static final String COMMIT_DURATION = "nexus_raft_commit_duration_seconds";
     public static final String FSYNC_DURATION = "nexus_raft_fsync_duration_seconds";
     public static final String BATCH_LATENCY = "nexus_consensus_batch_seconds";
@@ -99,6 +104,11 @@ public final class MetricNames {
             histogram(ALLOCATION_DURATION, "Allocate request latency, for all pools and transports"),
             histogram(LOOKUP_DURATION, "Latency of lookups by subscriber or address, for all transports"),
             histogram(RADIUS_DURATION, "Latency of requests from FreeRADIUS: access or accounting", "request"),
+            counter(RADIUS_PACKETS, "Admitted UDP requests: access, accounting or duplicate", "type"),
+            counter(RADIUS_RESPONSES, "UDP responses: accept, reject, challenge or accounting", "type"),
+            counter(RADIUS_DROPS, "UDP packets that were dropped or left unanswered", "cause"),
+            gauge(RADIUS_PENDING, "UDP requests in flight"),
+            gauge(RADIUS_SILENT_UPSTREAMS, "Ports of AAA servers that are skipped because they do not respond"),
             counter(
                     RADIUS_REFUSALS,
                     "Requests from FreeRADIUS refused as UNAUTHENTICATED, PERMISSION_DENIED or RATE_LIMITED",

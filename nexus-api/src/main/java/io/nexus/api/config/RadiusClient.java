@@ -1,0 +1,50 @@
+package io.nexus.api.config;
+
+import io.nexus.statemachine.model.Prefix;
+import java.net.InetSocketAddress;
+import java.util.List;
+
+/**
+ * One entry of the RADIUS clients file: the BNGs in some networks, and what Nexus does with their packets.
+ *
+ * @param upstreams the AAA servers in order of preference; not empty in proxy mode
+ * @param pools ids of pools and pool groups, which may name attributes as in {@code homes-{NAS-Identifier}}; empty for
+ *     those of the realm's ISP
+ * @param space the address space of static and reported addresses; empty for the default
+ * @param subscriberId the subscriber id, which may name attributes; empty for the user name
+ * @param credential the name of the credential whose scope applies; empty for no limit
+ * @param unsignedClients whether the BNGs may omit Message-Authenticator
+ * @param unsignedUpstreams whether the AAA servers may omit it
+ * @param disconnectPort the BNGs' port for Disconnect-Requests; 0 if Nexus may send none
+ */
+public record RadiusClient(
+        String name,
+        List<Prefix> networks,
+        SharedSecret secret,
+        Mode mode,
+        List<Upstream> upstreams,
+        List<String> pools,
+        String space,
+        String subscriberId,
+        String credential,
+        boolean unsignedClients,
+        boolean unsignedUpstreams,
+        int disconnectPort) {
+
+    public RadiusClient {
+        networks = List.copyOf(networks);
+        upstreams = List.copyOf(upstreams);
+        pools = List.copyOf(pools);
+    }
+
+    /** The role that Nexus plays for the entry's BNGs. */
+    public enum Mode {
+        /** Nexus learns leases from copied accounting, and drops Access-Requests. */
+        SHADOW,
+        /** Nexus forwards to an AAA server, and adds addresses to its Access-Accept. */
+        PROXY
+    }
+
+    /** The two resolved ports of an AAA server. */
+    public record Upstream(InetSocketAddress auth, InetSocketAddress accounting) {}
+}

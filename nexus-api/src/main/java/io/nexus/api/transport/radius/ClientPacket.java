@@ -1,0 +1,16 @@
+package io.nexus.api.transport.radius;
+
+import io.nexus.api.config.RadiusClient;
+import io.nexus.api.transport.radius.codec.RadiusMessage;
+import java.net.InetSocketAddress;
+
+/**
+ * An authentic request from a configured client.
+ *
+ * @param receivedSeconds the Unix time at which its first transmission arrived
+ */
+public record ClientPacket(RadiusClient client, InetSocketAddress source, RadiusMessage message, long receivedSeconds) {
+    boolean isAccounting() {
+        return message.code() == RadiusMessage.ACCOUNTING_REQUEST;
+    }
+}

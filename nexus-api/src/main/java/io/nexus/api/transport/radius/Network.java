@@ -1,0 +1,29 @@
+package io.nexus.api.transport.radius;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+
+/** The sockets and the thread of the endpoint. Only {@link #execute} may be called from another thread. */
+interface Network {
+    /** Opens a socket with a new source port that exchanges datagrams with one peer. */
+    Socket connect(InetSocketAddress peer, Receiver receiver) throws IOException;
+
+    /** Runs the task on the endpoint's thread. */
+    void execute(Runnable task);
+
+    /** Returns a monotonic time. */
+    long nanos();
+
+    /** A UDP socket that never blocks. */
+    interface Socket {
+        void send(byte[] datagram, InetSocketAddress to) throws IOException;
+
+        void close();
+    }
+
+    /** Receives the datagrams of one socket. The buffer is valid only during the call. */
+    @FunctionalInterface
+    interface Receiver {
+        void receive(Socket socket, InetSocketAddress from, byte[] buffer, int size);
+    }
+}

@@ -1,0 +1,40 @@
+package io.nexus.api.transport.radius;
+
+import io.nexus.api.transport.radius.codec.PacketSigner;
+import io.nexus.api.transport.radius.codec.RadiusMessage;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
+
+/** The state of a client's request from its admission to its response. Only the endpoint's thread uses it. */
+final class PendingRequest {
+    final Key key;
+    final ClientPacket packet;
+    final PacketSigner signer;
+    final long admittedNanos;
+
+    /** Set while the AAA server has the request. */
+    UpstreamPort.@Nullable Slot slot;
+
+    /** The AAA server's response. A retransmission then repeats only the decision, because a password may be valid once. */
+    @Nullable
+    RadiusMessage upstreamResponse;
+
+    /** True while the request waits for the cluster, or for its turn to ask it. */
+    boolean isDeciding;
+
+    long queuedNanos;
+    /** True once a quorum has the accounting report. */
+    boolean isCommitted;
+    /** True once the request has been answered, replaced or given up. */
+    boolean isEnded;
+
+    /** What RFC 5080, section 2.2.2, compares to find a duplicate, besides the authenticator. */
+    record Key(Network.Socket socket, InetSocketAddress source, int identifier) {}
+
+    PendingRequest(Key key, ClientPacket packet, PacketSigner signer, long admittedNanos) {
+        this.key = key;
+        this.packet = packet;
+        this.signer = signer;
+        this.admittedNanos = admittedNanos;
+    }
+}

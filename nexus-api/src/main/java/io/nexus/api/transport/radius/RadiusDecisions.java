@@ -1,0 +1,22 @@
+package io.nexus.api.transport.radius;
+
+import io.nexus.api.transport.radius.codec.RadiusMessage;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * What the endpoint asks of the cluster. A future fails, with a {@code ProblemException}, only if a retry may succeed.
+ * The endpoint then stays silent, and asks again when the client retransmits. Calls come from the endpoint's only thread,
+ * so they must not block.
+ */
+public interface RadiusDecisions {
+    /**
+     * Returns the response to a login that the AAA server has accepted: its Access-Accept with or without additions, or an
+     * Access-Reject. The endpoint sets the identifier and signs the response.
+     *
+     * @param accept the AAA server's response, which has the client's Proxy-State attributes; the result must have them too
+     */
+    CompletableFuture<RadiusMessage> login(ClientPacket request, RadiusMessage accept);
+
+    /** Completes when a quorum has the report, or has refused it for good. */
+    CompletableFuture<?> account(ClientPacket request);
+}

@@ -1,0 +1,103 @@
+package io.nexus.api.transport.radius;
+
+import io.nexus.api.common.concurrent.Threads;
+import io.nexus.api.config.RadiusClients;
+import io.nexus.api.consensus.FatalHandler;
+import io.nexus.api.metrics.Meters;
+import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.transport.radius.codec.RadiusMessage;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.InstantSource;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Serves RADIUS over UDP on one thread, which owns all state of the requests and never blocks. */
+public final class RadiusEndpoint implements AutoCloseable {
+    private static final long STOP_TIMEOUT_MILLIS = 5_000;
+
+    private final UdpLoop loop;
+    private final RequestGate gate;
+    private final RequestDispatcher dispatcher;
+    private final FatalHandler fatal;
+    private volatile int pendingRequests;
+    private volatile long silentUpstreams;
+    private @Nullable Thread thread;
+
+    /**
+     * The parts of the node that the endpoint uses. None may block.
+     *
+     * @param clients supplies the current entries of the clients file
+     * @param canServe tells whether this node is in contact with a majority
+     * @param clock the cluster's time
+     */
+    public record Dependencies(
+            Supplier<RadiusClients> clients,
+            RadiusDecisions decisions,
+            BooleanSupplier canServe,
+            PacketMonitor.Listener listener,
+            InstantSource clock,
+            Meters meters,
+            FatalHandler fatal) {}
+
+    public RadiusEndpoint(Dependencies dependencies) throws IOException {
+        Meters meters = dependencies.meters();
+        PacketMonitor monitor = new PacketMonitor(meters, dependencies.listener());
+        loop = new UdpLoop();
+        gate = new RequestGate(dependencies.clients(), monitor, dependencies.clock(), loop::nanos);
+        dispatcher = new RequestDispatcher(loop, dependencies.decisions(), monitor, dependencies.canServe());
+        fatal = dependencies.fatal();
+        meters.gauge(MetricNames.RADIUS_PENDING, () -> pendingRequests);
+        meters.gauge(MetricNames.RADIUS_SILENT_UPSTREAMS, () -> silentUpstreams);
+    }
+
+    /** Opens the port for Access-Requests, and returns its address. Call it before {@link #start}. */
+    public InetSocketAddress listenForLogins(InetSocketAddress address) throws IOException {
+        return listen(address, RadiusMessage.ACCESS_REQUEST);
+    }
+
+    /** Opens the port for Accounting-Requests, and returns its address. Call it before {@link #start}. */
+    public InetSocketAddress listenForAccounting(InetSocketAddress address) throws IOException {
+        return listen(address, RadiusMessage.ACCOUNTING_REQUEST);
+    }
+
+    private InetSocketAddress listen(InetSocketAddress address, int code) throws IOException {
+        return loop.listen(address, (socket, from, buffer, size) -> {
+            ClientPacket packet = gate.check(code, from, buffer, size);
+            if (packet != null) {
+                dispatcher.receive(socket, code, packet, gate.signer(packet.client()));
+            }
+        });
+    }
+
+    public void start() {
+        thread = Threads.daemons("radius").start(() -> {
+            try {
+                loop.run(this::tick);
+            } catch (RuntimeException | Error e) {
+                fatal.fatal("The RADIUS endpoint failed.", e);
+            }
+        });
+    }
+
+    private void tick() {
+        dispatcher.tick();
+        pendingRequests = dispatcher.pendingRequests();
+        silentUpstreams = dispatcher.silentUpstreams();
+    }
+
+    /** Closes the ports. Pending requests stay unanswered, so their BNGs repeat them at another node. */
+    @Override
+    public void close() throws IOException {
+        loop.stop();
+        try {
+            if (thread != null) {
+                thread.join(STOP_TIMEOUT_MILLIS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        loop.close();
+    }
+}

@@ -1,0 +1,283 @@
+package io.nexus.api.transport.radius;
+
+import io.nexus.api.common.concurrent.Futures;
+import io.nexus.api.config.RadiusClient;
+import io.nexus.api.error.Problems;
+import io.nexus.api.transport.radius.codec.Attribute;
+import io.nexus.api.transport.radius.codec.PacketSigner;
+import io.nexus.api.transport.radius.codec.RadiusMessage;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes each authentic request through the AAA server and the cluster to its response.
+ *
+ * <ul>
+ *   <li>A login goes to the AAA server. Only an Access-Accept then needs a <em>decision</em>, a call of
+ *       {@link RadiusDecisions}.
+ *   <li>An accounting report goes to both at once, and is acknowledged when both have it (RFC 2866, section 4.1).
+ *   <li>A retransmission repeats only the step that has not finished and is not running.
+ * </ul>
+ *
+ * <p>Few decisions run at once, so that each finishes within its deadline, and the others queue. While the oldest has
+ * queued for too long, the dispatcher admits no new request. Only the endpoint's thread uses it.
+ */
+final class RequestDispatcher {
+    static final int PENDING_MAX = 16_384;
+    static final int DECISIONS_MAX = 512;
+    private static final long LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(30);
+    /** At the limit, a request of this age makes room for a new one, unless it awaits a decision. */
+    private static final long EVICTABLE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long LOGIN_QUEUE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
+    /** Accounting and the later steps of an EAP exchange complete an admitted login, so they are dropped last. */
+    private static final long FOLLOW_UP_QUEUE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1_500);
+
+    private final Network network;
+    private final RadiusDecisions decisions;
+    private final PacketMonitor monitor;
+    private final BooleanSupplier canServe;
+    private final Upstreams upstreams;
+    private final ResponseCache cache = new ResponseCache();
+    /** In the order of admission. */
+    private final Map<PendingRequest.Key, PendingRequest> pending = new LinkedHashMap<>();
+
+    private final Deque<PendingRequest> queue = new ArrayDeque<>();
+    private int runningDecisions;
+
+    /** @param canServe tells whether this node is in contact with a majority */
+    RequestDispatcher(Network network, RadiusDecisions decisions, PacketMonitor monitor, BooleanSupplier canServe) {
+        this.network = network;
+        this.decisions = decisions;
+        this.monitor = monitor;
+        this.canServe = canServe;
+        this.upstreams = new Upstreams(network, monitor, this::onUpstreamResponse);
+    }
+
+    /** @param portCode the code of the requests that the socket serves */
+    void receive(Network.Socket socket, int portCode, ClientPacket packet, PacketSigner signer) {
+        RadiusMessage message = packet.message();
+        PendingRequest request = new PendingRequest(
+                new PendingRequest.Key(socket, packet.source(), message.identifier()), packet, signer, network.nanos());
+        if (message.code() == RadiusMessage.STATUS_SERVER) {
+            answerStatus(request, portCode);
+            return;
+        }
+        byte[] response = cache.find(request.key, message.authenticator());
+        if (response != null) {
+            monitor.retransmitted();
+            send(request, response);
+            return;
+        }
+        PendingRequest earlier = pending.get(request.key);
+        if (earlier != null && Arrays.equals(earlier.packet.message().authenticator(), message.authenticator())) {
+            monitor.retransmitted();
+            advance(earlier);
+            return;
+        }
+        if (earlier != null) {
+            giveUp(earlier);
+        }
+        admit(request);
+    }
+
+    /** RFC 5997, section 4.4: a proxy answers for itself, and does not forward the request. */
+    private void answerStatus(PendingRequest request, int portCode) {
+        if (canServe.getAsBoolean()) {
+            int code = portCode == RadiusMessage.ACCESS_REQUEST
+                    ? RadiusMessage.ACCESS_ACCEPT
+                    : RadiusMessage.ACCOUNTING_RESPONSE;
+            RadiusMessage response = withProxyStates(new RadiusMessage(code, 0, List.of()), request);
+            send(request, sign(request, response));
+        } else {
+            drop(DropCause.UNAVAILABLE, request, "Status-Server");
+        }
+    }
+
+    private void admit(PendingRequest request) {
+        RadiusMessage message = request.packet.message();
+        boolean isFollowUp = request.packet.isAccounting() || message.has(Attribute.STATE);
+        PendingRequest oldest = queue.peekFirst();
+        long queueNanos = oldest == null ? 0 : network.nanos() - oldest.queuedNanos;
+        if (queueNanos > (isFollowUp ? FOLLOW_UP_QUEUE_NANOS_MAX : LOGIN_QUEUE_NANOS_MAX) || !makeRoom()) {
+            drop(DropCause.OVERLOADED, request, pending.size() + " requests are pending");
+        } else if (!isFollowUp && message.has(Attribute.EAP_MESSAGE) && !canServe.getAsBoolean()) {
+            // The BNG must fail over now, because it will send the rest of the exchange to the node that responds.
+            drop(DropCause.UNAVAILABLE, request, "this node sees no majority");
+        } else {
+            pending.put(request.key, request);
+            monitor.received(request.packet);
+            advance(request);
+        }
+    }
+
+    private boolean makeRoom() {
+        if (pending.size() >= PENDING_MAX) {
+            PendingRequest oldest = pending.values().iterator().next();
+            if (!oldest.isDeciding && network.nanos() - oldest.admittedNanos >= EVICTABLE_NANOS) {
+                giveUp(oldest);
+            }
+        }
+        return pending.size() < PENDING_MAX && queue.size() < PENDING_MAX;
+    }
+
+    /** Starts or repeats the steps that the request still needs. */
+    private void advance(PendingRequest request) {
+        if (awaitsUpstream(request)) {
+            upstreams.send(request);
+        }
+        boolean needsDecision = request.packet.isAccounting() ? !request.isCommitted : request.upstreamResponse != null;
+        if (needsDecision && !request.isDeciding) {
+            request.isDeciding = true;
+            request.queuedNanos = network.nanos();
+            queue.addLast(request);
+            startDecisions();
+        }
+    }
+
+    private static boolean awaitsUpstream(PendingRequest request) {
+        return request.upstreamResponse == null && request.packet.client().mode() == RadiusClient.Mode.PROXY;
+    }
+
+    private void onUpstreamResponse(PendingRequest request, RadiusMessage received) {
+        RadiusMessage response = withProxyStates(received, request);
+        request.upstreamResponse = response;
+        if (response.code() == RadiusMessage.ACCESS_ACCEPT) {
+            advance(request);
+        } else if (!request.packet.isAccounting() || request.isCommitted) {
+            respond(request, response);
+        }
+    }
+
+    private void startDecisions() {
+        while (runningDecisions < DECISIONS_MAX && !queue.isEmpty()) {
+            PendingRequest request = queue.removeFirst();
+            if (!request.isEnded) {
+                runningDecisions++;
+                var unused = Futures.guarded(() -> decide(request))
+                        .whenComplete(
+                                (response, thrown) -> network.execute(() -> onDecided(request, response, thrown)));
+            }
+        }
+    }
+
+    /** Yields the response of a login, or the acknowledgement that shadow mode sends for a report. */
+    private CompletableFuture<RadiusMessage> decide(PendingRequest request) {
+        return request.packet.isAccounting()
+                ? decisions
+                        .account(request.packet)
+                        .thenApply(committed -> withProxyStates(
+                                new RadiusMessage(RadiusMessage.ACCOUNTING_RESPONSE, 0, List.of()), request))
+                : decisions.login(request.packet, Objects.requireNonNull(request.upstreamResponse));
+    }
+
+    private void onDecided(PendingRequest request, @Nullable RadiusMessage response, @Nullable Throwable thrown) {
+        runningDecisions--;
+        request.isDeciding = false;
+        startDecisions();
+        if (thrown != null) {
+            drop(DropCause.UNAVAILABLE, request, Problems.of(thrown).message());
+        } else if (!request.isEnded) {
+            request.isCommitted = true;
+            if (request.packet.isAccounting() && request.upstreamResponse != null) {
+                respond(request, request.upstreamResponse);
+            } else if (!awaitsUpstream(request)) {
+                respond(request, Objects.requireNonNull(response));
+            }
+        }
+    }
+
+    /** RFC 2865, section 5.33: a response has the request's Proxy-State attributes, in their order. */
+    private static RadiusMessage withProxyStates(RadiusMessage response, PendingRequest request) {
+        List<Attribute> states = request.packet.message().all(Attribute.PROXY_STATE);
+        if (states.equals(response.all(Attribute.PROXY_STATE))) {
+            return response;
+        }
+        List<Attribute> attributes = new ArrayList<>(response.attributes());
+        attributes.removeIf(attribute -> attribute.type() == Attribute.PROXY_STATE);
+        attributes.addAll(states);
+        return response.with(attributes);
+    }
+
+    private void respond(PendingRequest request, RadiusMessage response) {
+        end(request);
+        if (PacketSigner.signedSize(response) > RadiusMessage.BYTES_MAX) {
+            drop(DropCause.TOO_LARGE, request, "the response");
+            return;
+        }
+        byte[] datagram = sign(request, response);
+        cache.put(request.key, request.packet.message().authenticator(), datagram, network.nanos());
+        monitor.responded(response);
+        send(request, datagram);
+    }
+
+    private static byte[] sign(PendingRequest request, RadiusMessage response) {
+        return request.signer.signResponse(
+                response.withIdentifier(request.key.identifier()),
+                request.packet.message().authenticator());
+    }
+
+    private void send(PendingRequest request, byte[] datagram) {
+        try {
+            request.key.socket().send(datagram, request.key.source());
+        } catch (IOException e) {
+            drop(DropCause.SEND_FAILED, request, e.toString());
+        }
+    }
+
+    /** A failed decision has been counted already, so only a silent AAA server or a slow decision counts here. */
+    private void giveUp(PendingRequest request) {
+        if (request.slot != null) {
+            drop(
+                    DropCause.UPSTREAM_TIMEOUT,
+                    request,
+                    "upstream " + request.slot.port().address());
+        } else if (request.isDeciding) {
+            drop(DropCause.OVERLOADED, request, "the client gave up before the decision");
+        }
+        end(request);
+    }
+
+    private void end(PendingRequest request) {
+        request.isEnded = true;
+        upstreams.cancel(request);
+        pending.remove(request.key);
+    }
+
+    private void drop(DropCause cause, PendingRequest request, String detail) {
+        monitor.dropped(cause, request.packet.source(), detail, network.nanos());
+    }
+
+    /** Ends what has outlived its time. Call it several times a second. */
+    void tick() {
+        long now = network.nanos();
+        while (!pending.isEmpty()) {
+            PendingRequest oldest = pending.values().iterator().next();
+            if (now - oldest.admittedNanos < LIFETIME_NANOS) {
+                break;
+            }
+            giveUp(oldest);
+        }
+        cache.evict(now);
+        upstreams.closeIdlePorts();
+    }
+
+    int pendingRequests() {
+        return pending.size();
+    }
+
+    long silentUpstreams() {
+        return upstreams.silentPorts();
+    }
+}

@@ -1,0 +1,93 @@
+package io.nexus.api.transport.radius;
+
+import io.nexus.api.config.RadiusClient;
+import io.nexus.api.config.RadiusClients;
+import io.nexus.api.config.SharedSecret;
+import io.nexus.api.transport.radius.codec.Attribute;
+import io.nexus.api.transport.radius.codec.PacketSigner;
+import io.nexus.api.transport.radius.codec.RadiusMessage;
+import java.net.InetSocketAddress;
+import java.net.ProtocolException;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Lets only well-formed, authentic requests of configured clients pass. Not thread-safe. */
+final class RequestGate {
+    private final Supplier<RadiusClients> clients;
+    private final PacketMonitor monitor;
+    private final InstantSource clock;
+    private final LongSupplier nanos;
+    private final Map<SharedSecret, PacketSigner> signers = new WeakHashMap<>();
+
+    RequestGate(Supplier<RadiusClients> clients, PacketMonitor monitor, InstantSource clock, LongSupplier nanos) {
+        this.clients = clients;
+        this.monitor = monitor;
+        this.clock = clock;
+        this.nanos = nanos;
+    }
+
+    PacketSigner signer(RadiusClient client) {
+        return signers.computeIfAbsent(client.secret(), secret -> new PacketSigner(secret.bytes()));
+    }
+
+    /**
+     * Returns the request, or null after reporting why it was dropped.
+     *
+     * @param portCode the code of the requests that the port serves, besides Status-Server
+     */
+    @Nullable
+    ClientPacket check(int portCode, InetSocketAddress source, byte[] buffer, int size) {
+        RadiusClient client = clients.get().find(source.getAddress());
+        if (client == null) {
+            monitor.dropped(DropCause.UNKNOWN_SOURCE, source, "no entry", nanos.getAsLong());
+            return null;
+        }
+        RadiusMessage request;
+        try {
+            request = RadiusMessage.parse(buffer, size);
+        } catch (ProtocolException e) {
+            monitor.dropped(DropCause.MALFORMED, source, String.valueOf(e.getMessage()), nanos.getAsLong());
+            return null;
+        }
+        ClientPacket packet =
+                new ClientPacket(client, source, request, clock.instant().getEpochSecond());
+        DropCause cause = fault(portCode, packet);
+        if (cause != null) {
+            monitor.dropped(cause, source, "entry " + client.name() + ", code " + request.code(), nanos.getAsLong());
+            return null;
+        }
+        return packet;
+    }
+
+    private @Nullable DropCause fault(int portCode, ClientPacket packet) {
+        RadiusMessage request = packet.message();
+        RadiusClient client = packet.client();
+        if (request.code() != portCode && request.code() != RadiusMessage.STATUS_SERVER) {
+            return DropCause.WRONG_PORT;
+        }
+        PacketSigner.Verdict verdict = signer(client).verifyRequest(request);
+        if (verdict == PacketSigner.Verdict.WRONG) {
+            return DropCause.WRONG_SECRET;
+        }
+        if (client.mode() == RadiusClient.Mode.SHADOW) {
+            if (portCode == RadiusMessage.ACCESS_REQUEST) {
+                return DropCause.SHADOW_MODE;
+            }
+        } else if (PacketSigner.signedSize(Upstreams.forwarded(packet)) > RadiusMessage.BYTES_MAX) {
+            return DropCause.TOO_LARGE;
+        }
+        return verdict == PacketSigner.Verdict.UNSIGNED && !mayBeUnsigned(request, client) ? DropCause.UNSIGNED : null;
+    }
+
+    /** An attacker needs Proxy-State to forge a response (CVE-2024-3596), and a BNG has no reason to send it. */
+    private static boolean mayBeUnsigned(RadiusMessage request, RadiusClient client) {
+        return client.unsignedClients()
+                && request.code() == RadiusMessage.ACCESS_REQUEST
+                && !request.has(Attribute.EAP_MESSAGE)
+                && !request.has(Attribute.PROXY_STATE);
+    }
+}

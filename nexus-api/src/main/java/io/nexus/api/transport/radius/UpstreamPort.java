@@ -1,0 +1,163 @@
+package io.nexus.api.transport.radius;
+
+import io.nexus.api.transport.radius.codec.PacketSigner;
+import io.nexus.api.transport.radius.codec.RadiusMessage;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The sockets to one port of an AAA server, and whether that port responds. A socket has 256 identifiers, so the port opens
+ * more sockets as it needs them (RFC 2865, section 2.5), and reuses the least recently used identifier. Not thread-safe.
+ */
+final class UpstreamPort {
+    private static final Logger LOG = LoggerFactory.getLogger(UpstreamPort.class);
+    private static final int IDENTIFIERS = 256;
+    private static final int SOCKETS_MAX = 64;
+    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long SKIP_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    private final InetSocketAddress address;
+    private final Network network;
+    private final ResponseHandler handler;
+    private final List<Network.Socket> sockets = new ArrayList<>();
+    private final Deque<Slot> free = new ArrayDeque<>();
+    private long usedNanos;
+    /** The time of the first request since the last response; null if there is none. */
+    private @Nullable Long silentSinceNanos;
+
+    private @Nullable Long skippedSinceNanos;
+
+    /** Receives a datagram from the AAA server. */
+    @FunctionalInterface
+    interface ResponseHandler {
+        /** Handles a datagram for the slot of its identifier, which may be free. */
+        void handle(Slot slot, byte[] buffer, int size);
+    }
+
+    /** One identifier of one socket. */
+    final class Slot {
+        private final Network.Socket socket;
+        private final int identifier;
+        private @Nullable PendingRequest request;
+        private byte[] datagram = {};
+
+        private Slot(Network.Socket socket, int identifier) {
+            this.socket = socket;
+            this.identifier = identifier;
+        }
+
+        UpstreamPort port() {
+            return UpstreamPort.this;
+        }
+
+        /** Returns null if the slot is free. */
+        @Nullable
+        PendingRequest request() {
+            return request;
+        }
+
+        byte[] requestAuthenticator() {
+            return PacketSigner.authenticatorOf(datagram);
+        }
+
+        /** Sends the request. Every call sends the same octets from the same port, so the server detects a duplicate. */
+        void send() throws IOException {
+            usedNanos = network.nanos();
+            if (silentSinceNanos == null) {
+                silentSinceNanos = usedNanos;
+            }
+            socket.send(datagram, address);
+        }
+
+        void release() {
+            request = null;
+            datagram = new byte[0];
+            free.addLast(this);
+        }
+    }
+
+    UpstreamPort(InetSocketAddress address, Network network, ResponseHandler handler) {
+        this.address = address;
+        this.network = network;
+        this.handler = handler;
+        this.usedNanos = network.nanos();
+    }
+
+    InetSocketAddress address() {
+        return address;
+    }
+
+    /** Gives the request an identifier, and signs the message that stands for it. */
+    Slot acquire(PendingRequest request, RadiusMessage forwarded) throws IOException {
+        if (free.isEmpty()) {
+            openSocket();
+        }
+        Slot slot = free.removeFirst();
+        slot.request = request;
+        slot.datagram = request.signer.signRequest(forwarded.withIdentifier(slot.identifier));
+        return slot;
+    }
+
+    private void openSocket() throws IOException {
+        if (sockets.size() == SOCKETS_MAX) {
+            throw new IOException("All identifiers for " + address + " are in use.");
+        }
+        List<Slot> slots = new ArrayList<>(IDENTIFIERS);
+        Network.Socket socket;
+        try {
+            socket = network.connect(
+                    address,
+                    (ignored, from, buffer, size) ->
+                            handler.handle(slots.get(Byte.toUnsignedInt(buffer[1])), buffer, size));
+        } catch (IOException noRoute) {
+            usedNanos = network.nanos();
+            skippedSinceNanos = usedNanos;
+            throw noRoute;
+        }
+        sockets.add(socket);
+        for (int identifier = 0; identifier < IDENTIFIERS; identifier++) {
+            slots.add(new Slot(socket, identifier));
+        }
+        free.addAll(slots);
+    }
+
+    void responded() {
+        silentSinceNanos = null;
+        skippedSinceNanos = null;
+    }
+
+    /** Returns false for 30 seconds after the port has answered no request for five. */
+    boolean isLive() {
+        long now = network.nanos();
+        if (silentSinceNanos != null && now - silentSinceNanos >= SILENCE_NANOS) {
+            if (skippedSinceNanos == null) {
+                LOG.atWarn().addKeyValue("upstream", address).log("An AAA server does not respond");
+            }
+            skippedSinceNanos = silentSinceNanos + SILENCE_NANOS;
+            silentSinceNanos = null;
+        }
+        return skippedSinceNanos == null || now - skippedSinceNanos >= SKIP_NANOS;
+    }
+
+    long idleNanos() {
+        return network.nanos() - usedNanos;
+    }
+
+    /** Closes the sockets if no request has used them for ten minutes, as after a change of the clients file. */
+    boolean closeIfIdle() {
+        boolean isIdle = idleNanos() >= IDLE_NANOS;
+        if (isIdle) {
+            sockets.forEach(Network.Socket::close);
+        }
+        return isIdle;
+    }
+}

@@ -1,0 +1,142 @@
+package io.nexus.api.transport.radius;
+
+import io.nexus.api.config.RadiusClient;
+import io.nexus.api.transport.radius.codec.Attribute;
+import io.nexus.api.transport.radius.codec.PacketSigner;
+import io.nexus.api.transport.radius.codec.RadiusMessage;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ProtocolException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+
+/**
+ * Forwards requests to the AAA servers, and verifies their responses. Both legs share one secret, and an Access-Request
+ * keeps its authenticator, so CHAP and hidden attributes pass as opaque octets. It never retransmits unprompted. Not
+ * thread-safe.
+ */
+final class Upstreams {
+    private final Network network;
+    private final PacketMonitor monitor;
+    private final BiConsumer<PendingRequest, RadiusMessage> responses;
+    private final Map<InetSocketAddress, UpstreamPort> ports = new HashMap<>();
+
+    /** @param responses receives each authentic response */
+    Upstreams(Network network, PacketMonitor monitor, BiConsumer<PendingRequest, RadiusMessage> responses) {
+        this.network = network;
+        this.monitor = monitor;
+        this.responses = responses;
+    }
+
+    /**
+     * Returns the request as the AAA server gets it. Without a NAS address, the server would attribute it to this node, and
+     * an Accounting-On would end the sessions of all BNGs.
+     */
+    static RadiusMessage forwarded(ClientPacket packet) {
+        RadiusMessage request = packet.message();
+        if (request.has(Attribute.NAS_IP_ADDRESS) || request.has(Attribute.NAS_IPV6_ADDRESS)) {
+            return request;
+        }
+        InetAddress source = packet.source().getAddress();
+        List<Attribute> attributes = new ArrayList<>(request.attributes());
+        attributes.add(new Attribute(
+                source instanceof Inet4Address ? Attribute.NAS_IP_ADDRESS : Attribute.NAS_IPV6_ADDRESS,
+                source.getAddress()));
+        return request.with(attributes);
+    }
+
+    /** Sends the request, or repeats it. A repetition goes to another server only if the first has stopped responding. */
+    void send(PendingRequest request) {
+        try {
+            UpstreamPort.Slot slot = request.slot;
+            if (slot == null || (!slot.port().isLive() && choose(request.packet).isLive())) {
+                cancel(request);
+                slot = choose(request.packet).acquire(request, forwarded(request.packet));
+                request.slot = slot;
+            }
+            slot.send();
+        } catch (IOException e) {
+            monitor.dropped(DropCause.SEND_FAILED, request.packet.source(), e.toString(), network.nanos());
+        }
+    }
+
+    void cancel(PendingRequest request) {
+        if (request.slot != null) {
+            request.slot.release();
+            request.slot = null;
+        }
+    }
+
+    /**
+     * Returns the first live port, which keeps an EAP exchange on one server. If none is live, it returns the one that was
+     * tried longest ago, so that whichever server returns is found.
+     */
+    private UpstreamPort choose(ClientPacket packet) {
+        List<UpstreamPort> silent = new ArrayList<>();
+        for (RadiusClient.Upstream upstream : packet.client().upstreams()) {
+            UpstreamPort port = ports.computeIfAbsent(
+                    packet.isAccounting() ? upstream.accounting() : upstream.auth(),
+                    address -> new UpstreamPort(address, network, this::receive));
+            if (port.isLive()) {
+                return port;
+            }
+            silent.add(port);
+        }
+        return silent.stream()
+                .max(Comparator.comparingLong(UpstreamPort::idleNanos))
+                .orElseThrow();
+    }
+
+    private void receive(UpstreamPort.Slot slot, byte[] buffer, int size) {
+        InetSocketAddress server = slot.port().address();
+        PendingRequest request = slot.request();
+        if (request == null) {
+            return; // The server has answered both transmissions of a request.
+        }
+        DropCause cause = DropCause.UPSTREAM_INVALID;
+        try {
+            RadiusMessage response = RadiusMessage.parse(buffer, size);
+            PacketSigner.Verdict verdict = request.signer.verifyResponse(response, slot.requestAuthenticator());
+            if (verdict != PacketSigner.Verdict.WRONG && answers(response, request.packet)) {
+                if (verdict == PacketSigner.Verdict.SIGNED || mayBeUnsigned(response, request.packet)) {
+                    slot.port().responded();
+                    cancel(request);
+                    responses.accept(request, response);
+                    return;
+                }
+                cause = DropCause.UPSTREAM_UNSIGNED;
+            }
+            monitor.dropped(cause, request.packet.source(), "upstream " + server, network.nanos());
+        } catch (ProtocolException e) {
+            monitor.dropped(cause, request.packet.source(), server + ": " + e.getMessage(), network.nanos());
+        }
+    }
+
+    private static boolean answers(RadiusMessage response, ClientPacket request) {
+        return switch (response.code()) {
+            case RadiusMessage.ACCESS_ACCEPT, RadiusMessage.ACCESS_REJECT, RadiusMessage.ACCESS_CHALLENGE ->
+                !request.isAccounting();
+            case RadiusMessage.ACCOUNTING_RESPONSE -> request.isAccounting();
+            default -> false;
+        };
+    }
+
+    private static boolean mayBeUnsigned(RadiusMessage response, ClientPacket request) {
+        return request.client().unsignedUpstreams() && !response.has(Attribute.EAP_MESSAGE);
+    }
+
+    void closeIdlePorts() {
+        ports.values().removeIf(UpstreamPort::closeIfIdle);
+    }
+
+    /** Returns the number of ports in use that are skipped because they do not respond. */
+    long silentPorts() {
+        return ports.values().stream().filter(port -> !port.isLive()).count();
+    }
+}
