@@ -1,0 +1,96 @@
+package io.nexus.api.transport.radius;
+
+import io.nexus.api.transport.radius.codec.RadiusMessage;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.ProtocolException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+
+/** A {@link Network} without sockets or threads, whose time the test advances. */
+final class FakeNetwork implements Network {
+    private final List<Datagram> sent = new ArrayList<>();
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private long nanos;
+    int openSockets;
+
+    /** A datagram that the endpoint has sent. */
+    @SuppressWarnings("ArrayRecordComponent") // tests compare the components
+    record Datagram(FakeSocket from, InetSocketAddress to, byte[] bytes) {
+        RadiusMessage message() {
+            try {
+                return RadiusMessage.parse(bytes, bytes.length);
+            } catch (ProtocolException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        void answer(byte[] response) {
+            from.deliver(to, response);
+        }
+    }
+
+    final class FakeSocket implements Socket {
+        private final Receiver receiver;
+
+        FakeSocket(Receiver receiver) {
+            this.receiver = receiver;
+        }
+
+        void deliver(InetSocketAddress from, byte[] datagram) {
+            receiver.receive(this, from, datagram, datagram.length);
+            runTasks();
+        }
+
+        @Override
+        public void send(byte[] datagram, InetSocketAddress to) {
+            sent.add(new Datagram(this, to, datagram));
+        }
+
+        @Override
+        public void close() {
+            openSockets--;
+        }
+    }
+
+    FakeSocket listen(Receiver receiver) {
+        return new FakeSocket(receiver);
+    }
+
+    @Override
+    public Socket connect(InetSocketAddress peer, Receiver receiver) {
+        openSockets++;
+        return new FakeSocket(receiver);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        tasks.add(task);
+    }
+
+    @Override
+    public long nanos() {
+        return nanos;
+    }
+
+    void advance(Duration time) {
+        nanos += time.toNanos();
+    }
+
+    /** Returns what the endpoint has sent since the last call. */
+    List<Datagram> take() {
+        runTasks();
+        List<Datagram> taken = List.copyOf(sent);
+        sent.clear();
+        return taken;
+    }
+
+    private void runTasks() {
+        for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+            task.run();
+        }
+    }
+}

@@ -1,0 +1,393 @@
+package io.nexus.api.transport.radius;
+
+import static io.nexus.api.transport.radius.codec.RadiusMessage.ACCESS_ACCEPT;
+import static io.nexus.api.transport.radius.codec.RadiusMessage.ACCESS_CHALLENGE;
+import static io.nexus.api.transport.radius.codec.RadiusMessage.ACCESS_REJECT;
+import static io.nexus.api.transport.radius.codec.RadiusMessage.ACCESS_REQUEST;
+import static io.nexus.api.transport.radius.codec.RadiusMessage.ACCOUNTING_REQUEST;
+import static io.nexus.api.transport.radius.codec.RadiusMessage.ACCOUNTING_RESPONSE;
+import static io.nexus.api.transport.radius.codec.RadiusMessage.STATUS_SERVER;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.api.config.RadiusClient;
+import io.nexus.api.config.RadiusClients;
+import io.nexus.api.config.SharedSecret;
+import io.nexus.api.error.Problem;
+import io.nexus.api.metrics.Meters;
+import io.nexus.api.transport.radius.FakeNetwork.Datagram;
+import io.nexus.api.transport.radius.codec.Attribute;
+import io.nexus.api.transport.radius.codec.PacketSigner;
+import io.nexus.api.transport.radius.codec.RadiusMessage;
+import io.nexus.statemachine.model.AddressText;
+import io.nexus.statemachine.model.Reason;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Covers the way of a request from the gate to its response, with a simulated AAA server, cluster and clock. */
+final class RequestDispatcherTest {
+    private static final byte[] SECRET = "a secret".getBytes(UTF_8);
+    private static final InetSocketAddress BNG = new InetSocketAddress("192.0.2.1", 5_000);
+    private static final InetSocketAddress FIRST = new InetSocketAddress("198.51.100.1", 1812);
+    private static final InetSocketAddress SECOND = new InetSocketAddress("198.51.100.2", 1812);
+    private static final Attribute USER = Attribute.text(Attribute.USER_NAME, "ann");
+    private static final Attribute EAP = Attribute.text(Attribute.EAP_MESSAGE, "eap");
+    private static final Attribute ADDRESS = Attribute.integer(Attribute.FRAMED_IP_ADDRESS, 0x0a000002);
+
+    private final PacketSigner signer = new PacketSigner(SECRET);
+    private final FakeNetwork network = new FakeNetwork();
+    private final List<DropCause> drops = new ArrayList<>();
+    private final List<CompletableFuture<Void>> decisions = new ArrayList<>();
+    private RadiusClients clients = clients(RadiusClient.Mode.PROXY, false);
+    private boolean canServe = true;
+
+    private final PacketMonitor monitor = new PacketMonitor(new Meters(), new PacketMonitor.Listener() {
+        @Override
+        public void dropped(DropCause cause, InetSocketAddress sender) {
+            drops.add(cause);
+        }
+    });
+    private final RequestGate gate = new RequestGate(() -> clients, monitor, InstantSource.system(), network::nanos);
+    private final RequestDispatcher dispatcher = new RequestDispatcher(network, new Cluster(), monitor, () -> canServe);
+    private final FakeNetwork.FakeSocket auth = listen(ACCESS_REQUEST);
+    private final FakeNetwork.FakeSocket accounting = listen(ACCOUNTING_REQUEST);
+
+    private final class Cluster implements RadiusDecisions {
+        @Override
+        public CompletableFuture<RadiusMessage> login(ClientPacket request, RadiusMessage accept) {
+            List<Attribute> attributes = new ArrayList<>(accept.attributes());
+            attributes.add(ADDRESS);
+            return account(request).thenApply(decided -> accept.with(attributes));
+        }
+
+        @Override
+        public CompletableFuture<?> account(ClientPacket request) {
+            decisions.add(new CompletableFuture<>());
+            return decisions.get(decisions.size() - 1);
+        }
+    }
+
+    @Test
+    void login_keepsItsAuthenticatorAndAttributes_andGetsTheDecision() {
+        Attribute unknown = new Attribute(250, new byte[0]);
+        Attribute state = Attribute.text(Attribute.PROXY_STATE, "one");
+        RadiusMessage request = login(7, 1, USER, unknown, state);
+        Datagram forwarded = only(send(request));
+
+        assertThat(forwarded.to()).isEqualTo(FIRST);
+        assertThat(forwarded.message().authenticator()).isEqualTo(request.authenticator());
+        assertThat(signer.verifyRequest(forwarded.message())).isEqualTo(PacketSigner.Verdict.SIGNED);
+        assertThat(afterSignature(forwarded))
+                .containsExactly(USER, unknown, state, Attribute.integer(Attribute.NAS_IP_ADDRESS, 0xc0000201));
+
+        assertThat(answer(forwarded, ACCESS_ACCEPT, unknown)).isEmpty();
+        Datagram response = only(decide(0));
+        assertThat(response.to()).isEqualTo(BNG);
+        assertThat(response.message().identifier()).isEqualTo(7);
+        assertThat(signer.verifyResponse(response.message(), request.authenticator()))
+                .isEqualTo(PacketSigner.Verdict.SIGNED);
+        assertThat(afterSignature(response)).containsExactly(unknown, state, ADDRESS);
+    }
+
+    @Test
+    void rejectAndChallenge_needNoDecision() {
+        for (int code : List.of(ACCESS_REJECT, ACCESS_CHALLENGE)) {
+            assertThat(only(answer(only(send(login(code, 1))), code)).message().code())
+                    .isEqualTo(code);
+        }
+        assertThat(decisions).isEmpty();
+    }
+
+    @Test
+    void retransmission_repeatsOnlyTheUnfinishedStep() {
+        RadiusMessage request = login(1, 1);
+        Datagram forwarded = only(send(request));
+        Datagram repeated = only(send(request));
+        assertThat(repeated.from()).isSameAs(forwarded.from());
+        assertThat(repeated.bytes()).isEqualTo(forwarded.bytes());
+
+        answer(forwarded, ACCESS_ACCEPT);
+        answer(repeated, ACCESS_ACCEPT);
+        assertThat(send(request)).isEmpty();
+        assertThat(decisions).hasSize(1);
+
+        assertThat(failDecision(0)).isEmpty();
+        assertThat(send(request)).isEmpty();
+        byte[] response = only(decide(1)).bytes();
+        assertThat(only(send(request)).bytes()).isEqualTo(response);
+        assertThat(drops).containsExactly(DropCause.UNAVAILABLE);
+
+        pass(15);
+        assertThat(only(send(request)).to()).isEqualTo(FIRST);
+    }
+
+    @Test
+    void otherAuthenticator_replacesTheRequest_butAnInvalidPacketDoesNot() {
+        answer(only(send(login(1, 1))), ACCESS_ACCEPT);
+        Datagram second = only(send(login(1, 2)));
+        assertThat(decide(0)).isEmpty();
+
+        auth.deliver(BNG, new PacketSigner(new byte[] {1}).signRequest(login(1, 3)));
+        assertThat(only(answer(second, ACCESS_REJECT)).to()).isEqualTo(BNG);
+    }
+
+    @Test
+    void accounting_isAcknowledgedOnlyWhenBothHaveIt() {
+        Datagram forwarded = only(send(report(1)));
+        assertThat(signer.verifyRequest(forwarded.message())).isEqualTo(PacketSigner.Verdict.SIGNED);
+        assertThat(decide(0)).isEmpty();
+        assertThat(only(send(report(1))).bytes()).isEqualTo(forwarded.bytes());
+        assertThat(only(answer(forwarded, ACCOUNTING_RESPONSE)).to()).isEqualTo(BNG);
+
+        canServe = false;
+        assertThat(answer(only(send(report(2))), ACCOUNTING_RESPONSE)).isEmpty();
+        assertThat(failDecision(1)).isEmpty();
+        assertThat(send(report(2))).isEmpty();
+        assertThat(only(decide(2)).message().code()).isEqualTo(ACCOUNTING_RESPONSE);
+    }
+
+    @Test
+    void shadowMode_forwardsNothing_andDropsLogins() {
+        clients = clients(RadiusClient.Mode.SHADOW, false);
+        assertThat(send(login(1, 1))).isEmpty();
+        assertThat(drops).containsExactly(DropCause.SHADOW_MODE);
+        assertThat(send(report(1))).isEmpty();
+        assertThat(only(decide(0)).to()).isEqualTo(BNG);
+    }
+
+    @Test
+    void invalidRequests_areDroppedByCause() {
+        byte[] valid = signer.signRequest(login(1, 1));
+        auth.deliver(new InetSocketAddress("203.0.113.1", 1), valid);
+        auth.deliver(BNG, new byte[19]);
+        accounting.deliver(BNG, valid);
+        auth.deliver(BNG, new PacketSigner(new byte[] {1}).signRequest(login(1, 1)));
+        accounting.deliver(BNG, new PacketSigner(new byte[] {1}).signRequest(report(1)));
+        auth.deliver(BNG, login(1, 1).encode());
+        Attribute[] filler = new Attribute[16];
+        Arrays.setAll(filler, i -> new Attribute(250, new byte[i == 0 ? 230 : 253]));
+        send(login(1, 1, filler));
+
+        assertThat(network.take()).isEmpty();
+        assertThat(drops)
+                .containsExactly(
+                        DropCause.UNKNOWN_SOURCE,
+                        DropCause.MALFORMED,
+                        DropCause.WRONG_PORT,
+                        DropCause.WRONG_SECRET,
+                        DropCause.WRONG_SECRET,
+                        DropCause.UNSIGNED,
+                        DropCause.TOO_LARGE);
+    }
+
+    @Test
+    void unsignedClients_mustStillSignEapStatusServerAndProxyState() {
+        clients = clients(RadiusClient.Mode.PROXY, true);
+        auth.deliver(BNG, login(1, 1, EAP).encode());
+        auth.deliver(
+                BNG, login(2, 1, Attribute.text(Attribute.PROXY_STATE, "x")).encode());
+        auth.deliver(BNG, new RadiusMessage(STATUS_SERVER, 3, List.of()).encode());
+        assertThat(drops).containsExactly(DropCause.UNSIGNED, DropCause.UNSIGNED, DropCause.UNSIGNED);
+
+        auth.deliver(BNG, login(4, 1).encode());
+        assertThat(only(network.take()).to()).isEqualTo(FIRST);
+    }
+
+    @Test
+    void invalidResponses_leaveTheRequestPending() throws NoSuchAlgorithmException {
+        Datagram forwarded = only(send(login(1, 1)));
+        RadiusMessage accept =
+                new RadiusMessage(ACCESS_ACCEPT, forwarded.message().identifier(), List.of());
+        forwarded.answer(new PacketSigner(new byte[] {1})
+                .signResponse(accept, forwarded.message().authenticator()));
+        answer(forwarded, ACCOUNTING_RESPONSE);
+        forwarded.answer(unsignedAccept(forwarded));
+        assertThat(drops)
+                .containsExactly(DropCause.UPSTREAM_INVALID, DropCause.UPSTREAM_INVALID, DropCause.UPSTREAM_UNSIGNED);
+        assertThat(decisions).isEmpty();
+        assertThat(answer(forwarded, ACCESS_REJECT)).hasSize(1);
+
+        clients = clients(RadiusClient.Mode.PROXY, true);
+        forwarded = only(send(login(2, 2)));
+        forwarded.answer(unsignedAccept(forwarded, EAP));
+        assertThat(decisions).isEmpty();
+        forwarded.answer(unsignedAccept(forwarded));
+        assertThat(decisions).hasSize(1);
+    }
+
+    @Test
+    void nodeWithoutAMajority_ignoresStatusServerAndNewEapExchanges() {
+        RadiusMessage status = new RadiusMessage(STATUS_SERVER, 1, List.of());
+        assertThat(only(send(status)).message().code()).isEqualTo(ACCESS_ACCEPT);
+        accounting.deliver(BNG, signer.signRequest(status));
+        assertThat(only(network.take()).message().code()).isEqualTo(ACCOUNTING_RESPONSE);
+
+        canServe = false;
+        assertThat(send(status)).isEmpty();
+        assertThat(send(login(2, 2, EAP))).isEmpty();
+    }
+
+    @Test
+    void silentUpstream_isSkippedForThirtySeconds_andNothingIsSentUnprompted() {
+        send(login(1, 1));
+        pass(5);
+        assertThat(network.take()).isEmpty();
+        assertThat(dispatcher.silentUpstreams()).isEqualTo(1);
+        Datagram repeated = only(send(login(1, 1)));
+        assertThat(repeated.to()).isEqualTo(SECOND);
+        answer(repeated, ACCESS_REJECT);
+
+        pass(29);
+        assertThat(only(send(login(2, 2))).to()).isEqualTo(SECOND);
+        pass(1);
+        assertThat(only(send(login(3, 3))).to()).isEqualTo(FIRST);
+
+        pass(10);
+        assertThat(List.of(only(send(login(4, 4))).to(), only(send(login(5, 5))).to()))
+                .containsExactly(SECOND, FIRST);
+        pass(600);
+        assertThat(drops).containsOnly(DropCause.UPSTREAM_TIMEOUT).hasSize(4);
+        assertThat(dispatcher.pendingRequests()).isZero();
+        assertThat(network.openSockets).isZero();
+    }
+
+    @Test
+    void pendingRequests_getDistinctIdentifiers_upToTheLimit() {
+        List<Datagram> forwarded = sendMany(RequestDispatcher.PENDING_MAX + 1);
+        assertThat(forwarded.stream()
+                        .map(datagram ->
+                                List.of(datagram.from(), datagram.message().identifier()))
+                        .distinct()
+                        .count())
+                .isEqualTo(RequestDispatcher.PENDING_MAX);
+        assertThat(drops).containsExactly(DropCause.OVERLOADED);
+
+        pass(10);
+        assertThat(send(login(1, 1))).hasSize(1);
+    }
+
+    @Test
+    void overload_dropsNewLoginsFirst_andCompletesTheAdmittedOnes() {
+        int admitted = RequestDispatcher.DECISIONS_MAX + 10;
+        sendMany(admitted).forEach(forwarded -> answer(forwarded, ACCESS_ACCEPT));
+        assertThat(decisions).hasSize(RequestDispatcher.DECISIONS_MAX);
+
+        pass(1);
+        assertThat(send(login(1, 1))).isEmpty();
+        assertThat(drops).containsExactly(DropCause.OVERLOADED);
+        assertThat(send(login(2, 2, Attribute.text(Attribute.STATE, "eap step"))))
+                .hasSize(1);
+        assertThat(send(report(3))).hasSize(1);
+
+        for (int i = 0; i < admitted; i++) {
+            assertThat(only(decide(i)).message().code()).isEqualTo(ACCESS_ACCEPT);
+        }
+        assertThat(send(login(1, 1))).hasSize(1);
+    }
+
+    private List<Datagram> sendMany(int logins) {
+        for (int i = 0; i < logins; i++) {
+            auth.deliver(new InetSocketAddress(BNG.getAddress(), 10_000 + i / 256), signer.signRequest(login(i, i)));
+        }
+        return network.take();
+    }
+
+    private List<Datagram> send(RadiusMessage request) {
+        (request.code() == ACCOUNTING_REQUEST ? accounting : auth).deliver(BNG, signer.signRequest(request));
+        return network.take();
+    }
+
+    private List<Datagram> answer(Datagram forwarded, int code, Attribute... attributes) {
+        RadiusMessage request = forwarded.message();
+        forwarded.answer(signer.signResponse(
+                new RadiusMessage(code, request.identifier(), List.of(attributes)), request.authenticator()));
+        return network.take();
+    }
+
+    private static byte[] unsignedAccept(Datagram forwarded, Attribute... attributes) throws NoSuchAlgorithmException {
+        RadiusMessage request = forwarded.message();
+        MessageDigest md5 = MessageDigest.getInstance("MD5");
+        md5.update(new RadiusMessage(ACCESS_ACCEPT, request.identifier(), request.authenticator(), List.of(attributes))
+                .encode());
+        return new RadiusMessage(ACCESS_ACCEPT, request.identifier(), md5.digest(SECRET), List.of(attributes)).encode();
+    }
+
+    private List<Datagram> decide(int index) {
+        decisions.get(index).complete(null);
+        return network.take();
+    }
+
+    private List<Datagram> failDecision(int index) {
+        decisions
+                .get(index)
+                .completeExceptionally(
+                        Problem.of(Reason.NO_LEADER, "No leader.").exception());
+        return network.take();
+    }
+
+    private void pass(int seconds) {
+        network.advance(Duration.ofSeconds(seconds));
+        dispatcher.tick();
+    }
+
+    private static Datagram only(List<Datagram> datagrams) {
+        assertThat(datagrams).hasSize(1);
+        return datagrams.get(0);
+    }
+
+    private static List<Attribute> afterSignature(Datagram datagram) {
+        List<Attribute> attributes = datagram.message().attributes();
+        assertThat(attributes.get(0).type()).isEqualTo(Attribute.MESSAGE_AUTHENTICATOR);
+        return attributes.subList(1, attributes.size());
+    }
+
+    private static RadiusMessage login(int identifier, int nonce, Attribute... attributes) {
+        return new RadiusMessage(
+                ACCESS_REQUEST,
+                identifier,
+                ByteBuffer.allocate(16).putInt(nonce).array(),
+                List.of(attributes));
+    }
+
+    private static RadiusMessage report(int identifier) {
+        return new RadiusMessage(ACCOUNTING_REQUEST, identifier, List.of(USER));
+    }
+
+    private FakeNetwork.FakeSocket listen(int code) {
+        return network.listen((socket, from, buffer, size) -> {
+            ClientPacket packet = gate.check(code, from, buffer, size);
+            if (packet != null) {
+                dispatcher.receive(socket, code, packet, gate.signer(packet.client()));
+            }
+        });
+    }
+
+    private static RadiusClients clients(RadiusClient.Mode mode, boolean isUnsigned) {
+        return new RadiusClients(List.of(new RadiusClient(
+                "bngs",
+                List.of(AddressText.parsePrefix("192.0.2.0/24").get()),
+                new SharedSecret(SECRET),
+                mode,
+                List.of(upstream(FIRST), upstream(SECOND)),
+                List.of(),
+                "",
+                "",
+                "",
+                isUnsigned,
+                isUnsigned,
+                0)));
+    }
+
+    private static RadiusClient.Upstream upstream(InetSocketAddress auth) {
+        return new RadiusClient.Upstream(auth, new InetSocketAddress(auth.getAddress(), 1813));
+    }
+}
