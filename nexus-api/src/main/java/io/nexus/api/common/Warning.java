@@ -35,7 +35,10 @@ public record Warning(Kind kind, String nodeId, String message) {
         INSECURE_CONFIGURATION,
         AUDIT_LOG_FAILED,
         /** A BNG is silent, or sends too few Interim-Updates. */
-        BNG_REPORTS;
+        BNG_REPORTS,
+        /** The RADIUS clients file is invalid, or has an entry that this node cannot serve. */
+        RADIUS_CLIENTS,
+        RADIUS_UPSTREAM_SILENT;
 
         /** Returns a warning of this kind that names no node. */
         public Warning of(String message) {

@@ -4,8 +4,9 @@ import java.util.Locale;
 
 /**
  * Defines every configuration key. The part of a key before the dot is its section in the file. Its environment
- * variable is {@code NEXUS_} followed by the part after the dot in upper case. A test checks {@code conf/nexus.yaml}
- * and {@code docs/reference/configuration.md} against this list.
+ * variable is {@code NEXUS_} followed by the part after the dot in upper case; the {@code radius} section keeps its
+ * name, as in {@code NEXUS_RADIUS_AUTH_ADDR}. A test checks {@code conf/nexus.yaml} and
+ * {@code docs/reference/configuration.md} against this list.
  */
 @SuppressWarnings("ImmutableEnumChecker") // the functions in a ValueKind are stateless
 public enum ConfigKey {
@@ -246,7 +247,18 @@ public enum ConfigKey {
             "64MiB",
             "Size at which the audit log is rotated."),
     AUDIT_LOG_FILES(
-            "security.audit_log_files", ValueKind.count(1, 1_000), "10", "Number of rotated audit log files to keep.");
+            "security.audit_log_files", ValueKind.count(1, 1_000), "10", "Number of rotated audit log files to keep."),
+    RADIUS_AUTH_ADDR(
+            "radius.auth_addr",
+            ValueKind.singleBind(RadiusConfig.AUTH_PORT),
+            "",
+            "UDP listen address for Access-Requests. Shadow mode needs none."),
+    RADIUS_ACCT_ADDR(
+            "radius.acct_addr",
+            ValueKind.singleBind(RadiusConfig.ACCT_PORT),
+            "",
+            "UDP listen address for accounting. Empty: RADIUS is off."),
+    RADIUS_CLIENTS_FILE("radius.clients_file", ValueKind.file(), "", "The RADIUS clients file.");
 
     private static final String ENV_PREFIX = "NEXUS_";
 
@@ -277,7 +289,8 @@ public enum ConfigKey {
 
     /** Returns the name of the environment variable that overrides the file. */
     public String env() {
-        return ENV_PREFIX + leaf().toUpperCase(Locale.ROOT);
+        String name = section().equals("radius") ? "radius_" + leaf() : leaf();
+        return ENV_PREFIX + name.toUpperCase(Locale.ROOT);
     }
 
     public ValueKind kind() {

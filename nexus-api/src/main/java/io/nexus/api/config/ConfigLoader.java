@@ -76,6 +76,7 @@ public final class ConfigLoader {
         loader.applyStateDirectory(environment);
         loader.warnings.addAll(misspellings(environment));
         loader.checkCombinations();
+        loader.checkRadius();
         new SecuritySection(loader.values).check(loader.errors);
         loader.checkPeerAddresses(machineName);
         return new Loaded(
@@ -188,6 +189,25 @@ public final class ConfigLoader {
         });
     }
 
+    /** Requires the accounting port with any RADIUS key, because leases would expire in use without accounting. */
+    private void checkRadius() {
+        List<ConfigKey> set = Stream.of(
+                        ConfigKey.RADIUS_AUTH_ADDR, ConfigKey.RADIUS_ACCT_ADDR, ConfigKey.RADIUS_CLIENTS_FILE)
+                .filter(key -> !String.valueOf(values.get(key)).isEmpty())
+                .toList();
+        for (ConfigKey key : List.of(ConfigKey.RADIUS_ACCT_ADDR, ConfigKey.RADIUS_CLIENTS_FILE)) {
+            boolean isReported = errors.stream().anyMatch(error -> error.contains(key.path()));
+            if (!set.isEmpty() && !set.contains(key) && !isReported) {
+                errors.add(key.path() + ": is required with " + set.get(0).path());
+            }
+        }
+        RadiusConfig radius = radius();
+        if (radius != null && radius.acctAddr().equals(radius.authAddr())) {
+            errors.add(ConfigKey.RADIUS_ACCT_ADDR.path() + ": " + radius.acctAddr() + " is already used by "
+                    + ConfigKey.RADIUS_AUTH_ADDR.path());
+        }
+    }
+
     /** Checks the addresses that other nodes will dial. Their rules are stricter than those for listen addresses. */
     private void checkPeerAddresses(String machineName) {
         NodeConfig config = config();
@@ -255,7 +275,17 @@ public final class ConfigLoader {
                 new SecuritySection(values).config(),
                 new ExpiryLimits(
                         this.<Duration>get(ConfigKey.SILENT_BNG_MAX).toMillis(),
-                        this.<Duration>get(ConfigKey.OUTAGE_GRACE).toMillis()));
+                        this.<Duration>get(ConfigKey.OUTAGE_GRACE).toMillis()),
+ radius());
+    }
+
+    private @Nullable RadiusConfig radius() {
+        return values.get(ConfigKey.RADIUS_ACCT_ADDR) instanceof HostPort accounting
+                ? new RadiusConfig(
+                        values.get(ConfigKey.RADIUS_AUTH_ADDR) instanceof HostPort auth ? auth : null,
+                        accounting,
+                        get(ConfigKey.RADIUS_CLIENTS_FILE))
+                : null;
     }
 
     /**

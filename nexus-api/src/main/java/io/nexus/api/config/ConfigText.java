@@ -17,12 +17,16 @@ final class ConfigText {
     private ConfigText() {}
 
     static Parsed<String> read(Path file) throws IOException {
+        return read(file, BYTES_MAX);
+    }
+
+    static Parsed<String> read(Path file, int bytesMax) throws IOException {
         byte[] bytes;
         try (InputStream in = Files.newInputStream(file)) {
-            bytes = in.readNBytes(BYTES_MAX + 1);
+            bytes = in.readNBytes(bytesMax + 1);
         }
-        if (bytes.length > BYTES_MAX) {
-            return Parsed.bad("is larger than %d KiB, the limit for a configuration", BYTES_MAX >> 10);
+        if (bytes.length > bytesMax) {
+            return Parsed.bad("is larger than %d KiB, the limit for a configuration", bytesMax >> 10);
         }
         int start = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
         Charset charset = start == 0xfeff || start == 0xfffe ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;

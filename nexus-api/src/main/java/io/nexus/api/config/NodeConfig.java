@@ -1,5 +1,6 @@
 package io.nexus.api.config;
 
+import org.jspecify.annotations.Nullable;
 import io.nexus.api.cluster.PeerAddresses;
 import io.nexus.statemachine.model.ExpiryLimits;
 import java.nio.file.Path;
@@ -17,7 +18,15 @@ public record NodeConfig(
         Limits limits,
         Snapshots snapshots,
         SecurityConfig security,
-        ExpiryLimits leases) {
+        ExpiryLimits leases,
+        @Nullable RadiusConfig radius) {
+    /** Creates a configuration without a RADIUS endpoint. */
+    public NodeConfig(
+            Cluster cluster, Clset clset, Hashring hashring, Api api, Node node, Limits limits, Snapshots snapshots,
+            SecurityConfig security, ExpiryLimits leases) {
+        this(cluster, clset, hashring, api, node, limits, snapshots, security, leases, null);
+    }
+
     /** Creates a configuration with the default limits for overdue leases. */
     public NodeConfig(
             Cluster cluster,

@@ -69,6 +69,8 @@ public final class SharedSettings {
             case REVOCATION_WINDOW -> security.revocationWindow();
             // Names and addresses. A node that joined later has other peers than the initial nodes.
             case PEER_ID, PEERS, PEER_ADDR, RAFT_ADDR, ADVERTISE_HOST, GRPC_ADDR, HTTP_ADDR, ALLOWED_HOSTS -> null;
+            // The nodes compare the entries of the clients file instead
+            case RADIUS_AUTH_ADDR, RADIUS_ACCT_ADDR, RADIUS_CLIENTS_FILE -> null;
             // Matters only to a node without data
             case AUTO_JOIN, BOOTSTRAP -> null;
             // Files

@@ -138,6 +138,26 @@ public record ValueKind(String description, boolean list, boolean number, Functi
         });
     }
 
+    /** An optional listen address on one interface. The value is a {@link HostPort}, or the empty string. */
+    static ValueKind singleBind(int defaultPort) {
+        return new ValueKind("host:port, or host for port " + defaultPort, false, false, text -> {
+            if (text.isEmpty()) {
+                return Parsed.ok(text);
+            }
+            boolean lacksPort = HostPort.isHost(text) && !text.matches("[0-9]+");
+            HostPort address = lacksPort ? new HostPort(text, defaultPort) : HostPort.parse(text, 1);
+            if (address == null) {
+                return expected("an address like 10.0.0.1:" + defaultPort + " or [2001:db8::1]:" + defaultPort, text);
+            }
+            return address.host().matches("[0.:]*")
+                    ? Parsed.bad(
+                            "%s means all interfaces, but a response must leave from the address that was called;"
+                                    + " name one address of this machine, like 10.0.0.1:%d",
+                            quoted(text), defaultPort)
+                    : Parsed.ok(address);
+        });
+    }
+
     /** A list of peer addresses, whose port defaults to the standard peer port. */
     static ValueKind peers() {
         return new ValueKind("list of host:port or host", true, false, text -> {
@@ -260,7 +280,7 @@ public record ValueKind(String description, boolean list, boolean number, Functi
                 .orElseThrow();
     }
 
-    private static Parsed<Object> expected(String expectation, String text) {
+    static <T> Parsed<T> expected(String expectation, String text) {
         return Parsed.bad("expected %s, got %s", expectation, quoted(text));
     }
 

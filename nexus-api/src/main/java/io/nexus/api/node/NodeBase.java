@@ -1,5 +1,6 @@
 package io.nexus.api.node;
 
+import io.nexus.api.config.RadiusClientsReloader;
 import io.nexus.api.access.AuditLog;
 import io.nexus.api.admin.recovery.RecoveryEndpoint;
 import io.nexus.api.admin.verify.AuditEndpoint;
@@ -51,5 +52,6 @@ record NodeBase(
         Meters meters,
         RecoveryEndpoint recovery,
         AuditLog auditLog,
+        RadiusClientsReloader radiusClients,
         @Nullable NodeTls tls,
         @Nullable PeerTls peerTls) {}

@@ -1,5 +1,8 @@
 package io.nexus.cli.command.cluster;
 
+import io.nexus.api.config.RadiusFileException;
+import io.nexus.api.config.RadiusClientsFile;
+import io.nexus.api.config.RadiusConfig;
 import io.nexus.api.cluster.bootstrap.JoinRefusedException;
 import io.nexus.api.cluster.identity.DataDirectoryException;
 import io.nexus.api.common.concurrent.Threads;
@@ -69,7 +72,9 @@ public final class ServeCommand implements Callable<Integer> {
         if (checkOnly) {
             PrintWriter out = TerminalText.escaping(
                     Objects.requireNonNull(spec).commandLine().getOut());
-            checkTlsFiles(configuration(file, out::println));
+            NodeConfig config = configuration(file, out::println);
+            checkTlsFiles(config);
+            checkRadiusClients(config);
             return ExitCode.OK.code();
         }
         return serve(configuration(file));
@@ -84,6 +89,17 @@ public final class ServeCommand implements Callable<Integer> {
             NodeTls.check(tls).forEach(LOG::warn);
             OwnCertificateCheck.requireFit(config, hostName());
         } catch (TlsFileException e) {
+            throw startupFailure(e);
+        }
+    }
+
+    private static void checkRadiusClients(NodeConfig config) {
+        RadiusConfig radius = config.radius();
+        try {
+            if (radius != null) {
+                radius.warnings(RadiusClientsFile.read(radius)).forEach(LOG::warn);
+            }
+        } catch (RadiusFileException e) {
             throw startupFailure(e);
         }
     }
@@ -125,6 +141,11 @@ public final class ServeCommand implements Callable<Integer> {
         }
         if (failure instanceof TlsFileException) {
             return new CommandException(ExitCode.USAGE, "The TLS configuration is invalid: " + message);
+        }
+        if (failure instanceof RadiusFileException invalid) {
+            return new CommandException(
+                    invalid.isTemporary() ? ExitCode.REFUSED : ExitCode.USAGE,
+                    "The RADIUS clients file is invalid:\n  " + message);
         }
         if (failure instanceof UncheckedIOException unchecked) {
             return new CommandException(

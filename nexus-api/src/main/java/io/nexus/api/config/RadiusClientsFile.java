@@ -1,0 +1,267 @@
+package io.nexus.api.config;
+
+import io.nexus.api.config.RadiusClient.Mode;
+import io.nexus.api.config.RadiusClient.Upstream;
+import io.nexus.statemachine.model.AddressText;
+import io.nexus.statemachine.model.Parsed;
+import io.nexus.statemachine.model.Prefix;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
+
+/** Parses the RADIUS clients file, which is a YAML list of {@link RadiusClient} entries. No error contains a secret. */
+public final class RadiusClientsFile {
+    private static final int BYTES_MAX = 1 << 20;
+    private static final int ENTRIES_MAX = 1_024;
+    private static final int NETWORKS_MAX = 1_024;
+    private static final int UPSTREAMS_MAX = 8;
+    private static final int POOLS_MAX = 16;
+    private static final int TEXT_MAX = 253;
+    private static final List<String> REQUIRED = List.of("name", "networks", "secret_file", "mode");
+    private static final Set<String> KEYS = new LinkedHashSet<>(List.of(
+            "name", "networks", "secret_file", "mode", "upstreams", "pools", "space", "subscriber_id", "credential",
+            "unsigned", "disconnect_port"));
+
+    private final YamlDocument yaml;
+    private final Path directory;
+    private final UpstreamResolver resolver;
+    private final Set<String> names = new HashSet<>();
+    private final Map<Prefix, String> entryByNetwork = new HashMap<>();
+    private final Map<String, Parsed<SharedSecret>> secrets = new HashMap<>();
+    private final Map<String, Parsed<Upstream>> upstreams = new HashMap<>();
+
+    private RadiusClientsFile(RadiusConfig config, YamlDocument yaml) {
+        this.yaml = yaml;
+        // Symbolic links stay unresolved, because Kubernetes updates a volume by replacing one.
+        this.directory = config.clientsFile().toAbsolutePath().resolveSibling("");
+        this.resolver = new UpstreamResolver(config);
+    }
+
+    /**
+     * Reads the file and the secrets that it names, and resolves the upstreams. It blocks.
+     *
+     * @throws RadiusFileException with up to 100 errors
+     */
+    public static RadiusClients read(RadiusConfig config) {
+        Path file = config.clientsFile();
+        List<String> errors = new ArrayList<>();
+        List<RadiusClient> clients = List.of();
+        try {
+            Parsed<String> text = ConfigText.read(file, BYTES_MAX);
+            if (text.isOk()) {
+                YamlDocument yaml = new YamlDocument(file.toString(), text.get(), errors);
+                Node root = yaml.compose().orElse(null);
+                if (root != null) {
+                    clients = new RadiusClientsFile(config, yaml).entries(root);
+                } else if (errors.isEmpty()) {
+                    errors.add(file + ": is empty; add an entry, or write [] to serve no client");
+                }
+            } else {
+                errors.add(file + ": " + text.problem());
+            }
+        } catch (IOException e) {
+            errors.add(file + ": cannot be read: " + e + "; check " + ConfigKey.RADIUS_CLIENTS_FILE.path());
+        }
+        if (!errors.isEmpty()) {
+            throw new RadiusFileException(
+                    errors, errors.stream().allMatch(error -> error.contains(UpstreamResolver.UNRESOLVED)));
+        }
+        return new RadiusClients(clients);
+    }
+
+    /** Describes no unexpected value, because {@code clients_file} may name a secret file by mistake. */
+    private List<RadiusClient> entries(Node root) {
+        List<RadiusClient> clients = new ArrayList<>();
+        if (!(root instanceof SequenceNode list)) {
+            yaml.error(root, "", "expected a list of entries, each beginning like \"- name: bngs\"");
+        } else if (list.getValue().size() > ENTRIES_MAX) {
+            yaml.error(root, "", "has more than " + ENTRIES_MAX + " entries; list BNGs with equal settings in one");
+        } else {
+            int number = 0;
+            for (Node node : list.getValue()) {
+                RadiusClient client = new Entry(node, ++number).read();
+                if (client != null) {
+                    clients.add(client);
+                }
+            }
+        }
+        return clients;
+    }
+
+    /** Reads one entry. An invalid value is reported, and then treated as absent. */
+    private final class Entry {
+        private final Node node;
+        private final Map<String, Node> values = new HashMap<>();
+        /** Names the entry in errors: by its number until its name is known. */
+        private String label;
+
+        Entry(Node node, int number) {
+            this.node = node;
+            this.label = "entry " + number;
+        }
+
+        @Nullable
+        RadiusClient read() {
+            if (!(node instanceof MappingNode)) {
+                yaml.error(node, label, "expected keys like \"name: bngs\"");
+                return null;
+            }
+            List<NodeTuple> tuples = yaml.entries(node, label, "keys");
+            tuples.forEach(tuple -> values.put(YamlDocument.scalar(tuple.getKeyNode()), tuple.getValueNode()));
+            String name = one("name", this::name);
+            label = name == null ? label : name;
+            checkKeys(tuples);
+            List<Prefix> networks = list("networks", NETWORKS_MAX, this::network);
+            SharedSecret secret =
+                    one("secret_file", file -> secrets.computeIfAbsent(file, key -> SecretFile.read(directory, key)));
+            String mode = one("mode", text -> choice(text, "shadow", "proxy"));
+            if ("proxy".equals(mode) && elements("upstreams").isEmpty()) {
+                yaml.error(node, label + ".upstreams", "is required in proxy mode; list the AAA servers");
+            }
+            List<Upstream> servers =
+                    list("upstreams", UPSTREAMS_MAX, text -> upstreams.computeIfAbsent(text, resolver::resolve));
+            List<String> pools = list("pools", POOLS_MAX, RadiusClientsFile::template);
+            String space = optional("space", Parsed::ok, "");
+            String subscriberId = optional("subscriber_id", RadiusClientsFile::template, "");
+            String credential = optional("credential", Parsed::ok, "");
+            List<String> unsigned = list("unsigned", 2, text -> choice(text, "clients", "upstreams"));
+            int disconnectPort = optional("disconnect_port", RadiusClientsFile::port, 0);
+            return name == null || secret == null || mode == null
+                    ? null
+                    : new RadiusClient(
+                            name, networks, secret, Mode.valueOf(mode.toUpperCase(Locale.ROOT)), servers, pools, space,
+                            subscriberId, credential, unsigned.contains("clients"), unsigned.contains("upstreams"),
+                            disconnectPort);
+        }
+
+        private void checkKeys(List<NodeTuple> tuples) {
+            for (NodeTuple tuple : tuples) {
+                String key = YamlDocument.scalar(tuple.getKeyNode());
+                if (key.equals("secret")) {
+                    yaml.error(
+                            tuple.getKeyNode(),
+                            label + ".secret",
+                            "unknown key; write the secret into a file, and name that in secret_file");
+                } else if (!KEYS.contains(key)) {
+                    // YAML reads "{secret:abc}" as one key, so only the leading word is repeated.
+                    String word = key.replaceFirst("(?s)[^\\w-].*", "");
+                    yaml.reportUnknown(tuple.getKeyNode(), "key", label + "." + word, KEYS);
+                }
+            }
+            REQUIRED.stream()
+                    .filter(key -> elements(key).isEmpty())
+                    .forEach(key -> yaml.error(node, label + "." + key, "is required"));
+            if (values.containsKey("credential") && elements("credential").isEmpty()) {
+                // An unset variable in a template must not lift the limit.
+                yaml.error(node, label + ".credential", "is empty; name a credential, or remove the key for no limit");
+            }
+        }
+
+        private Parsed<String> name(String text) {
+            Parsed<Object> name = ValueKind.name().read().apply(text);
+            if (!name.isOk()) {
+                return Parsed.bad("%s", name.problem());
+            }
+            return names.add(text) ? Parsed.ok(text) : Parsed.bad("another entry is named %s; rename one", text);
+        }
+
+        private Parsed<Prefix> network(String text) {
+            Parsed<Prefix> network = AddressText.parseAddressOrPrefix(text);
+            String other = network.isOk() ? entryByNetwork.putIfAbsent(network.get(), label) : null;
+            return other == null ? network : Parsed.bad("%s is already listed in %s; remove one of the two", text, other);
+        }
+
+        /** Returns the elements of a list. A single value counts as a list of one, and an empty value as none. */
+        private List<Node> elements(String key) {
+            Node value = values.get(key);
+            if (value instanceof SequenceNode list) {
+                return list.getValue();
+            }
+            return value == null || isEmpty(value) ? List.of() : List.of(value);
+        }
+
+        private <T> List<T> list(String key, int max, Function<String, Parsed<T>> parser) {
+            List<Node> elements = elements(key);
+            if (elements.size() > max) {
+                yaml.error(elements.get(max), label + "." + key, "has more than " + max + " values, which is the limit");
+                return List.of();
+            }
+            List<T> parsed = new ArrayList<>();
+            for (Node element : elements) {
+                T value = parse(key, element, text -> text.contains(",")
+                        ? Parsed.bad("has several values in one; write a list, like [a, b]")
+                        : parser.apply(text));
+                if (value != null) {
+                    parsed.add(value);
+                }
+            }
+            return parsed;
+        }
+
+        private <T> T optional(String key, Function<String, Parsed<T>> parser, T absent) {
+            T value = one(key, parser);
+            return value == null ? absent : value;
+        }
+
+        private <T> @Nullable T one(String key, Function<String, Parsed<T>> parser) {
+            Node value = values.get(key);
+            return value == null || elements(key).isEmpty() ? null : parse(key, value, parser);
+        }
+
+        private <T> @Nullable T parse(String key, Node value, Function<String, Parsed<T>> parser) {
+            Parsed<T> parsed;
+            if (!(value instanceof ScalarNode scalar)) {
+                parsed = Parsed.bad("expected one value; quote it if it begins with [ or {");
+            } else if (isEmpty(scalar)) {
+                parsed = Parsed.bad("has an empty element; remove it");
+            } else if (scalar.getValue().length() > TEXT_MAX
+                    || scalar.getValue().strip().chars().anyMatch(Character::isISOControl)) {
+                parsed = Parsed.bad("expected one line of at most %d characters", TEXT_MAX);
+            } else {
+                parsed = parser.apply(scalar.getValue().strip());
+            }
+            if (parsed.problem() != null) {
+                yaml.error(value, label + "." + key, parsed.problem());
+            }
+            return parsed.value();
+        }
+    }
+
+    private static boolean isEmpty(Node node) {
+        return node instanceof ScalarNode scalar
+                && (YamlDocument.isNull(node) || scalar.getValue().isBlank());
+    }
+
+    private static Parsed<String> choice(String text, String first, String second) {
+        String word = text.toLowerCase(Locale.ROOT);
+        return word.equals(first) || word.equals(second)
+                ? Parsed.ok(word)
+                : ValueKind.expected(first + " or " + second, text);
+    }
+
+    /** Checks text that may name attributes, such as {@code homes-{NAS-Identifier}}. */
+    private static Parsed<String> template(String text) {
+        return text.matches("([^{}%]|%(?!\\{)|\\{[\\w.-]+\\})*")
+                ? Parsed.ok(text)
+                : ValueKind.expected("attribute names in braces, like \"homes-{NAS-Identifier}\"", text);
+    }
+
+    private static Parsed<Integer> port(String text) {
+        Parsed<Object> port = ValueKind.count(1, 65_535).read().apply(text);
+        return port.isOk() ? Parsed.ok((Integer) port.get()) : ValueKind.expected("a port, usually 3799", text);
+    }
+}

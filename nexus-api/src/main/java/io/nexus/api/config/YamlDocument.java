@@ -1,0 +1,130 @@
+package io.nexus.api.config;
+
+import io.nexus.statemachine.model.Parsed;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.exceptions.Mark;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
+import org.snakeyaml.engine.v2.nodes.Tag;
+
+/** Parses a YAML file into nodes, and collects up to 100 errors about them, each with its line and column. */
+final class YamlDocument {
+    private static final int ERRORS_MAX = 100;
+    /** Every entry of the RADIUS clients file may refer to shared lists. The parser does not copy them. */
+    private static final int ALIASES_MAX = 4_096;
+
+    private final String file;
+    private final String text;
+    private final List<String> errors;
+
+    /** @param errors the list to which error messages are added */
+    YamlDocument(String file, String text, List<String> errors) {
+        this.file = file;
+        this.text = text;
+        this.errors = errors;
+    }
+
+    /** Returns the document, or nothing if the text is empty or is not YAML. */
+    Optional<Node> compose() {
+        LoadSettings settings = LoadSettings.builder()
+                .setLabel(file)
+                .setUseMarks(true)
+                .setAllowNonScalarKeys(true)
+.setMaxAliasesForCollections(ALIASES_MAX)
+                .build();
+        try {
+            return new Compose(settings).composeString(text).filter(node -> !isNull(node));
+        } catch (MarkedYamlEngineException e) {
+            String problem = e.getProblem() == null ? e.getContext() : e.getProblem();
+            errors.add(position(e.getProblemMark().or(e::getContextMark)) + " not valid YAML: " + explain(problem));
+        } catch (YamlEngineException e) {
+            errors.add(file + ": not valid YAML: " + e.getMessage());
+        } catch (NumberFormatException e) {
+            errors.add(file + ": not valid YAML: a number in an escape or a directive is incomplete or too large");
+        } catch (StackOverflowError e) { // the parser is recursive and has no limit on the depth
+            errors.add(file + ": not valid YAML: lists or sections are nested too deeply");
+        }
+        return Optional.empty();
+    }
+
+    /** Removes the text that the parser repeats, which may be a secret, and adds the remedy for unquoted brackets. */
+    private static String explain(String problem) {
+        return problem.replaceFirst("(?s)(undefined alias|undefined tag handle) .*", "$1")
+                + (problem.startsWith("expected ',' or ']'") ? "; quote each value that contains [ ] { or }" : "");
+    }
+
+    /** Returns the entries of a mapping. An entry with a duplicate or non-scalar key is reported and skipped. */
+    List<NodeTuple> entries(Node node, String path, String expected) {
+        if (!(node instanceof MappingNode mapping)) {
+            error(node, path, "expected " + expected + ", got " + describe(node));
+            return List.of();
+        }
+        Set<String> seen = new HashSet<>();
+        List<NodeTuple> entries = new ArrayList<>();
+        for (NodeTuple tuple : mapping.getValue()) {
+            String name = tuple.getKeyNode() instanceof ScalarNode ? scalar(tuple.getKeyNode()) : null;
+            String full = path.isEmpty() || name == null ? String.valueOf(name) : path + "." + name;
+            if (name == null) {
+                error(tuple.getKeyNode(), path, "expected a name as key, got " + describe(tuple.getKeyNode()));
+            } else if (!seen.add(name)) {
+                error(tuple.getKeyNode(), full, "duplicate key; remove one of the two");
+            } else {
+                entries.add(tuple);
+            }
+        }
+        return entries;
+    }
+
+    void reportUnknown(Node node, String kind, String path, Set<String> known) {
+        String suggestion = SpellingSuggester.suggest(path.substring(path.lastIndexOf('.') + 1), known);
+        String hint = suggestion == null
+                ? "; expected one of " + String.join(", ", known)
+                : "; did you mean " + suggestion + "?";
+        error(node, path, "unknown " + kind + hint);
+    }
+
+    void error(Node node, String path, String message) {
+        if (errors.size() < ERRORS_MAX) {
+            errors.add(position(node.getStartMark()) + (path.isEmpty() ? " " : " " + path + ": ") + message);
+        } else if (errors.size() == ERRORS_MAX) {
+            errors.add(file + ": further errors are not shown");
+        }
+    }
+
+    private String position(Optional<Mark> mark) {
+        return mark.map(m -> file + ":" + (m.getLine() + 1) + ":" + (m.getColumn() + 1))
+                .orElse(file);
+    }
+
+    static String scalar(Node node) {
+        return ((ScalarNode) node).getValue();
+    }
+
+    static boolean isNull(Node node) {
+        return node.getTag().equals(Tag.NULL);
+    }
+
+    static String describe(Node node) {
+        if (node instanceof ScalarNode scalar) {
+            String value = ValueKind.quoted(scalar.getValue());
+            return scalar.isPlain() ? value : "the string " + value;
+        }
+        return node instanceof SequenceNode ? "a list" : "a section";
+    }
+}
