@@ -276,7 +276,7 @@ public final class ConfigLoader {
                 new ExpiryLimits(
                         this.<Duration>get(ConfigKey.SILENT_BNG_MAX).toMillis(),
                         this.<Duration>get(ConfigKey.OUTAGE_GRACE).toMillis()),
- radius());
+                radius());
     }
 
     private @Nullable RadiusConfig radius() {

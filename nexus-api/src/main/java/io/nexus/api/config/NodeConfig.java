@@ -1,12 +1,12 @@
 package io.nexus.api.config;
 
-import org.jspecify.annotations.Nullable;
 import io.nexus.api.cluster.PeerAddresses;
 import io.nexus.statemachine.model.ExpiryLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The complete, validated configuration of one node. {@link ConfigKey} defines the keys and their defaults. */
 public record NodeConfig(
@@ -22,8 +22,15 @@ public record NodeConfig(
         @Nullable RadiusConfig radius) {
     /** Creates a configuration without a RADIUS endpoint. */
     public NodeConfig(
-            Cluster cluster, Clset clset, Hashring hashring, Api api, Node node, Limits limits, Snapshots snapshots,
-            SecurityConfig security, ExpiryLimits leases) {
+            Cluster cluster,
+            Clset clset,
+            Hashring hashring,
+            Api api,
+            Node node,
+            Limits limits,
+            Snapshots snapshots,
+            SecurityConfig security,
+            ExpiryLimits leases) {
         this(cluster, clset, hashring, api, node, limits, snapshots, security, leases, null);
     }
 

@@ -33,8 +33,17 @@ public final class RadiusClientsFile {
     private static final int TEXT_MAX = 253;
     private static final List<String> REQUIRED = List.of("name", "networks", "secret_file", "mode");
     private static final Set<String> KEYS = new LinkedHashSet<>(List.of(
-            "name", "networks", "secret_file", "mode", "upstreams", "pools", "space", "subscriber_id", "credential",
-            "unsigned", "disconnect_port"));
+            "name",
+            "networks",
+            "secret_file",
+            "mode",
+            "upstreams",
+            "pools",
+            "space",
+            "subscriber_id",
+            "credential",
+            "unsigned",
+            "disconnect_port"));
 
     private final YamlDocument yaml;
     private final Path directory;
@@ -143,8 +152,17 @@ public final class RadiusClientsFile {
             return name == null || secret == null || mode == null
                     ? null
                     : new RadiusClient(
-                            name, networks, secret, Mode.valueOf(mode.toUpperCase(Locale.ROOT)), servers, pools, space,
-                            subscriberId, credential, unsigned.contains("clients"), unsigned.contains("upstreams"),
+                            name,
+                            networks,
+                            secret,
+                            Mode.valueOf(mode.toUpperCase(Locale.ROOT)),
+                            servers,
+                            pools,
+                            space,
+                            subscriberId,
+                            credential,
+                            unsigned.contains("clients"),
+                            unsigned.contains("upstreams"),
                             disconnectPort);
         }
 
@@ -182,7 +200,9 @@ public final class RadiusClientsFile {
         private Parsed<Prefix> network(String text) {
             Parsed<Prefix> network = AddressText.parseAddressOrPrefix(text);
             String other = network.isOk() ? entryByNetwork.putIfAbsent(network.get(), label) : null;
-            return other == null ? network : Parsed.bad("%s is already listed in %s; remove one of the two", text, other);
+            return other == null
+                    ? network
+                    : Parsed.bad("%s is already listed in %s; remove one of the two", text, other);
         }
 
         /** Returns the elements of a list. A single value counts as a list of one, and an empty value as none. */
@@ -197,14 +217,18 @@ public final class RadiusClientsFile {
         private <T> List<T> list(String key, int max, Function<String, Parsed<T>> parser) {
             List<Node> elements = elements(key);
             if (elements.size() > max) {
-                yaml.error(elements.get(max), label + "." + key, "has more than " + max + " values, which is the limit");
+                yaml.error(
+                        elements.get(max), label + "." + key, "has more than " + max + " values, which is the limit");
                 return List.of();
             }
             List<T> parsed = new ArrayList<>();
             for (Node element : elements) {
-                T value = parse(key, element, text -> text.contains(",")
-                        ? Parsed.bad("has several values in one; write a list, like [a, b]")
-                        : parser.apply(text));
+                T value = parse(
+                        key,
+                        element,
+                        text -> text.contains(",")
+                                ? Parsed.bad("has several values in one; write a list, like [a, b]")
+                                : parser.apply(text));
                 if (value != null) {
                     parsed.add(value);
                 }

@@ -19,7 +19,8 @@ public final class RadiusClientsReloader implements Supplier<RadiusClients>, Aut
     private static final Logger LOG = LoggerFactory.getLogger(RadiusClientsReloader.class);
     private static final long POLL_INTERVAL_SECONDS = 2;
 
-    private final ScheduledExecutorService poller = Threads.daemons("radius-reload").scheduler();
+    private final ScheduledExecutorService poller =
+            Threads.daemons("radius-reload").scheduler();
     private volatile RadiusClients clients;
     private volatile @Nullable String failure;
     /** The entries or the error that the last poll found. */
@@ -66,11 +67,14 @@ public final class RadiusClientsReloader implements Supplier<RadiusClients>, Aut
                 LOG.atInfo().addKeyValue("entries", read.all().size()).log("Reloaded the RADIUS clients file");
             }
         } catch (RuntimeException e) { // An exception that escaped would end the polling.
-            String errors = e instanceof RadiusFileException ? String.valueOf(e.getMessage()) : e.getClass().getName();
+            String errors = e instanceof RadiusFileException
+                    ? String.valueOf(e.getMessage())
+                    : e.getClass().getName();
             String first = errors.lines().findFirst().orElse("");
             if (repeats(first) && !first.equals(failure)) {
                 failure = first;
-                LOG.atWarn().log("The RADIUS clients file is invalid, so its previous entries stay in use:\n  {}", errors);
+                LOG.atWarn()
+                        .log("The RADIUS clients file is invalid, so its previous entries stay in use:\n  {}", errors);
             }
         }
     }

@@ -18,8 +18,9 @@ public record RadiusConfig(@Nullable HostPort authAddr, HostPort acctAddr, Path 
         return clients.all().stream()
                 .filter(client -> authAddr == null && client.mode() == RadiusClient.Mode.PROXY)
                 .limit(1)
-                .map(client -> "the RADIUS client " + client.name() + " is in proxy mode, but this node takes no logins;"
-                        + " set " + ConfigKey.RADIUS_AUTH_ADDR.path() + " and restart the node")
+                .map(client ->
+                        "the RADIUS client " + client.name() + " is in proxy mode, but this node takes no logins;"
+                                + " set " + ConfigKey.RADIUS_AUTH_ADDR.path() + " and restart the node")
                 .toList();
     }
 }

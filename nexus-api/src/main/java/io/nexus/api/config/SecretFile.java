@@ -36,12 +36,16 @@ final class SecretFile {
         } catch (AccessDeniedException e) {
             return Parsed.bad("permission denied; let the user %s read the file", System.getProperty("user.name"));
         } catch (IOException e) {
-            return Parsed.bad("the file cannot be read (%s); check its path", e.getClass().getSimpleName());
+            return Parsed.bad(
+                    "the file cannot be read (%s); check its path", e.getClass().getSimpleName());
         }
     }
 
     private static Parsed<SharedSecret> parse(String text) {
-        var lines = text.replaceFirst("^\uFEFF", "").lines().filter(line -> !line.isBlank()).toList();
+        var lines = text.replaceFirst("^\uFEFF", "")
+                .lines()
+                .filter(line -> !line.isBlank())
+                .toList();
         if (lines.size() != 1) {
             return Parsed.bad(
                     "the file %s; write only the secret into it, on one line",

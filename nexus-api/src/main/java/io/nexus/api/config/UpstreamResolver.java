@@ -62,7 +62,8 @@ final class UpstreamResolver {
                     .min(Comparator.comparing(InetAddress::getAddress, IPV4_THEN_LOWEST))
                     .orElseThrow();
             return check(
-                    text, new Upstream(new InetSocketAddress(address, auth), new InetSocketAddress(address, accounting)));
+                    text,
+                    new Upstream(new InetSocketAddress(address, auth), new InetSocketAddress(address, accounting)));
         } catch (UnknownHostException e) {
             return Parsed.bad("%s %s; correct it, or give the IP address", UNRESOLVED, ValueKind.quoted(host));
         }

@@ -1,16 +1,10 @@
 package io.nexus.api.config;
 
-import io.nexus.statemachine.model.Parsed;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.exceptions.Mark;
@@ -46,7 +40,7 @@ final class YamlDocument {
                 .setLabel(file)
                 .setUseMarks(true)
                 .setAllowNonScalarKeys(true)
-.setMaxAliasesForCollections(ALIASES_MAX)
+                .setMaxAliasesForCollections(ALIASES_MAX)
                 .build();
         try {
             return new Compose(settings).composeString(text).filter(node -> !isNull(node));

@@ -14,6 +14,7 @@ import io.nexus.api.common.Warning.Kind;
 import io.nexus.api.common.concurrent.ShutdownSequence;
 import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.config.NodeConfig;
+import io.nexus.api.config.RadiusConfig;
 import io.nexus.api.consensus.FatalHandler;
 import io.nexus.api.error.Problem;
 import io.nexus.api.metrics.Meters;
@@ -55,7 +56,8 @@ import org.slf4j.LoggerFactory;
  *       {@link RunningNode} starts the Raft groups, heartbeats and the feed, and opens the {@link StartupGate}.
  * </ol>
  *
- * <p>Shutdown drains the endpoints, transfers leadership, closes the Raft groups, and closes the store last.
+ * <p>Shutdown closes the RADIUS ports, so that BNGs turn to another node. It then drains the other endpoints, transfers
+ * leadership, closes the Raft groups, and closes the store last.
  *
  * <p>{@link #start} and {@link #close} block, and neither may be called concurrently. Failures after the start go to
  * the {@link FatalHandler}.
@@ -78,6 +80,7 @@ public final class NexusNode implements AutoCloseable {
     private volatile @Nullable NodeBase base;
     private volatile @Nullable NodeReadiness readiness;
     private volatile @Nullable Endpoints endpoints;
+    private volatile @Nullable RadiusSubsystem radius;
     private volatile @Nullable RunningNode running;
     private volatile boolean listening;
     private volatile boolean hasTopology;
@@ -109,6 +112,7 @@ public final class NexusNode implements AutoCloseable {
      *
      * @throws io.nexus.api.cluster.identity.DataDirectoryException if this process must not use the data directory
      * @throws io.nexus.api.tls.TlsFileException if a certificate, key or CRL file is unusable
+     * @throws io.nexus.api.config.RadiusFileException if the RADIUS clients file is invalid
      * @throws java.io.UncheckedIOException if the data directory cannot be read or written
      * @throws io.nexus.statemachine.storage.StorageFailure if the store cannot be opened
      * @throws IOException if an address is in use
@@ -172,13 +176,20 @@ public final class NexusNode implements AutoCloseable {
                 peerCalls,
                 bootstrap.authorizer()));
         peerServer.start();
-        Endpoints servers = new Endpoints(base, new Services(base, ready, version), ready, access);
+        Services services = new Services(base, ready, version);
+        Endpoints servers = new Endpoints(base, services, ready, access);
         endpoints = servers;
         PeerTls peerTls = base.peerTls();
         if (peerTls != null) {
             peerServer.add(servers.joinService(peerTls, access));
         }
         servers.start();
+        RadiusConfig radiusConfig = setup.config().radius();
+        if (radiusConfig != null) {
+            RadiusSubsystem subsystem = new RadiusSubsystem(radiusConfig, base, services, ready, fatal);
+            radius = subsystem;
+            subsystem.start();
+        }
         JvmResources.log(setup.storeMemory());
         listening = true;
         LOG.atInfo()
@@ -269,6 +280,10 @@ public final class NexusNode implements AutoCloseable {
         if (servers != null) {
             servers.warnings().forEach(text -> all.add(Kind.BNG_REPORTS.of(text)));
         }
+        RadiusSubsystem subsystem = radius;
+        if (subsystem != null) {
+            all.addAll(subsystem.warnings());
+        }
         PeerTls peerTls = base.peerTls();
         if (peerTls != null) {
             all.addAll(PeerTlsSetup.warnings(peerTls, setup.self(self)));
@@ -300,6 +315,7 @@ public final class NexusNode implements AutoCloseable {
         if (ready != null) {
             ready.markStopping();
         }
+        ShutdownSequence.closeInOrder(radius);
         awaitStartup();
         Endpoints servers = endpoints;
         RunningNode node = running;

@@ -1,12 +1,12 @@
 package io.nexus.api.node;
 
-import io.nexus.api.config.RadiusClientsReloader;
 import io.nexus.api.access.AuditLog;
 import io.nexus.api.admin.recovery.RecoveryEndpoint;
 import io.nexus.api.admin.verify.AuditEndpoint;
 import io.nexus.api.cluster.ClusterThreads;
 import io.nexus.api.cluster.bootstrap.BootstrapService;
 import io.nexus.api.cluster.identity.NodeIdentity;
+import io.nexus.api.config.RadiusClientsReloader;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.peer.tls.PeerTls;
 import io.nexus.api.replication.records.RecordScrubber;

@@ -13,6 +13,7 @@ import io.nexus.api.cluster.identity.JoinInstructionFile;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.common.concurrent.ShutdownSequence;
 import io.nexus.api.config.HostPort;
+import io.nexus.api.config.RadiusClientsReloader;
 import io.nexus.api.consensus.FatalHandler;
 import io.nexus.api.metrics.DiskMetrics;
 import io.nexus.api.metrics.Meters;
@@ -69,6 +70,8 @@ final class NodeBaseFactory {
     /** Opens all components. {@link NexusNode#start} lists the exceptions. */
     NodeBase open() throws IOException {
         NodeTls tls = openCertificates();
+        RadiusClientsReloader radiusClients =
+                components.register(RadiusClientsReloader.start(setup.config().radius()));
         NodeIdentity identity = components.register(directory.open(setup.immutableSettings(), setup.addresses()));
         NodeEntry self = setup.self(identity.nodeId());
         NodeStore store = openStore();
@@ -130,6 +133,7 @@ final class NodeBaseFactory {
                 meters,
                 recovery,
                 auditLog,
+                radiusClients,
                 tls,
                 peerTls);
     }

@@ -9,6 +9,7 @@ import io.nexus.api.transport.radius.codec.RadiusMessage;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,7 @@ public final class RadiusEndpoint implements AutoCloseable {
     private final RequestDispatcher dispatcher;
     private final FatalHandler fatal;
     private volatile int pendingRequests;
-    private volatile long silentUpstreams;
+    private volatile List<InetSocketAddress> silentUpstreams = List.of();
     private @Nullable Thread thread;
 
     /**
@@ -49,7 +50,7 @@ public final class RadiusEndpoint implements AutoCloseable {
         dispatcher = new RequestDispatcher(loop, dependencies.decisions(), monitor, dependencies.canServe());
         fatal = dependencies.fatal();
         meters.gauge(MetricNames.RADIUS_PENDING, () -> pendingRequests);
-        meters.gauge(MetricNames.RADIUS_SILENT_UPSTREAMS, () -> silentUpstreams);
+        meters.gauge(MetricNames.RADIUS_SILENT_UPSTREAMS, () -> silentUpstreams.size());
     }
 
     /** Opens the port for Access-Requests, and returns its address. Call it before {@link #start}. */
@@ -85,6 +86,11 @@ public final class RadiusEndpoint implements AutoCloseable {
         dispatcher.tick();
         pendingRequests = dispatcher.pendingRequests();
         silentUpstreams = dispatcher.silentUpstreams();
+    }
+
+    /** Returns the AAA servers' ports that are skipped because they do not respond. Any thread may call this. */
+    public List<InetSocketAddress> silentUpstreams() {
+        return silentUpstreams;
     }
 
     /** Closes the ports. Pending requests stay unanswered, so their BNGs repeat them at another node. */

@@ -7,6 +7,7 @@ import io.nexus.api.transport.radius.codec.Attribute;
 import io.nexus.api.transport.radius.codec.PacketSigner;
 import io.nexus.api.transport.radius.codec.RadiusMessage;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -277,7 +278,7 @@ final class RequestDispatcher {
         return pending.size();
     }
 
-    long silentUpstreams() {
+    List<InetSocketAddress> silentUpstreams() {
         return upstreams.silentPorts();
     }
 }

@@ -135,8 +135,11 @@ final class Upstreams {
         ports.values().removeIf(UpstreamPort::closeIfIdle);
     }
 
-    /** Returns the number of ports in use that are skipped because they do not respond. */
-    long silentPorts() {
-        return ports.values().stream().filter(port -> !port.isLive()).count();
+    /** Returns the ports in use that are skipped because they do not respond. */
+    List<InetSocketAddress> silentPorts() {
+        return ports.values().stream()
+                .filter(port -> !port.isLive())
+                .map(UpstreamPort::address)
+                .toList();
     }
 }

@@ -241,7 +241,7 @@ final class RequestDispatcherTest {
         send(login(1, 1));
         pass(5);
         assertThat(network.take()).isEmpty();
-        assertThat(dispatcher.silentUpstreams()).isEqualTo(1);
+        assertThat(dispatcher.silentUpstreams()).hasSize(1);
         Datagram repeated = only(send(login(1, 1)));
         assertThat(repeated.to()).isEqualTo(SECOND);
         answer(repeated, ACCESS_REJECT);

@@ -1,13 +1,13 @@
 package io.nexus.cli.command.cluster;
 
-import io.nexus.api.config.RadiusFileException;
-import io.nexus.api.config.RadiusClientsFile;
-import io.nexus.api.config.RadiusConfig;
 import io.nexus.api.cluster.bootstrap.JoinRefusedException;
 import io.nexus.api.cluster.identity.DataDirectoryException;
 import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.config.ConfigLoader;
 import io.nexus.api.config.NodeConfig;
+import io.nexus.api.config.RadiusClientsFile;
+import io.nexus.api.config.RadiusConfig;
+import io.nexus.api.config.RadiusFileException;
 import io.nexus.api.node.NexusNode;
 import io.nexus.api.node.OwnCertificateCheck;
 import io.nexus.api.tls.NodeTls;

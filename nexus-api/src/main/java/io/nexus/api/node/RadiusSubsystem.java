@@ -1,0 +1,121 @@
+package io.nexus.api.node;
+
+import io.nexus.api.common.Warning;
+import io.nexus.api.common.Warning.Kind;
+import io.nexus.api.config.HostPort;
+import io.nexus.api.config.RadiusClients;
+import io.nexus.api.config.RadiusConfig;
+import io.nexus.api.consensus.FatalHandler;
+import io.nexus.api.error.Problem;
+import io.nexus.api.error.Reason;
+import io.nexus.api.service.Readiness;
+import io.nexus.api.transport.radius.ClientPacket;
+import io.nexus.api.transport.radius.PacketMonitor;
+import io.nexus.api.transport.radius.RadiusDecisions;
+import io.nexus.api.transport.radius.RadiusEndpoint;
+import io.nexus.api.transport.radius.codec.RadiusMessage;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects the {@link RadiusEndpoint} to the node's services, and reports its problems in the node's status. */
+final class RadiusSubsystem implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RadiusSubsystem.class);
+
+    private final RadiusConfig config;
+    private final NodeBase base;
+    private final Readiness readiness;
+    private final RadiusEndpoint endpoint;
+
+    RadiusSubsystem(RadiusConfig config, NodeBase base, Services services, Readiness readiness, FatalHandler fatal)
+            throws IOException {
+        this.config = config;
+        this.base = base;
+        this.readiness = readiness;
+        endpoint = new RadiusEndpoint(new RadiusEndpoint.Dependencies(
+                base.radiusClients(),
+                new Unavailable(),
+                readiness::writable,
+                new PacketMonitor.Listener() {},
+                services.clock,
+                base.meters(),
+                fatal));
+    }
+
+    /** Opens the ports. Call {@link #close} if this method fails. */
+    void start() throws IOException {
+        HostPort auth = config.authAddr();
+        try {
+            if (auth != null) {
+                endpoint.listenForLogins(resolve(auth));
+            }
+            endpoint.listenForAccounting(resolve(config.acctAddr()));
+        } catch (IOException e) {
+            throw new IOException(
+                    e.getMessage() + ". radius.auth_addr and radius.acct_addr must be addresses of this machine whose"
+                            + " UDP ports are free. FreeRADIUS takes 1812 and 1813 on all addresses by default.",
+                    e);
+        }
+        endpoint.start();
+        LOG.atInfo()
+                .addKeyValue("auth", auth == null ? "off" : auth)
+                .addKeyValue("acct", config.acctAddr())
+                .addKeyValue("entries", base.radiusClients().get().all().size())
+                .log("Listening for RADIUS");
+    }
+
+    private static InetSocketAddress resolve(HostPort address) throws IOException {
+        InetSocketAddress resolved = new InetSocketAddress(address.host(), address.port());
+        if (resolved.isUnresolved() || resolved.getAddress().isAnyLocalAddress()) {
+            throw new IOException(
+                    "Cannot listen for RADIUS on " + address + ": the name resolves to no single address");
+        }
+        return resolved;
+    }
+
+    List<Warning> warnings() {
+        String self = base.identity().nodeId();
+        RadiusClients clients = base.radiusClients().get();
+        List<String> problems = new ArrayList<>(config.warnings(clients));
+        base.radiusClients().warning().ifPresent(problems::add);
+        if (readiness.ready()) { // Until then, the node may lack pools and credentials that exist.
+            problems.addAll(RadiusReferenceCheck.warnings(
+                    clients,
+                    id -> base.pools().byId(id) != null
+                            || base.pools().catalogueDirectory().group(id) != null,
+                    base.credentials().credentials(),
+                    base.gate().clock().millis()));
+        }
+        List<Warning> warnings = new ArrayList<>();
+        problems.forEach(text -> warnings.add(Kind.RADIUS_CLIENTS.about(self, text)));
+        for (InetSocketAddress port : endpoint.silentUpstreams()) {
+            warnings.add(Kind.RADIUS_UPSTREAM_SILENT.about(
+                    self,
+                    "the RADIUS upstream " + new HostPort(port.getHostString(), port.getPort()) + " does not respond;"
+                            + " check that it runs, and that it has this node as a client with the BNGs' secret"));
+        }
+        return warnings;
+    }
+
+    @Override
+    public void close() throws IOException {
+        endpoint.close();
+    }
+
+    private static final class Unavailable implements RadiusDecisions {
+        @Override
+        public CompletableFuture<RadiusMessage> login(ClientPacket request, RadiusMessage accept) {
+            return CompletableFuture.failedFuture(
+                    Problem.of(Reason.NODE_STARTING, "not connected").exception());
+        }
+
+        @Override
+        public CompletableFuture<?> account(ClientPacket request) {
+            return login(request, request.message());
+        }
+    }
+}
