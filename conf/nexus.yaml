@@ -179,3 +179,13 @@ security:
   audit_log_bytes: 64MiB
   # Number of rotated audit log files to keep. (whole number from 1 to 1000; NEXUS_AUDIT_LOG_FILES)
   audit_log_files: 10
+
+radius:
+  # UDP listen address for Access-Requests. Shadow mode needs none. (host:port, or host for port
+  # 1812; NEXUS_RADIUS_AUTH_ADDR)
+  auth_addr: ""
+  # UDP listen address for accounting. Empty: RADIUS is off. (host:port, or host for port 1813;
+  # NEXUS_RADIUS_ACCT_ADDR)
+  acct_addr: ""
+  # The RADIUS clients file. (path of a file, relative to this file; NEXUS_RADIUS_CLIENTS_FILE)
+  clients_file: ""
