@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a client may call an operation, for both gRPC and HTTP. It authenticates the request, applies the
+ * Decides whether a client may call an operation, for every transport. It authenticates the request, applies the
  * operation's rule from {@link AccessRules}, and charges the identity's rate limit. Thread-safe; never blocks.
  */
 public final class AccessControl {
@@ -94,6 +94,23 @@ public final class AccessControl {
         CredentialReplica.State state = dependencies.credentials().state();
         Authenticator.Result identity = authenticator.authenticate(request, state);
         return judge(operation, rule, request.source(), state, identity, identity.refusal());
+    }
+
+    /**
+     * Judges a request whose sender the transport has authenticated itself, as by a RADIUS secret. The caller must call
+     * {@link Admission#finish}.
+     *
+     * @param credentialName the credential that the configuration gives the sender; empty for no limits
+     */
+    public Admission admitAs(String credentialName, String operation, InetAddress source) {
+        AccessRule rule = AccessRules.of(operation);
+        Problem outOfService = shutoff.refusal(operation);
+        if (outOfService != null || credentialName.isEmpty()) {
+            return new Admission(operation, rule, source, Authenticator.Result.ANONYMOUS, outOfService);
+        }
+        CredentialReplica.State state = dependencies.credentials().state();
+        Authenticator.Result identity = authenticator.byName(credentialName, state);
+        return judge(operation, rule, source, state, identity, identity.refusal());
     }
 
     /** Refuses a request for a reason that only its transport knows, so that the audit log records it. */

@@ -132,6 +132,14 @@ final class Authenticator {
                 state == State.CATCHING_UP ? unlessOutdated(NO_CREDENTIALS, state) : unauthenticated(NO_CREDENTIALS));
     }
 
+    /** Finds the credential that the node's configuration names for a sender, even if authentication is off. */
+    Result byName(String name, State state) {
+        Credential found = index().byName(name);
+        return found == null
+                ? new Result(null, null, unlessOutdated("Credential " + name + " does not exist.", state))
+                : checked(found, null, state);
+    }
+
     /** Returns the reason why an earlier, successful authentication no longer holds, or null if it still does. */
     @Nullable
     Problem recheck(Result earlier) {

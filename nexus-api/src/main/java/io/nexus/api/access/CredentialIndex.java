@@ -16,11 +16,12 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Finds credentials by their verifiers, in one version of the credential list. Thread-safe. */
+/** Finds credentials by their names and verifiers, in one version of the credential list. Thread-safe. */
 final class CredentialIndex {
     private static final int DEVICES_CACHED_MAX = 10_000;
 
     private final List<Credential> stored;
+    private final Map<String, Credential> byName = new HashMap<>();
     private final Map<String, Credential> byKeyHash = new HashMap<>();
     private final Map<String, Credential> byCommonName = new HashMap<>();
     private final Map<Prefix, Credential> byNetwork = new HashMap<>();
@@ -44,6 +45,7 @@ final class CredentialIndex {
     }
 
     private void add(Credential credential) {
+        byName.put(credential.name(), credential);
         for (String verifier : credential.verifiers()) {
             switch (credential.kind()) {
                 case API_KEY -> byKeyHash.put(verifier, credential);
@@ -66,6 +68,11 @@ final class CredentialIndex {
     @SuppressWarnings("ReferenceEquality") // CredentialSource returns the same list until a credential changes
     boolean isOf(List<Credential> credentials) {
         return stored == credentials;
+    }
+
+    @Nullable
+    Credential byName(String name) {
+        return byName.get(name);
     }
 
     @Nullable

@@ -114,7 +114,7 @@ final class Endpoints implements AutoCloseable {
                 base.watches(),
                 services.catalogue,
                 new Verifications(base.audits()),
-                base.gate().clock());
+                services.radius);
     }
 
     /** Returns the Join call alone, for the peer port. A new node uses it if the gRPC port has another CA. */

@@ -37,6 +37,7 @@ import io.nexus.api.service.pool.ShrinkMonitor;
 import io.nexus.api.service.pool.SingleReplicaPools;
 import io.nexus.api.service.pool.UtilizationAlerts;
 import io.nexus.api.service.query.AllocationQueryService;
+import io.nexus.api.service.radius.RadiusServices;
 import io.nexus.api.service.read.LookupThreads;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.read.UnusedSegmentView;
@@ -54,7 +55,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Constructs the services that the gRPC and HTTP servers share, and runs their background tasks. The services exist
+ * Constructs the services that the transports share, and runs their background tasks. The services exist
  * before the node has joined a cluster, so they reach the cluster through {@link StartupGate}.
  */
 final class Services implements AutoCloseable {
@@ -89,6 +90,7 @@ final class Services implements AutoCloseable {
     final Keyspace keyspace;
     final AllocationQueryService queries;
     final BngReleaseService bngReleases;
+    final RadiusServices radius;
     final CredentialService credentials;
     final UpgradeService upgrades;
     final NodeDiagnostics diagnostics;
@@ -126,6 +128,7 @@ final class Services implements AutoCloseable {
                 new PoolGroupService(catalogueDirectory, freshness, router),
                 new IspService(catalogueDirectory, freshness, router),
                 freshness);
+        radius = RadiusServices.create(allocations, lookups, pools, catalogue, bngReleases, records, gate.clock());
         credentials = newCredentialService();
 
         cluster = newClusterService(readiness, version);

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +70,19 @@ public final class RadiusAccess {
     /** Returns the attributes of the Access-Accept, or none for a user whom Nexus does not serve. */
     public CompletableFuture<Map<String, List<String>>> accept(
             RadiusPacket packet, LoginOptions options, CallContext context) {
+        return accept(packet, options, attributes -> true, context);
+    }
+
+    /**
+     * Like {@link #accept(RadiusPacket, LoginOptions, CallContext)}, for a caller that builds the packet itself.
+     *
+     * @param fitsPacket tests the attributes, without Nexus' Class; if they do not fit, the login is rolled back
+     */
+    public CompletableFuture<Map<String, List<String>>> accept(
+            RadiusPacket packet,
+            LoginOptions options,
+            Predicate<Map<String, List<String>>> fitsPacket,
+            CallContext context) {
         leases.requireAvailable(context);
         if (!options.acceptsUnmanaged()) {
             packet.requireSubscriber();
@@ -82,7 +96,7 @@ public final class RadiusAccess {
         List<String> poolIds = options.poolIds().isEmpty() && isp != null ? isp.pools() : options.poolIds();
         return selector.select(packet, poolIds, isp, options.space(), context).thenCompose(sources -> {
             if (!isUnmanaged || !sources.isEmpty()) {
-                return login(packet.requireSubscriber(), sources, options, isp, context);
+                return login(packet.requireSubscriber(), sources, options, isp, fitsPacket, context);
             }
             if (options.acceptsUnmanaged()) {
                 return CompletableFuture.completedFuture(Map.of());
@@ -100,6 +114,7 @@ public final class RadiusAccess {
             List<LeaseSource> selected,
             LoginOptions options,
             @Nullable IspSpec isp,
+            Predicate<Map<String, List<String>>> fitsPacket,
             CallContext context) {
         context.scope().requireRealmOf(packet.subscriber()); // the subscriber id may differ from the user name
         LoginPolicy policy = options.policy(isp);
@@ -108,9 +123,11 @@ public final class RadiusAccess {
                 .map(source -> source.lastingAtLeast(secondsMin))
                 .toList();
         SessionLogic.Policy linePolicy = new SessionLogic.Policy(sources, secondsMin, policy.rejectSecondLine(), isp);
+        Predicate<List<GrantedLease>> fits =
+                leases -> fitsPacket.test(RadiusReply.attributes(packet, sources, leases, isp, ""));
         return levels.current(context)
                 .begin(packet, linePolicy, context)
-                .thenCompose(login -> allocateAll(login, sources, policy.admitPartial(), context)
+                .thenCompose(login -> allocateAll(login, sources, policy.admitPartial(), fits, context)
                         .thenCompose(leases -> login.commit(leases, context)
                                 .thenApply(classValue -> RadiusReply.attributes(
                                         packet, sources, leases, isp, options.sendsClass() ? classValue : ""))));
@@ -133,7 +150,11 @@ public final class RadiusAccess {
     }
 
     private CompletableFuture<List<GrantedLease>> allocateAll(
-            LoginTransaction login, List<LeaseSource> sources, boolean admitsPartial, CallContext context) {
+            LoginTransaction login,
+            List<LeaseSource> sources,
+            boolean admitsPartial,
+            Predicate<List<GrantedLease>> fits,
+            CallContext context) {
         // A partial login needs time left to respond after a Raft group has timed out.
         CallContext step = admitsPartial && sources.size() > 1
                 ? context.withDeadline(Futures.partialDeadline(context.deadlineNanos(), 2))
@@ -143,11 +164,15 @@ public final class RadiusAccess {
                                 .handle((granted, thrown) ->
                                         new SourceResult(source, granted, thrown == null ? null : Problems.of(thrown))))
                         .toList())
-                .thenCompose(results -> acceptOrRollBack(login, results, admitsPartial, context));
+                .thenCompose(results -> acceptOrRollBack(login, results, admitsPartial, fits, context));
     }
 
     private CompletableFuture<List<GrantedLease>> acceptOrRollBack(
-            LoginTransaction login, List<SourceResult> results, boolean admitsPartial, CallContext context) {
+            LoginTransaction login,
+            List<SourceResult> results,
+            boolean admitsPartial,
+            Predicate<List<GrantedLease>> fits,
+            CallContext context) {
         List<GrantedLease> leases = new ArrayList<>();
         List<SourceResult> failed = new ArrayList<>();
         Problem cause = null;
@@ -159,11 +184,17 @@ public final class RadiusAccess {
                 cause = cause == null || !result.isUnavailable(login) ? result.problem : cause;
             }
         }
-        if (cause == null) {
-            return CompletableFuture.completedFuture(leases);
-        }
-        if (admitsPartial && !leases.isEmpty() && failed.stream().allMatch(result -> result.isUnavailable(login))) {
-            return rollBack(login, failed, context).thenApply(done -> leases);
+        if (cause == null
+                || (admitsPartial
+                        && !leases.isEmpty()
+                        && failed.stream().allMatch(result -> result.isUnavailable(login)))) {
+            if (fits.test(leases)) {
+                return cause == null
+                        ? CompletableFuture.completedFuture(leases)
+                        : rollBack(login, failed, context).thenApply(done -> leases);
+            }
+            cause = Problem.of(
+                    Reason.MESSAGE_TOO_LARGE, "With its addresses, the Access-Accept would exceed 4,096 octets.");
         }
         RuntimeException rejection = cause.exception();
         return rollBack(login, results, context)

@@ -12,6 +12,7 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.metrics.RadiusMeters;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.bng.BngQueryService;
@@ -20,10 +21,7 @@ import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.query.AllocationQueryService;
-import io.nexus.api.service.radius.RadiusAccess;
-import io.nexus.api.service.radius.RadiusAccounting;
-import io.nexus.api.service.radius.RadiusLevels;
-import io.nexus.api.service.radius.session.RadiusSessions;
+import io.nexus.api.service.radius.RadiusServices;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.api.tls.NodeTls;
 import io.nexus.api.transport.http.route.ActivityRoutes;
@@ -50,7 +48,6 @@ import io.nexus.api.watch.Watches;
 import io.nexus.api.watch.keyspace.Keyspace;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -107,11 +104,7 @@ public final class HttpServer implements AutoCloseable {
             Duration timeout,
             @Nullable NodeTls tls) {}
 
-    /**
-     * The services that the routes call.
-     *
-     * @param clock the cluster's time; it throws a {@code ProblemException} while this node does not know that time
-     */
+    /** The services that the routes call. */
     public record Services(
             AllocationService allocations,
             LookupService lookups,
@@ -125,7 +118,7 @@ public final class HttpServer implements AutoCloseable {
             Watches watches,
             CatalogueServices catalogue,
             Verifications verifications,
-            InstantSource clock) {}
+            RadiusServices radius) {}
 
     public HttpServer(Settings settings, Services services, AccessControl access, Meters meters) {
         this.access = access;
@@ -227,7 +220,7 @@ public final class HttpServer implements AutoCloseable {
         new HistoryRoutes(services.lookups(), services.allocations().dryRuns()).register(routes);
         new RecordRoutes(services.records()).register(routes);
         new CatalogueRoutes(services.catalogue()).register(routes);
-        radiusRoutes().register(routes);
+        new RadiusRoutes(services.radius().access(), services.radius().accounting()).register(routes);
         new VerifyRoutes(services.verifications()).register(routes);
         new KeyRoutes(services.keyspace()).register(routes);
         new OperationsRoutes(services.cluster(), access.config().authentication(), meters).register(routes);
@@ -240,20 +233,6 @@ public final class HttpServer implements AutoCloseable {
         config.routes.after(HttpAccess::finish);
         config.routes.exception(HttpResponseException.class, HttpServer::routingError);
         config.routes.exception(Exception.class, HttpServer::internalError);
-    }
-
-    private RadiusRoutes radiusRoutes() {
-        RadiusSessions sessions = new RadiusSessions(services.records(), services.clock());
-        RadiusLevels levels = new RadiusLevels(
-                services.allocations(),
-                services.lookups(),
-                services.pools(),
-                services.bngReleases(),
-                sessions,
-                services.clock());
-        return new RadiusRoutes(
-                new RadiusAccess(services.allocations(), services.pools(), services.catalogue(), levels),
-                new RadiusAccounting(levels));
     }
 
     private void recordMetrics(Context context) {

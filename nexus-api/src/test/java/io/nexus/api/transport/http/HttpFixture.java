@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nexus.api.local.LocalCluster;
+import io.nexus.api.service.radius.RadiusServices;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,6 +29,14 @@ final class HttpFixture implements AutoCloseable {
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
     final LocalCluster cluster = new LocalCluster();
+    final RadiusServices radius = RadiusServices.create(
+            cluster.allocations,
+            cluster.lookupService,
+            cluster.pools,
+            cluster.catalogue,
+            cluster.gateways,
+            cluster.records,
+            () -> Instant.ofEpochMilli(cluster.clockMillis.get()));
     final HttpServer server;
     private final int port;
     private final HttpClient client =
@@ -50,7 +59,7 @@ final class HttpFixture implements AutoCloseable {
                         cluster.watches,
                         cluster.catalogue,
                         cluster.verifications,
-                        () -> Instant.ofEpochMilli(cluster.clockMillis.get())),
+                        radius),
                 cluster.accessControl(),
                 cluster.meters);
         server.start();

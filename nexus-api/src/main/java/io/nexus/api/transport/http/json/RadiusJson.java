@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.nexus.statemachine.model.RadiusAttribute;
+import io.nexus.api.service.radius.MergeRule;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,21 +13,11 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Reads and writes RADIUS attributes in the JSON format of the FreeRADIUS module rlm_rest. */
 public final class RadiusJson {
     private static final Pattern HEX_OCTETS = Pattern.compile("(?:\\p{XDigit}{2})++");
     private static final Pattern PREFIXED_HEX_OCTETS = Pattern.compile("0x(?:\\p{XDigit}{2})*+");
-
-    private static final String AT_MOST = "<=";
-    private static final List<String> ADDRESSES =
-            Stream.of(RadiusAttribute.values()).map(RadiusAttribute::text).toList();
-    private static final Pattern TIME_LIMITS =
-            Pattern.compile("Acct-Interim-Interval|Session-Timeout", Pattern.CASE_INSENSITIVE);
-    /** Attributes whose instances are independent of each other, so that the user's and the ISP's are both sent. */
-    private static final Pattern LISTS =
-            Pattern.compile("Class|Framed-(IPv6-)?Route|.*-AV-?Pair", Pattern.CASE_INSENSITIVE);
 
     private RadiusJson() {}
 
@@ -79,32 +69,31 @@ public final class RadiusJson {
     }
 
     /**
-     * Returns the response body that makes rlm_rest merge the attributes into its reply list. The user's own attributes,
-     * which are in that list already, stay. Only an address is replaced, and of two time limits the shorter counts.
+     * Returns the response body that makes rlm_rest merge the attributes into its reply list, each by its
+     * {@link MergeRule}.
      *
      * @param isForFreeRadius adds the entries that FreeRADIUS needs to choose the shorter time limit
      */
     public static ObjectNode reply(Map<String, List<String>> attributes, boolean isForFreeRadius) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         attributes.forEach((name, values) -> {
-            String operator = operator(name);
-            if (isForFreeRadius && operator.equals(AT_MOST)) {
+            MergeRule rule = MergeRule.of(name);
+            if (isForFreeRadius && rule == MergeRule.SHORTER) {
                 putTimeLimit(json, name, values.get(0));
             } else {
-                put(json, "reply:" + name, operator, values);
+                put(json, "reply:" + name, operator(rule), values);
             }
         });
         return json;
     }
 
-    private static String operator(String name) {
-        if (ADDRESSES.contains(name)) {
-            return ":=";
-        }
-        if (TIME_LIMITS.matcher(name).matches()) {
-            return AT_MOST;
-        }
-        return LISTS.matcher(name).matches() ? "+=" : "=";
+    private static String operator(MergeRule rule) {
+        return switch (rule) {
+            case REPLACE -> ":=";
+            case SHORTER -> "<=";
+            case APPEND -> "+=";
+            case IF_ABSENT -> "=";
+        };
     }
 
     /**
@@ -115,7 +104,7 @@ public final class RadiusJson {
      */
     private static void putTimeLimit(ObjectNode json, String name, String seconds) {
         if (!seconds.equals("0")) {
-            put(json, name, AT_MOST, List.of(seconds));
+            put(json, name, "<=", List.of(seconds));
             put(json, "current.reply:" + name, "-=", List.of(seconds, "0"));
         }
         put(json, "reply:" + name, "=", List.of(seconds));

@@ -1,17 +1,14 @@
-package io.nexus.api.transport.http;
+package io.nexus.api.metrics;
 
 import com.codahale.metrics.Counter;
-import io.nexus.api.metrics.LatencyHistogram;
-import io.nexus.api.metrics.Meters;
-import io.nexus.api.metrics.MetricNames;
 import io.nexus.statemachine.model.Reason;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The latency and the refusals of one RADIUS route. Thread-safe. */
-final class RadiusMeters {
+/** The latency and the refusals of RADIUS logins or reports, over either transport. Thread-safe. */
+public final class RadiusMeters {
     /** The HTTP status cannot identify a refusal, because FreeRADIUS gets 503 for a refused accounting report. */
     private static final List<Reason> REFUSALS =
             List.of(Reason.UNAUTHENTICATED, Reason.PERMISSION_DENIED, Reason.RATE_LIMITED);
@@ -22,9 +19,9 @@ final class RadiusMeters {
     /**
      * Creates every counter at zero, so that Prometheus sees the first refusal as an increase.
      *
-     * @param request the route's label: access or accounting
+     * @param request the label: access or accounting
      */
-    RadiusMeters(Meters meters, String request) {
+    public RadiusMeters(Meters meters, String request) {
         latency = meters.histogram(MetricNames.RADIUS_DURATION, "request", request);
         for (Reason reason : REFUSALS) {
             refusalsByReason.put(
@@ -34,7 +31,7 @@ final class RadiusMeters {
     }
 
     /** Records a finished request, whose error reason is null if it succeeded. */
-    void record(long nanos, @Nullable String reason) {
+    public void record(long nanos, @Nullable String reason) {
         latency.record(nanos);
         Counter refusals = reason == null ? null : refusalsByReason.get(reason);
         if (refusals != null) {

@@ -1,0 +1,292 @@
+package io.nexus.api.transport.radius;
+
+import io.nexus.api.access.AccessControl;
+import io.nexus.api.access.AccessControl.Admission;
+import io.nexus.api.access.AuditEvent;
+import io.nexus.api.common.concurrent.Futures;
+import io.nexus.api.config.RadiusClient;
+import io.nexus.api.error.Problem;
+import io.nexus.api.error.Problems;
+import io.nexus.api.error.StatusTable;
+import io.nexus.api.metrics.Meters;
+import io.nexus.api.metrics.RadiusMeters;
+import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.radius.LoginOptions;
+import io.nexus.api.service.radius.RadiusAccess;
+import io.nexus.api.service.radius.RadiusAccounting;
+import io.nexus.api.service.radius.packet.AttributeText;
+import io.nexus.api.service.radius.packet.ClassAttribute;
+import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.api.transport.radius.codec.Attribute;
+import io.nexus.api.transport.radius.codec.AttributeDictionary;
+import io.nexus.api.transport.radius.codec.PacketSigner;
+import io.nexus.api.transport.radius.codec.RadiusMessage;
+import io.nexus.statemachine.model.Reason;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Passes the endpoint's logins and reports to the services that rlm_rest calls too. It does for UDP what
+ * conf/freeradius/policy.d/nexus does in FreeRADIUS. Thread-safe; never blocks.
+ */
+public final class ClusterDecisions implements RadiusDecisions {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterDecisions.class);
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** Both transports have the same access rules. */
+    private static final String LOGIN_OPERATION = "POST /api/v1/radius/access";
+
+    private static final String REPORT_OPERATION = "POST /api/v1/radius/accounting";
+
+    private static final String USER_NAME = "User-Name";
+    private static final Set<String> SERVICES_WITHOUT_ADDRESS =
+            Set.of("Login-User", "Administrative-User", "NAS-Prompt-User");
+    /** These refusals concern the entry's credential. If Nexus acknowledged the report, a live session's lease would expire. */
+    private static final Set<Reason> REPORT_DENIALS = Set.of(Reason.PERMISSION_DENIED, Reason.UPGRADE_REQUIRED);
+
+    private static final byte EAP_FAILURE = 4;
+    private static final byte EAP_HEADER_BYTES = 4;
+
+    private final RadiusAccess logins;
+    private final RadiusAccounting reports;
+    private final AccessControl access;
+    private final Duration timeout;
+    private final Meters meters;
+    private final RadiusMeters loginMeters;
+    private final RadiusMeters reportMeters;
+    private final AtomicLong nextRefusalLogNanos = new AtomicLong(System.nanoTime());
+    private final AtomicLong nextSkipLogNanos = new AtomicLong(System.nanoTime());
+
+    /** @param timeout the time that the cluster has for one login or report */
+    public ClusterDecisions(
+            RadiusAccess logins, RadiusAccounting reports, AccessControl access, Duration timeout, Meters meters) {
+        this.logins = logins;
+        this.reports = reports;
+        this.access = access;
+        this.timeout = timeout;
+        this.meters = meters;
+        this.loginMeters = new RadiusMeters(meters, "access");
+        this.reportMeters = new RadiusMeters(meters, "accounting");
+    }
+
+    @Override
+    public CompletableFuture<RadiusMessage> login(ClientPacket request, RadiusMessage accept) {
+        RadiusClient client = request.client();
+        UpstreamAccept upstream = new UpstreamAccept(accept);
+        Map<String, List<String>> attributes = attributesOf(request);
+        String user = authenticatedName(first(attributes, USER_NAME), upstream.all(USER_NAME));
+        attributes.put(USER_NAME, List.of(user));
+        List<String> services = upstream.all("Service-Type");
+        boolean mayGetAddresses = (!client.pools().isEmpty() || user.contains("@"))
+                && !SERVICES_WITHOUT_ADDRESS.contains(
+                        services.isEmpty() ? first(attributes, "Service-Type") : services.get(0));
+        if (upstream.isTunnelled() || !(mayGetAddresses || upstream.claimsAddresses())) {
+            return CompletableFuture.completedFuture(accept);
+        }
+        Admission admission = admit(LOGIN_OPERATION, request);
+        return Futures.either(
+                call(
+                        admission,
+                        loginMeters,
+                        client,
+                        context -> allocate(client, attributes, upstream, !accept.has(Attribute.CLASS), context)),
+                CompletableFuture::completedFuture,
+                problem -> admission.refusal() == null && isFinal(problem)
+                        ? CompletableFuture.completedFuture(reject(request, problem))
+                        : CompletableFuture.failedFuture(problem.exception()));
+    }
+
+    private CompletableFuture<RadiusMessage> allocate(
+            RadiusClient client,
+            Map<String, List<String>> attributes,
+            UpstreamAccept upstream,
+            boolean sendsClass,
+            CallContext context) {
+        List<String> pools = client.pools().stream()
+                .map(pool -> expand("pools", pool, attributes))
+                .toList();
+        String subscriber = expand("subscriber_id", client.subscriberId(), attributes);
+        attributes.putAll(upstream.replyAttributes());
+        return logins.accept(
+                        new RadiusPacket(attributes, subscriber, "", 0),
+                        new LoginOptions(pools, client.space(), true, sendsClass, null, null),
+                        additions -> fits(upstream.mergedWith(withoutClass(additions), this::logSkipped)),
+                        context)
+                .thenApply(additions -> {
+                    RadiusMessage reply = upstream.mergedWith(additions, this::logSkipped);
+                    // Reports find their lease without a Class too.
+                    return fits(reply) ? reply : upstream.mergedWith(withoutClass(additions), this::logSkipped);
+                });
+    }
+
+    private static boolean fits(RadiusMessage reply) {
+        return PacketSigner.signedSize(reply) <= RadiusMessage.BYTES_MAX;
+    }
+
+    private static Map<String, List<String>> withoutClass(Map<String, List<String>> additions) {
+        Map<String, List<String>> rest = new TreeMap<>(additions);
+        rest.remove(ClassAttribute.NAME);
+        return rest;
+    }
+
+    private static String expand(String key, String template, Map<String, List<String>> attributes) {
+        String text = AttributeTemplate.expand(template, attributes);
+        if (text == null) {
+            throw Problem.field(key, "the request lacks an attribute that %s names", template)
+                    .exception();
+        }
+        return text;
+    }
+
+    /**
+     * Returns the name in the reply if there is one (RFC 2865, section 5.1). A name without a realm takes the request's:
+     * {@code jane} for {@code anonymous@acme.example} is {@code jane@acme.example}.
+     */
+    private static String authenticatedName(String requested, List<String> replied) {
+        String name = replied.isEmpty() ? "" : replied.get(replied.size() - 1).replaceFirst("\0+$", "");
+        if (name.isEmpty()) {
+            return requested;
+        }
+        int realmStart = requested.lastIndexOf('@');
+        return name.contains("@") || realmStart < 0 ? name : name + requested.substring(realmStart);
+    }
+
+    /**
+     * The user may see a Reply-Message, so it omits the problem's text, which can name other subscribers. With EAP, there is
+     * an EAP-Failure instead (RFC 3579, sections 2.6.3 and 2.6.5).
+     */
+    private RadiusMessage reject(ClientPacket request, Problem problem) {
+        logRefusal("login", request, problem);
+        Attribute eap = request.message().first(Attribute.EAP_MESSAGE);
+        List<Attribute> attributes = new ArrayList<>();
+        if (eap == null) {
+            attributes.add(Attribute.text(Attribute.REPLY_MESSAGE, "No address was assigned: " + problem.reason()));
+        } else {
+            byte identifier = eap.value().length > 1 ? eap.value()[1] : 0;
+            attributes.add(
+                    new Attribute(Attribute.EAP_MESSAGE, new byte[] {EAP_FAILURE, identifier, 0, EAP_HEADER_BYTES}));
+        }
+        attributes.addAll(request.message().all(Attribute.PROXY_STATE));
+        return new RadiusMessage(RadiusMessage.ACCESS_REJECT, 0, attributes);
+    }
+
+    @Override
+    public CompletableFuture<?> account(ClientPacket request) {
+        RadiusClient client = request.client();
+        Map<String, List<String>> attributes = attributesOf(request);
+        String subscriber = AttributeTemplate.expand(client.subscriberId(), attributes);
+        if (subscriber == null) {
+            attributes.remove(USER_NAME); // it might equal another subscriber's id
+        }
+        RadiusPacket packet =
+                new RadiusPacket(attributes, subscriber == null ? "" : subscriber, "", request.receivedSeconds());
+        Admission admission = admit(REPORT_OPERATION, request);
+        return Futures.either(
+                call(admission, reportMeters, client, context -> reports.report(packet, client.space(), context)),
+                CompletableFuture::completedFuture,
+                problem -> {
+                    if (!isFinal(problem) || REPORT_DENIALS.contains(problem.reason())) {
+                        return CompletableFuture.failedFuture(problem.exception());
+                    }
+                    logRefusal("report", request, problem);
+                    return CompletableFuture.completedFuture(null);
+                });
+    }
+
+    /** Returns the request as rlm_rest sends it. FreeRADIUS' module preprocess has added a missing NAS address by then. */
+    private static Map<String, List<String>> attributesOf(ClientPacket request) {
+        InetAddress source = request.source().getAddress();
+        boolean isIpv4 = source instanceof Inet4Address;
+        String name = isIpv4 ? "NAS-IP-Address" : "NAS-IPv6-Address";
+        Attribute address =
+                new Attribute(isIpv4 ? Attribute.NAS_IP_ADDRESS : Attribute.NAS_IPV6_ADDRESS, source.getAddress());
+        List<String> sourceText = List.of(first(AttributeDictionary.decode(List.of(address)), name));
+        Map<String, List<String>> attributes =
+                AttributeDictionary.decode(request.message().attributes());
+        attributes.putIfAbsent(name, sourceText);
+        attributes.put("Packet-Src-IP-Address", sourceText);
+        attributes.put(
+                "Packet-Authentication-Vector",
+                List.of("0x" + HexFormat.of().formatHex(request.message().authenticator())));
+        return attributes;
+    }
+
+    private static String first(Map<String, List<String>> attributes, String name) {
+        return attributes.getOrDefault(name, List.of("")).get(0);
+    }
+
+    private Admission admit(String operation, ClientPacket request) {
+        return access.admitAs(
+                request.client().credential(), operation, request.source().getAddress());
+    }
+
+    /** Calls a service unless access control has refused, and records the result in the metrics and the audit log. */
+    private <T> CompletableFuture<T> call(
+            Admission admission,
+            RadiusMeters radiusMeters,
+            RadiusClient client,
+            Function<CallContext, CompletableFuture<T>> service) {
+        long startNanos = System.nanoTime();
+        return Futures.guarded(() -> service.apply(admission.context(startNanos + timeout.toNanos())))
+                .handle((value, thrown) -> {
+                    Problem problem = thrown == null ? null : Problems.of(thrown);
+                    String reason = problem == null ? null : problem.reason().name();
+                    radiusMeters.record(System.nanoTime() - startNanos, reason);
+                    meters.countRejection(reason);
+                    admission.finish(
+                            reason == null ? AuditEvent.OK : reason, () -> Map.of("radius_client", client.name()));
+                    if (problem != null) {
+                        throw problem.exception();
+                    }
+                    return value;
+                });
+    }
+
+    /** Returns whether the cluster has judged the request, so that neither a retransmission nor another node would help. */
+    private static boolean isFinal(Problem problem) {
+        StatusTable.Row row = StatusTable.row(problem.reason());
+        return !row.retryable()
+                && row.http() < 500
+                && row.reason() != Reason.UNAUTHENTICATED
+                && row.reason() != Reason.RETRY_EXPIRED;
+    }
+
+    private void logRefusal(String kind, ClientPacket request, Problem problem) {
+        if (isDue(nextRefusalLogNanos)) {
+            LOG.atWarn()
+                    .addKeyValue("client", request.client().name())
+                    .addKeyValue("source", request.source().getAddress().getHostAddress())
+                    .addKeyValue("user", AttributeText.identifier(first(attributesOf(request), USER_NAME)))
+                    .addKeyValue("reason", problem.reason())
+                    .log("Refused a RADIUS {}. {}", kind, problem.message());
+        }
+    }
+
+    private void logSkipped(String attribute, String cause) {
+        if (isDue(nextSkipLogNanos)) {
+            LOG.atWarn()
+                    .addKeyValue("attribute", attribute)
+                    .addKeyValue("cause", cause)
+                    .log("An Access-Accept lacks one of the ISP's radius_attributes. Let the AAA server send it.");
+        }
+    }
+
+    private static boolean isDue(AtomicLong nextNanos) {
+        long now = System.nanoTime();
+        long next = nextNanos.get();
+        return now - next >= 0 && nextNanos.compareAndSet(next, now + LOG_INTERVAL_NANOS);
+    }
+}
