@@ -186,7 +186,7 @@ public final class NexusNode implements AutoCloseable {
         servers.start();
         RadiusConfig radiusConfig = setup.config().radius();
         if (radiusConfig != null) {
-            RadiusSubsystem subsystem = new RadiusSubsystem(radiusConfig, base, services, ready, fatal);
+            RadiusSubsystem subsystem = new RadiusSubsystem(radiusConfig, base, services, ready, access, fatal);
             radius = subsystem;
             subsystem.start();
         }

@@ -1,24 +1,20 @@
 package io.nexus.api.node;
 
+import io.nexus.api.access.AccessControl;
 import io.nexus.api.common.Warning;
 import io.nexus.api.common.Warning.Kind;
 import io.nexus.api.config.HostPort;
 import io.nexus.api.config.RadiusClients;
 import io.nexus.api.config.RadiusConfig;
 import io.nexus.api.consensus.FatalHandler;
-import io.nexus.api.error.Problem;
 import io.nexus.api.service.Readiness;
-import io.nexus.api.transport.radius.ClientPacket;
+import io.nexus.api.transport.radius.ClusterDecisions;
 import io.nexus.api.transport.radius.PacketMonitor;
-import io.nexus.api.transport.radius.RadiusDecisions;
 import io.nexus.api.transport.radius.RadiusEndpoint;
-import io.nexus.api.transport.radius.codec.RadiusMessage;
-import io.nexus.statemachine.model.Reason;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,14 +27,21 @@ final class RadiusSubsystem implements AutoCloseable {
     private final Readiness readiness;
     private final RadiusEndpoint endpoint;
 
-    RadiusSubsystem(RadiusConfig config, NodeBase base, Services services, Readiness readiness, FatalHandler fatal)
+    RadiusSubsystem(
+            RadiusConfig config,
+            NodeBase base,
+            Services services,
+            Readiness readiness,
+            AccessControl access,
+            FatalHandler fatal)
             throws IOException {
         this.config = config;
         this.base = base;
         this.readiness = readiness;
         endpoint = new RadiusEndpoint(new RadiusEndpoint.Dependencies(
                 base.radiusClients(),
-                new Unavailable(),
+                new ClusterDecisions(
+                        services.radius, access, base.setup().config().limits().requestTimeout(), base.meters()),
                 readiness::writable,
                 new PacketMonitor.Listener() {},
                 services.clock,
@@ -104,18 +107,5 @@ final class RadiusSubsystem implements AutoCloseable {
     @Override
     public void close() throws IOException {
         endpoint.close();
-    }
-
-    private static final class Unavailable implements RadiusDecisions {
-        @Override
-        public CompletableFuture<RadiusMessage> login(ClientPacket request, RadiusMessage accept) {
-            return CompletableFuture.failedFuture(
-                    Problem.of(Reason.NODE_STARTING, "not connected").exception());
-        }
-
-        @Override
-        public CompletableFuture<?> account(ClientPacket request) {
-            return login(request, request.message());
-        }
     }
 }

@@ -14,6 +14,7 @@ import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.radius.LoginOptions;
 import io.nexus.api.service.radius.RadiusAccess;
 import io.nexus.api.service.radius.RadiusAccounting;
+import io.nexus.api.service.radius.RadiusServices;
 import io.nexus.api.service.radius.packet.AttributeText;
 import io.nexus.api.service.radius.packet.ClassAttribute;
 import io.nexus.api.service.radius.packet.RadiusPacket;
@@ -71,10 +72,9 @@ public final class ClusterDecisions implements RadiusDecisions {
     private final AtomicLong nextSkipLogNanos = new AtomicLong(System.nanoTime());
 
     /** @param timeout the time that the cluster has for one login or report */
-    public ClusterDecisions(
-            RadiusAccess logins, RadiusAccounting reports, AccessControl access, Duration timeout, Meters meters) {
-        this.logins = logins;
-        this.reports = reports;
+    public ClusterDecisions(RadiusServices services, AccessControl access, Duration timeout, Meters meters) {
+        this.logins = services.access();
+        this.reports = services.accounting();
         this.access = access;
         this.timeout = timeout;
         this.meters = meters;
