@@ -24,17 +24,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code nexus import}: it validates a file, compares it with the cluster and optionally applies it. */
 @Command(
@@ -54,8 +50,6 @@ import picocli.CommandLine.Spec;
         })
 public final class ImportCommand implements Callable<Integer> {
     private static final int MAX_PROBLEMS_SHOWN = 20;
-    private static final List<String> CONNECTION_OPTIONS = List.of(
-            "--server", "--profile", "--api-key-file", "--tls", "--tls-ca", "--tls-crl", "--tls-cert", "--tls-key");
 
     @Mixin
     ClusterOptions cluster = new ClusterOptions();
@@ -68,10 +62,6 @@ public final class ImportCommand implements Callable<Integer> {
 
     @Mixin
     ImportReadOptions reading = new ImportReadOptions();
-
-    @Spec
-    @Nullable
-    CommandSpec spec;
 
     @Option(
             names = "--conflicts",
@@ -87,7 +77,7 @@ public final class ImportCommand implements Callable<Integer> {
             Importer importer = new Importer(client, applying.settings(), cluster.rawErr());
             ImportFile input = new ImportFile(settings, importer.existingPools(), poolGroups(client));
             ImportReport report = new ImportReport(input, read(input));
-            PoolAdvice advice = new PoolAdvice(input, connectionArguments());
+            PoolAdvice advice = new PoolAdvice(input, cluster.connectionArguments());
             refuseIfInvalid(input, report, advice);
             ImportResult result = importer.run(input.pools().values(), input.reservations(), input.rows());
             printResult(input, report, advice, result);
@@ -110,22 +100,6 @@ public final class ImportCommand implements Callable<Integer> {
         } catch (NoSuchFileException e) {
             throw new CommandException(ExitCode.USAGE, "The file " + file + " does not exist.");
         }
-    }
-
-    /** Returns the connection options that this command was given, for the commands that it prints. */
-    private List<String> connectionArguments() {
-        List<String> arguments = new ArrayList<>();
-        for (String name : CONNECTION_OPTIONS) {
-            OptionSpec option =
-                    Objects.requireNonNull(spec).commandLine().getParseResult().matchedOption(name);
-            if (option != null) {
-                arguments.add(name);
-                if (option.arity().max() > 0) {
-                    arguments.add(String.join(",", option.originalStringValues()));
-                }
-            }
-        }
-        return arguments;
     }
 
     private void refuseIfInvalid(ImportFile input, ImportReport report, PoolAdvice advice) {

@@ -11,18 +11,23 @@ import io.nexus.cli.profile.ConnectionResolver;
 import io.nexus.cli.profile.SecurityOptions;
 import io.nexus.cli.profile.ServerAddress;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /** The addresses, the credentials and the output streams of every command that calls a cluster. */
 public abstract class ConnectionOptions {
+    private static final List<String> CONNECTION_OPTIONS = List.of(
+            "--server", "--profile", "--api-key-file", "--tls", "--tls-ca", "--tls-crl", "--tls-cert", "--tls-key");
+
     @Option(
             names = {"-s", "--server"},
             split = ",",
@@ -44,6 +49,22 @@ public abstract class ConnectionOptions {
 
     public List<String> servers() {
         return connection().servers();
+    }
+
+    /** Returns the arguments with which another command reaches the same cluster. */
+    public List<String> connectionArguments() {
+        List<String> arguments = new ArrayList<>();
+        for (String name : CONNECTION_OPTIONS) {
+            OptionSpec option =
+                    Objects.requireNonNull(spec).commandLine().getParseResult().matchedOption(name);
+            if (option != null) {
+                arguments.add(name);
+                if (option.arity().max() > 0) {
+                    arguments.add(String.join(",", option.originalStringValues()));
+                }
+            }
+        }
+        return arguments;
     }
 
     public ClientSecurity security() {

@@ -1,5 +1,7 @@
 package io.nexus.cli.transfer.report;
 
+import io.nexus.api.common.ShellWords;
+import io.nexus.api.service.pool.PoolSuggestions;
 import io.nexus.cli.common.Plurals;
 import io.nexus.cli.transfer.validation.ImportFile;
 import io.nexus.cli.transfer.validation.KnownPool;
@@ -35,7 +37,14 @@ public final class PoolAdvice {
         if (uncovered.isEmpty()) {
             return List.of();
         }
-        PoolSuggestions suggestions = new PoolSuggestions(uncovered, file.directory());
+        PoolSuggestions suggestions = new PoolSuggestions(
+                uncovered.stream()
+                        .map(row -> new PoolSuggestions.Address(row.first(), row.hints(), row.isLease()))
+                        .toList(),
+                file.directory().all().stream()
+                        .map(pool -> new PoolSuggestions.ExistingPool(pool.space(), pool.addresses()))
+                        .toList(),
+                file.directory()::has);
         List<String> lines = new ArrayList<>();
         lines.add("No pool contains " + uncovered.get(0).first().address() + " ("
                 + uncovered.get(0).position() + ")"

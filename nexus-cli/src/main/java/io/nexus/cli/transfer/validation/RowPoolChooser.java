@@ -2,6 +2,7 @@ package io.nexus.cli.transfer.validation;
 
 import static io.nexus.cli.transfer.validation.RowParser.cell;
 
+import io.nexus.api.service.pool.PoolSuggestions.Hints;
 import io.nexus.cli.transfer.source.SourceRow;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Parsed;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class RowPoolChooser {
     private final ImportPoolIndex pools;
     private final ImportFile.Settings settings;
-    private final Map<UncoveredAddress.Hints, UncoveredAddress.Hints> sharedHints = new HashMap<>();
+    private final Map<Hints, Hints> sharedHints = new HashMap<>();
 
     RowPoolChooser(ImportPoolIndex pools, ImportFile.Settings settings) {
         this.pools = pools;
@@ -57,8 +58,7 @@ final class RowPoolChooser {
             Parsed<Prefix> parsed = AddressText.parseSubnet(networkText);
             network = parsed.isOk() && parsed.get().contains(address.first()) ? parsed.get() : network;
         }
-        var hints =
-                new UncoveredAddress.Hints(space, ForeignNames.toId(cell(row, "pool_id")), address.length(), network);
+        var hints = new Hints(space, ForeignNames.toId(cell(row, "pool_id")), address.length(), network, null);
         return new UncoveredAddress(
                 row.position(), address.first(), sharedHints.computeIfAbsent(hints, same -> same), isLease);
     }

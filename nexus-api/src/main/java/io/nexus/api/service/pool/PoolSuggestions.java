@@ -1,11 +1,10 @@
-package io.nexus.cli.transfer.report;
+package io.nexus.api.service.pool;
 
-import io.nexus.cli.transfer.validation.ImportPoolIndex;
-import io.nexus.cli.transfer.validation.KnownPool;
-import io.nexus.cli.transfer.validation.UncoveredAddress;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Family;
+import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.RadiusAttribute;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -16,16 +15,17 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Proposes pools for the addresses that no pool contains.
  *
  * <p>It sorts the addresses of a space and divides them into runs of neighbours. A run becomes a CIDR pool: the subnet
- * that the file states, or else the shortest cover of whole blocks, where a block has 256 allocations. If that CIDR
+ * that the source states, or else the shortest cover of whole blocks, where a block has 256 allocations. If that CIDR
  * would overlap another pool or run, the run becomes a range pool.
  */
-final class PoolSuggestions {
+public final class PoolSuggestions {
     private static final int BLOCK_BITS = 8;
     private static final int UNIT_BITS_MAX = 32;
     private static final int IPV4_NEIGHBOUR_BITS = 12;
@@ -36,30 +36,58 @@ final class PoolSuggestions {
     /** Pool names stop separating runs if they are so interleaved that each name would get more pools than this. */
     private static final int POOLS_PER_NAME_MAX = 8;
 
-    private final ImportPoolIndex directory;
+    private final List<ExistingPool> existing;
+    private final Predicate<String> isIdTaken;
     private final Set<String> usedIds = new HashSet<>();
     private final Map<String, Integer> suffixes = new HashMap<>();
     private final List<List<String>> commands = new ArrayList<>();
     private int guessedLength;
 
+    /** An address that no pool contains, or the first address of such a prefix. */
+    public record Address(Prefix first, Hints hints, boolean isLease) {}
+
+    /**
+     * What the source of an address says about its pool.
+     *
+     * @param space empty if unknown
+     * @param poolName empty if unknown
+     * @param unitLength the length of the prefix; 0 if unknown
+     * @param network the subnet; null if unknown
+     * @param attribute the RADIUS attribute that carries the address; null if unknown
+     */
+    public record Hints(
+            String space,
+            String poolName,
+            int unitLength,
+            @Nullable Prefix network,
+            @Nullable RadiusAttribute attribute) {
+        public String targetSpace() {
+            return space.isEmpty() ? PoolSpec.DEFAULT_SPACE : space;
+        }
+    }
+
+    /** The addresses of a pool that exists already. */
+    public record ExistingPool(String space, AddressRange addresses) {}
+
     /** Neighbouring addresses that can share a pool. */
     private static final class Run {
-        final UncoveredAddress.Hints hints;
+        final Hints hints;
         final Prefix first;
         Prefix last;
         boolean hasLeases;
 
-        Run(UncoveredAddress.Hints hints, Prefix unit) {
+        Run(Hints hints, Prefix unit) {
             this.hints = hints;
             this.first = unit;
             this.last = unit;
         }
     }
 
-    PoolSuggestions(List<UncoveredAddress> uncovered, ImportPoolIndex directory) {
-        this.directory = directory;
-        Map<String, List<UncoveredAddress>> bySpace = new TreeMap<>();
-        for (UncoveredAddress address : uncovered) {
+    public PoolSuggestions(List<Address> uncovered, List<ExistingPool> existing, Predicate<String> isIdTaken) {
+        this.existing = existing;
+        this.isIdTaken = isIdTaken;
+        Map<String, List<Address>> bySpace = new TreeMap<>();
+        for (Address address : uncovered) {
             bySpace.computeIfAbsent(address.hints().targetSpace(), unused -> new ArrayList<>())
                     .add(address);
             if (isPrefixOfUnknownLength(address)) {
@@ -72,23 +100,23 @@ final class PoolSuggestions {
     }
 
     /** Returns the arguments of one {@code nexus pool create} for each pool. */
-    List<List<String>> commands() {
+    public List<List<String>> commands() {
         return commands;
     }
 
-    /** Returns whether a prefix length is a guess, because the file does not state it. */
-    boolean hasGuessedLength() {
+    /** Returns whether a prefix length is a guess, because the source does not state it. */
+    public boolean hasGuessedLength() {
         return guessedLength > 0;
     }
 
-    private static boolean isPrefixOfUnknownLength(UncoveredAddress address) {
+    private static boolean isPrefixOfUnknownLength(Address address) {
         return address.first().family() == Family.IPV6
                 && address.hints().unitLength() == 0
                 && address.first().lo() == 0;
     }
 
-    private void suggest(String space, List<UncoveredAddress> addresses) {
-        addresses.sort(Comparator.comparing(UncoveredAddress::first));
+    private void suggest(String space, List<Address> addresses) {
+        addresses.sort(Comparator.comparing(Address::first));
         boolean isAnySpace =
                 addresses.stream().allMatch(address -> address.hints().space().isEmpty());
         NavigableMap<Prefix, AddressRange> taken = taken(isAnySpace ? "" : space);
@@ -110,9 +138,9 @@ final class PoolSuggestions {
      */
     private NavigableMap<Prefix, AddressRange> taken(String space) {
         NavigableMap<Prefix, AddressRange> taken = new TreeMap<>();
-        directory.all().stream()
+        existing.stream()
                 .filter(pool -> space.isEmpty() || pool.space().equals(space))
-                .map(KnownPool::addresses)
+                .map(ExistingPool::addresses)
                 .sorted(Comparator.comparing(AddressRange::first))
                 .forEach(range -> {
                     Map.Entry<Prefix, AddressRange> last = taken.lastEntry();
@@ -122,16 +150,17 @@ final class PoolSuggestions {
         return taken;
     }
 
-    private List<Run> runs(List<UncoveredAddress> sorted, NavigableMap<Prefix, AddressRange> taken, boolean usesNames) {
+    private List<Run> runs(List<Address> sorted, NavigableMap<Prefix, AddressRange> taken, boolean usesNames) {
         List<Run> runs = new ArrayList<>();
         Run run = null;
-        for (UncoveredAddress address : sorted) {
+        for (Address address : sorted) {
             Prefix unit = unit(address);
             if (run == null || !run.last.overlaps(unit)) {
                 if (run != null
                         && (!usesNames
                                 || run.hints.poolName().equals(address.hints().poolName()))
                         && Objects.equals(run.hints.network(), address.hints().network())
+                        && run.hints.attribute() == address.hints().attribute()
                         && isNeighbour(run, unit)
                         && isFree(new AddressRange(run.last.firstAddress(), unit.lastAddress()), taken)) {
                     run.last = unit;
@@ -145,7 +174,7 @@ final class PoolSuggestions {
         return runs;
     }
 
-    private Prefix unit(UncoveredAddress address) {
+    private Prefix unit(Address address) {
         int length = isPrefixOfUnknownLength(address)
                 ? guessedLength
                 : address.hints().unitLength();
@@ -214,7 +243,11 @@ final class PoolSuggestions {
         if (!isIpv4) {
             words.addAll(List.of("--prefix-length", Integer.toString(run.first.length())));
         }
-        if (!run.hints.targetSpace().equals(KnownPool.DEFAULT_SPACE)) {
+        RadiusAttribute attribute = run.hints.attribute();
+        if (attribute != null && attribute != RadiusAttribute.defaultFor(run.first.family(), run.first.length())) {
+            words.addAll(List.of("--radius-attribute", attribute.text()));
+        }
+        if (!run.hints.targetSpace().equals(PoolSpec.DEFAULT_SPACE)) {
             words.add("--space=" + run.hints.targetSpace());
         }
         if (run.hasLeases) {
@@ -253,7 +286,7 @@ final class PoolSuggestions {
                                 .replaceAll("[.:]+", "-")
                                 .replaceAll("-$", "");
         String id = base;
-        while (directory.has(id) || !usedIds.add(id)) {
+        while (isIdTaken.test(id) || !usedIds.add(id)) {
             id = base + "-" + (suffixes.merge(base, 1, Integer::sum) + 1);
         }
         return id;
