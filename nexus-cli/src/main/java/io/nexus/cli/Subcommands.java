@@ -8,6 +8,7 @@ import io.nexus.cli.command.allocation.ConfirmCommand;
 import io.nexus.cli.command.allocation.ExplainCommand;
 import io.nexus.cli.command.allocation.KeyCommands;
 import io.nexus.cli.command.allocation.LookupCommand;
+import io.nexus.cli.command.allocation.RadiusCommand;
 import io.nexus.cli.command.allocation.ReleaseCommand;
 import io.nexus.cli.command.allocation.RenewCommand;
 import io.nexus.cli.command.allocation.ReservationCommand;
@@ -84,6 +85,7 @@ public final class Subcommands {
                         new LookupCommand(),
                         new AllocationsCommand(),
                         new BngCommand(),
+                        new RadiusCommand(),
                         new WhoHadCommand(),
                         new ExplainCommand(),
                         new KeyCommands.Get(),

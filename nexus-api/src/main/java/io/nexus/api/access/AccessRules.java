@@ -207,6 +207,8 @@ public final class AccessRules {
                 "GET /api/v1/devices",
                 "GET /api/v1/devices/{id}",
                 "GET /api/v1/conflicts");
+        // The RADIUS counters mix all tenants.
+        add(rules, needs(READ), "nexus.v1.BngService/GetRadiusReport", "GET /api/v1/radius/report");
         add(
                 rules,
                 needs(ALLOCATE),

@@ -26,6 +26,7 @@ import io.nexus.api.v1.ExplainResponse;
 import io.nexus.api.v1.GetKeyRequest;
 import io.nexus.api.v1.GetKeyResponse;
 import io.nexus.api.v1.GetPoolRequest;
+import io.nexus.api.v1.GetRadiusReportRequest;
 import io.nexus.api.v1.HashringRequest;
 import io.nexus.api.v1.HashringResponse;
 import io.nexus.api.v1.HistoryServiceGrpc;
@@ -41,6 +42,7 @@ import io.nexus.api.v1.LookupRequest;
 import io.nexus.api.v1.LookupResponse;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolServiceGrpc;
+import io.nexus.api.v1.RadiusReport;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.api.v1.ReleaseResponse;
 import io.nexus.api.v1.RenewRequest;
@@ -316,6 +318,11 @@ public final class NexusClient implements AutoCloseable {
     /** Lists the BNGs that have RADIUS sessions, with the state of their accounting, from the responding node's replicas. */
     public CompletableFuture<ListBngsResponse> listBngs(ListBngsRequest request) {
         return read(BngServiceGrpc.getListBngsMethod(), request);
+    }
+
+    /** Reports what all nodes have seen of RADIUS traffic, and whether it is safe to cut over from shadow mode. */
+    public CompletableFuture<RadiusReport> radiusReport(GetRadiusReportRequest request) {
+        return read(BngServiceGrpc.getGetRadiusReportMethod(), request);
     }
 
     /** Returns the cluster's status as the responding node sees it. */

@@ -9,7 +9,7 @@ import io.nexus.api.config.RadiusConfig;
 import io.nexus.api.consensus.FatalHandler;
 import io.nexus.api.service.Readiness;
 import io.nexus.api.transport.radius.ClusterDecisions;
-import io.nexus.api.transport.radius.PacketMonitor;
+import io.nexus.api.transport.radius.CountingListener;
 import io.nexus.api.transport.radius.RadiusEndpoint;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -43,7 +43,7 @@ final class RadiusSubsystem implements AutoCloseable {
                 new ClusterDecisions(
                         services.radius, access, base.setup().config().limits().requestTimeout(), base.meters()),
                 readiness::writable,
-                new PacketMonitor.Listener() {},
+                new CountingListener(services.radiusCounters),
                 services.clock,
                 base.meters(),
                 fatal));

@@ -38,10 +38,14 @@ import io.nexus.api.service.pool.SingleReplicaPools;
 import io.nexus.api.service.pool.UtilizationAlerts;
 import io.nexus.api.service.query.AllocationQueryService;
 import io.nexus.api.service.radius.RadiusServices;
+import io.nexus.api.service.radius.report.CounterCollector;
+import io.nexus.api.service.radius.report.RadiusCounters;
+import io.nexus.api.service.radius.report.RadiusReportService;
 import io.nexus.api.service.read.LookupThreads;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.read.UnusedSegmentView;
 import io.nexus.api.service.record.RecordService;
+import io.nexus.api.transport.radius.DropCause;
 import io.nexus.api.watch.keyspace.AllocationsSubtree;
 import io.nexus.api.watch.keyspace.CatalogueSubtrees;
 import io.nexus.api.watch.keyspace.ClusterSubtrees;
@@ -91,6 +95,9 @@ final class Services implements AutoCloseable {
     final AllocationQueryService queries;
     final BngReleaseService bngReleases;
     final RadiusServices radius;
+    final RadiusCounters radiusCounters;
+    final CounterCollector counterCollector;
+    final RadiusReportService radiusReports;
     final CredentialService credentials;
     final UpgradeService upgrades;
     final NodeDiagnostics diagnostics;
@@ -128,7 +135,17 @@ final class Services implements AutoCloseable {
                 new PoolGroupService(catalogueDirectory, freshness, router),
                 new IspService(catalogueDirectory, freshness, router),
                 freshness);
-        radius = RadiusServices.create(allocations, lookups, pools, catalogue, bngReleases, records, gate.clock());
+        radiusCounters = new RadiusCounters(clock, System::nanoTime);
+        radius = RadiusServices.create(
+                allocations, lookups, pools, catalogue, bngReleases, records, gate.clock(), radiusCounters);
+        counterCollector = new CounterCollector(
+                radiusCounters,
+                self,
+                () -> gate.cluster().plan().nodes(),
+                id -> gate.peers().bulk(id),
+                keyspaceThreads);
+        radiusReports = new RadiusReportService(
+                counterCollector, bngs, base.store(), DropCause.adviceByLabel(), clock, keyspaceThreads);
         credentials = newCredentialService();
 
         cluster = newClusterService(readiness, version);

@@ -359,6 +359,32 @@ paths:
         '503': {$ref: '#/components/responses/ReadUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
 
+  /api/v1/radius/report:
+    get:
+      operationId: getRadiusReport
+      tags: [allocations]
+      summary: Report on the RADIUS traffic of all nodes
+      description: Says whether it is safe to cut over from shadow mode. A limited credential is refused.
+      parameters:
+        - name: since
+          in: query
+          schema: {type: string, default: 1h}
+          description: The length of the period, which ends now, such as `30m`. At most `30d`.
+      responses:
+        '200':
+          description: The report. Each list has at most 4096 entries. A count is an estimate, but 0 only if nothing happened.
+          content: {application/json: {schema: {$ref: '#/components/schemas/RadiusReport'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '409':
+          $ref: '#/components/responses/Error'
+          description: The cluster is below feature level 2 (UPGRADE_REQUIRED).
+        '429': {$ref: '#/components/responses/RateLimited'}
+        '500': {$ref: '#/components/responses/WriteLost'}
+        '503': {$ref: '#/components/responses/ReadUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
   /api/v1/gateways/{gateway}/release:
     post:
       operationId: releaseGateway
@@ -2544,6 +2570,101 @@ components:
         total: {type: integer, description: 'The number of matching BNGs, including those beyond the limit.'}
         as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
         answered_by: {type: string}
+
+    RadiusReport:
+      type: object
+      required: [safe_to_cut_over, obstacles, since_seconds, nodes, bngs, senders, uncovered, pool_commands, conflicts]
+      properties:
+        safe_to_cut_over: {type: boolean, description: 'Nexus knows every session, so it can replace the old allocator.'}
+        obstacles: {type: array, items: {$ref: '#/components/schemas/RadiusObstacle'}, description: 'Why it is not safe; empty if it is.'}
+        since_seconds: {type: integer}
+        nodes: {type: array, items: {$ref: '#/components/schemas/RadiusNodeStatus'}}
+        bngs: {type: array, items: {$ref: '#/components/schemas/RadiusBngCounts'}}
+        senders: {type: array, items: {$ref: '#/components/schemas/RadiusSender'}, description: 'Those with admitted packets first.'}
+        uncovered: {type: array, items: {$ref: '#/components/schemas/RadiusUncoveredRange'}}
+        pool_commands: {type: array, items: {type: string}, description: 'POSIX shell commands that create pools for the uncovered ranges.'}
+        conflicts: {type: array, items: {$ref: '#/components/schemas/RadiusConflict'}, description: 'Lasting ones first.'}
+
+    RadiusObstacle:
+      type: object
+      required: [reason, message]
+      properties:
+        reason: {type: string, description: 'NODE_UNREACHABLE, NODE_RESTARTED, TABLE_OVERFLOWED, REPLICA_STALE, NO_ACCOUNTING, BNG_NOT_REPORTING, PERIOD_TOO_SHORT, UNKNOWN_SESSIONS, UNRECORDED_REPORTS, UNCOVERED_ADDRESSES, UNLEASED_ADDRESSES, CONFLICTS or DROPS.'}
+        message: {type: string}
+
+    RadiusNodeStatus:
+      type: object
+      required: [node_id, name, failure, started_ms, restarted, overflowed_tables]
+      properties:
+        node_id: {type: string}
+        name: {type: string}
+        failure: {type: string, description: 'Why the node did not answer; empty if it did.'}
+        started_ms: {type: integer, description: 'When the node began to count.'}
+        restarted: {type: boolean, description: 'It began within the period.'}
+        overflowed_tables: {type: array, items: {type: string}, description: 'The tables that lost rows of the period.'}
+
+    RadiusBngCounts:
+      type: object
+      description: 'The Start, Interim-Update and Stop packets of one BNG, over UDP and through rlm_rest.'
+      required: [bng, sources, reports, interim_updates, first_seen_in_interim, unrecorded, last_failure, first_report_ms]
+      properties:
+        bng: {type: string, description: 'NAS-Identifier and NAS address.'}
+        sources: {type: array, items: {type: string}, description: 'The addresses that its packets came from; at most 8.'}
+        reports: {type: integer}
+        interim_updates: {type: integer}
+        first_seen_in_interim: {type: integer, description: 'Sessions of which Nexus knew nothing before an Interim-Update.'}
+        unrecorded: {type: integer, description: 'Reports that failed, or whose address got no lease although a pool contains it.'}
+        last_failure: {type: string, description: 'The cause of the latest unrecorded report.'}
+        first_report_ms: {type: integer, description: 'May precede the period.'}
+
+    RadiusSender:
+      type: object
+      description: 'The UDP packets from one address, which is that of a BNG or a proxy. A dropped packet proves no other identity.'
+      required: [address, packets, drops]
+      properties:
+        address: {type: string}
+        packets: {type: integer, description: 'Admitted requests, without retransmissions.'}
+        drops: {type: array, items: {$ref: '#/components/schemas/RadiusDrops'}}
+
+    RadiusDrops:
+      type: object
+      required: [cause, count, advice]
+      properties:
+        cause: {type: string, description: 'As in the metrics and the log.'}
+        count: {type: integer}
+        advice: {type: string}
+
+    RadiusUncoveredRange:
+      type: object
+      description: 'Addresses or prefixes that one BNG reported and that no pool contains, within an aligned block of 256.'
+      required: [bng, space, first, last, count]
+      properties:
+        bng: {type: string}
+        space: {type: string}
+        first: {type: string}
+        last: {type: string}
+        count: {type: integer, description: 'Distinct addresses or prefixes.'}
+
+    RadiusConflict:
+      type: object
+      description: 'Accounting showed two sessions on one address.'
+      required: [address, pool_id, holder, reporter, state, first_ms, last_ms]
+      properties:
+        address: {type: string}
+        pool_id: {type: string}
+        holder: {$ref: '#/components/schemas/RadiusConflictParty'}
+        reporter: {$ref: '#/components/schemas/RadiusConflictParty'}
+        state: {type: string, description: 'LASTING: both sessions still report, or the holder has an allocation that RADIUS does not manage. HOLDER_SILENT: the holder has not reported since the conflict began, so its Stop was probably lost. ENDED: one of the sessions has stopped or expired.'}
+        first_ms: {type: integer}
+        last_ms: {type: integer}
+
+    RadiusConflictParty:
+      type: object
+      required: [subscriber_id, bng, session_id]
+      properties:
+        subscriber_id: {type: string}
+        bng: {type: string}
+        session_id: {type: string}
 
     ListReservationsResponse:
       type: object

@@ -42,8 +42,12 @@ import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.pool.PoolShrinking;
 import io.nexus.api.service.pool.SingleReplicaPools;
 import io.nexus.api.service.query.AllocationQueryService;
+import io.nexus.api.service.radius.report.CounterCollector;
+import io.nexus.api.service.radius.report.RadiusCounters;
+import io.nexus.api.service.radius.report.RadiusReportService;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.record.RecordService;
+import io.nexus.api.transport.radius.DropCause;
 import io.nexus.api.watch.WatchHub;
 import io.nexus.api.watch.Watches;
 import io.nexus.api.watch.keyspace.AllocationsSubtree;
@@ -71,6 +75,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -121,6 +126,8 @@ public final class LocalCluster implements AutoCloseable {
     public final AllocationQueryService queries;
     public final BngReleaseService gateways;
     public final BngQueryService bngs;
+    public final RadiusCounters radiusCounters;
+    public final RadiusReportService radiusReports;
     /** Not started: a test calls {@link BngMonitor#check}. */
     public final BngMonitor bngMonitor;
 
@@ -154,6 +161,15 @@ public final class LocalCluster implements AutoCloseable {
         ReplicaFreshness ages =
                 new ReplicaFreshness(store, new SteadyCluster(NODE, plan(), ageMillis::get), new Groups(), lookups);
         bngs = new BngQueryService(ages, router::featureLevel, () -> Instant.ofEpochMilli(clockMillis.get()), threads);
+        InstantSource leaseClock = () -> Instant.ofEpochMilli(clockMillis.get());
+        radiusCounters = new RadiusCounters(leaseClock, () -> TimeUnit.MILLISECONDS.toNanos(clockMillis.get()));
+        radiusReports = new RadiusReportService(
+                new CounterCollector(radiusCounters, NODE, () -> plan().nodes(), id -> null, threads),
+                bngs,
+                store,
+                DropCause.adviceByLabel(),
+                leaseClock,
+                threads);
         bngMonitor = new BngMonitor(bngs, directory, meters, () -> true);
         allocations = new AllocationService(
                 new PoolGroupReader(store, threads), router, lookups, meters, bngMonitor::silentLeases);

@@ -51,6 +51,7 @@ final class RetryProperties {
             "ListDevices",
             "ListConflicts",
             "ListBngs",
+            "GetRadiusReport",
             "Inspect",
             "TellFound",
             "DescribeLogs",

@@ -176,7 +176,8 @@ public final class UnitReader {
         }
     }
 
-    private @Nullable UnitRow row(PoolEntry pool, long unit) {
+    /** Returns the stored row of a unit, or null if it has none. */
+    public @Nullable UnitRow row(PoolEntry pool, long unit) {
         byte[] row = store.segment(pool.segment()).get(RowKeys.allocation(pool.instance(), unit));
         return row == null ? null : UnitRow.decode(row);
     }

@@ -1,6 +1,8 @@
 package io.nexus.api.service.radius;
 
+import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
+import io.nexus.api.error.Problems;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.lookup.LookupService;
@@ -10,6 +12,8 @@ import io.nexus.api.service.radius.packet.PacketIdentity;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.packet.ReportedAddresses;
 import io.nexus.api.service.radius.packet.Subscriber;
+import io.nexus.api.service.radius.report.RadiusCounters;
+import io.nexus.api.service.radius.report.ReportObserver;
 import io.nexus.api.service.radius.session.LoginTransaction;
 import io.nexus.api.service.radius.session.RadiusSessions;
 import io.nexus.api.service.radius.session.SessionLogic;
@@ -46,13 +50,16 @@ final class LineLogic implements SessionLogic {
     private final PoolService pools;
     private final RadiusSessions records;
     private final BngRestarts restarts;
+    private final RadiusCounters counters;
 
     LineLogic(
             LineLeaseService leases,
             LookupService lookups,
             PoolService pools,
             RadiusSessions records,
-            InstantSource clock) {
+            InstantSource clock,
+            RadiusCounters counters) {
+        this.counters = counters;
         this.leases = leases;
         this.lookups = lookups;
         this.pools = pools;
@@ -72,10 +79,27 @@ final class LineLogic implements SessionLogic {
 
     @Override
     public CompletableFuture<Void> report(RadiusPacket packet, boolean isStop, String space, CallContext context) {
-        ReportedAddresses addresses = ReportedAddresses.of(packet);
-        ClassAttribute classAttribute = ClassAttribute.in(packet);
         int level = leases.featureLevel();
         PacketIdentity identity = PacketIdentity.of(packet, level);
+        ReportObserver observer = new ReportObserver(counters, packet, identity.bng(), isStop);
+        return Futures.guarded(() -> deliver(packet, level, identity, isStop, space, observer, context))
+                .whenComplete((done, thrown) -> {
+                    if (thrown != null) {
+                        observer.failed(Problems.of(thrown));
+                    }
+                });
+    }
+
+    private CompletableFuture<Void> deliver(
+            RadiusPacket packet,
+            int level,
+            PacketIdentity identity,
+            boolean isStop,
+            String space,
+            ReportObserver observer,
+            CallContext context) {
+        ReportedAddresses addresses = ReportedAddresses.of(packet);
+        ClassAttribute classAttribute = ClassAttribute.in(packet);
         ReportTiming timing = level < FeatureLevel.LEVEL_2 ? null : packet.timing(records.nowMillis());
         String nameProblem = Ids.subscriberProblem(packet.subscriber());
         boolean isNamed = nameProblem == null;
@@ -105,7 +129,7 @@ final class LineLogic implements SessionLogic {
                     classAttribute,
                     seconds(packet, "Acct-Delay-Time"),
                     seconds(packet, "Acct-Session-Time"));
-            return new ReportDelivery(leases, lookups, pools, records, delivered, context)
+            return new ReportDelivery(leases, lookups, pools, records, delivered, observer, context)
                     .deliver(subscriber, space)
                     .thenCompose(outcomes -> finish(packet, identity, report, outcomes, showsOtherSession, context));
         }));

@@ -7,6 +7,7 @@ import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.radius.level0.BaseLevelLogic;
+import io.nexus.api.service.radius.report.RadiusCounters;
 import io.nexus.api.service.radius.session.RadiusSessions;
 import io.nexus.api.service.radius.session.SessionLogic;
 import java.time.InstantSource;
@@ -23,10 +24,11 @@ public final class RadiusLevels {
             PoolService pools,
             BngReleaseService bngReleases,
             RadiusSessions records,
-            InstantSource clock) {
+            InstantSource clock,
+            RadiusCounters counters) {
         this.leases = allocations.lineLeases();
         this.baseLevel = new BaseLevelLogic(allocations, lookups, pools, bngReleases, records, clock);
-        this.lines = new LineLogic(leases, lookups, pools, records, clock);
+        this.lines = new LineLogic(leases, lookups, pools, records, clock, counters);
     }
 
     /** Throws UPGRADE_REQUIRED for a limited caller at level 0, which uses session records that all tenants share. */

@@ -5,6 +5,7 @@ import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.service.radius.report.RadiusCounters;
 import io.nexus.api.service.radius.session.RadiusSessions;
 import io.nexus.api.service.record.RecordService;
 import java.time.InstantSource;
@@ -19,9 +20,10 @@ public record RadiusServices(RadiusAccess access, RadiusAccounting accounting) {
             CatalogueServices catalogue,
             BngReleaseService bngReleases,
             RecordService records,
-            InstantSource clock) {
-        RadiusLevels levels =
-                new RadiusLevels(allocations, lookups, pools, bngReleases, new RadiusSessions(records, clock), clock);
+            InstantSource clock,
+            RadiusCounters counters) {
+        RadiusLevels levels = new RadiusLevels(
+                allocations, lookups, pools, bngReleases, new RadiusSessions(records, clock), clock, counters);
         return new RadiusServices(
                 new RadiusAccess(allocations, pools, catalogue, levels), new RadiusAccounting(levels));
     }

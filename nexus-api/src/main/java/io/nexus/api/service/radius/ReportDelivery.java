@@ -9,6 +9,7 @@ import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.radius.packet.ClassAttribute;
 import io.nexus.api.service.radius.packet.ReportedAddresses;
 import io.nexus.api.service.radius.packet.Subscriber;
+import io.nexus.api.service.radius.report.ReportObserver;
 import io.nexus.api.service.radius.session.RadiusLease;
 import io.nexus.api.service.radius.session.RadiusSessions;
 import io.nexus.api.service.read.StoredUnit;
@@ -64,6 +65,7 @@ final class ReportDelivery {
     private final PoolService pools;
     private final RadiusSessions records;
     private final Packet packet;
+    private final ReportObserver observer;
     private final CallContext context;
     private final Map<String, List<Prefix>> namedByPool = new LinkedHashMap<>();
     private final Map<Integer, Long> classUnitByInstance = new HashMap<>();
@@ -88,12 +90,14 @@ final class ReportDelivery {
             PoolService pools,
             RadiusSessions records,
             Packet packet,
+            ReportObserver observer,
             CallContext context) {
         this.leases = leases;
         this.lookups = lookups;
         this.pools = pools;
         this.records = records;
         this.packet = packet;
+        this.observer = observer;
         this.context = context;
     }
 
@@ -122,6 +126,10 @@ final class ReportDelivery {
                                 .requireRecentCatalogue(); // the address may be in a pool that only other nodes know
                     }
                     return Futures.all(List.copyOf(sent.values()));
+                })
+                .thenApply(outcomes -> {
+                    observer.delivered(outcomes);
+                    return outcomes;
                 });
     }
 
@@ -153,8 +161,11 @@ final class ReportDelivery {
                     .filter(id -> context.directory().byId(id) != null)
                     .or(() -> pools.containing(space, entry.prefix(), context)
                             .map(pool -> pool.spec().id()));
-            poolId.ifPresent(id ->
-                    namedByPool.computeIfAbsent(id, key -> new ArrayList<>()).add(entry.prefix()));
+            poolId.ifPresentOrElse(
+                    id -> namedByPool
+                            .computeIfAbsent(id, key -> new ArrayList<>())
+                            .add(entry.prefix()),
+                    () -> observer.uncovered(space, entry));
         }
         return classPoolIds;
     }
@@ -330,6 +341,9 @@ final class ReportDelivery {
                             reported.conflicts().forEach(conflict -> leases.reportConflict(poolId, conflict));
                             Heartbeat heartbeat = reported.heartbeat();
                             PoolEntry pool = context.directory().byId(poolId);
+                            if (pool != null) {
+                                observer.applied(pool.spec(), named, reported);
+                            }
                             if (heartbeat != null && pool != null) {
                                 records.heartbeats()
                                         .relay(

@@ -22,6 +22,7 @@ import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.query.AllocationQueryService;
 import io.nexus.api.service.radius.RadiusServices;
+import io.nexus.api.service.radius.report.RadiusReportService;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.api.tls.NodeTls;
 import io.nexus.api.transport.http.route.ActivityRoutes;
@@ -115,6 +116,7 @@ public final class HttpServer implements AutoCloseable {
             AllocationQueryService queries,
             BngReleaseService bngReleases,
             BngQueryService bngs,
+            RadiusReportService radiusReports,
             Watches watches,
             CatalogueServices catalogue,
             Verifications verifications,
@@ -214,7 +216,7 @@ public final class HttpServer implements AutoCloseable {
         new ShortRoutes(services.allocations(), services.lookups()).register(routes);
         QueryRoutes queries = new QueryRoutes(services.queries(), services.bngReleases(), services.pools());
         queries.register(routes);
-        new BngRoutes(services.bngs()).register(routes);
+        new BngRoutes(services.bngs(), services.radiusReports()).register(routes);
         new ApiV1Routes(services.allocations(), services.lookups(), services.pools(), services.cluster(), queries)
                 .register(routes);
         new HistoryRoutes(services.lookups(), services.allocations().dryRuns()).register(routes);

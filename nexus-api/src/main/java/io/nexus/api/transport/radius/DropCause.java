@@ -1,6 +1,9 @@
 package io.nexus.api.transport.radius;
 
 import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The reason why the endpoint ignored a packet or left a request unanswered. */
 public enum DropCause {
@@ -38,5 +41,10 @@ public enum DropCause {
     /** Returns the likely cause and its remedy. */
     public String advice() {
         return advice;
+    }
+
+    /** Returns the advice of every cause by its label. */
+    public static Map<String, String> adviceByLabel() {
+        return Stream.of(values()).collect(Collectors.toMap(DropCause::label, DropCause::advice));
     }
 }

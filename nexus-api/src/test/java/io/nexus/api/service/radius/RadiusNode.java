@@ -32,7 +32,13 @@ final class RadiusNode implements AutoCloseable {
 
     private RadiusLevels levels() {
         return new RadiusLevels(
-                cluster.allocations, cluster.lookupService, cluster.pools, cluster.gateways, sessions, clock);
+                cluster.allocations,
+                cluster.lookupService,
+                cluster.pools,
+                cluster.gateways,
+                sessions,
+                clock,
+                cluster.radiusCounters);
     }
 
     /** Happens when this node looks at its clock the next time. */

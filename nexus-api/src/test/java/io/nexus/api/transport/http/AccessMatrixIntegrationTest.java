@@ -69,7 +69,7 @@ class AccessMatrixIntegrationTest {
     private static final String HISTORY = ".*HistoryService/.*|GET /api/v1/(history/.*|explain)";
     private static final String READING =
             ".*(Allocation|Bng|Query|Pool|Isp|Record|Keyspace|Watch|Stream)Service/(Get|List|Lookup|Stream|Watch|Calls).*"
-                    + "|GET /(lookup|api/v1/(allocations|bngs|pools|isps|subscribers|sessions|devices|conflicts|keys|watch).*)";
+                    + "|GET /(lookup|api/v1/(allocations|bngs|pools|radius/report|isps|subscribers|sessions|devices|conflicts|keys|watch).*)";
     private static final String ALLOCATING = ".*(Allocation|Gateway)Service/.*|.*/(Put|Delete)Session|POST /[a-z]+"
             + "|\\w+ /api/v1/(allocations.*|offers|radius/.*|gateways/.*|subscribers/\\{id}/session)";
     private static final String PROVISIONING =

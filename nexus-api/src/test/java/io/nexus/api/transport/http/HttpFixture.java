@@ -36,7 +36,8 @@ final class HttpFixture implements AutoCloseable {
             cluster.catalogue,
             cluster.gateways,
             cluster.records,
-            () -> Instant.ofEpochMilli(cluster.clockMillis.get()));
+            () -> Instant.ofEpochMilli(cluster.clockMillis.get()),
+            cluster.radiusCounters);
     final HttpServer server;
     private final int port;
     private final HttpClient client =
@@ -56,6 +57,7 @@ final class HttpFixture implements AutoCloseable {
                         cluster.queries,
                         cluster.gateways,
                         cluster.bngs,
+                        cluster.radiusReports,
                         cluster.watches,
                         cluster.catalogue,
                         cluster.verifications,

@@ -17,6 +17,7 @@ import io.nexus.api.v1.HashringResponse;
 import io.nexus.api.v1.ListBngsResponse;
 import io.nexus.api.v1.ListReservationsResponse;
 import io.nexus.api.v1.LookupResponse;
+import io.nexus.api.v1.RadiusReport;
 import io.nexus.api.v1.RecordConflict;
 import io.nexus.api.v1.ReleaseGatewayResponse;
 import io.nexus.api.v1.ReleaseResponse;
@@ -84,6 +85,7 @@ final class OpenApiSchemasTest {
                         ExplainResponse.getDescriptor(),
                         HashringResponse.getDescriptor(),
                         ListBngsResponse.getDescriptor(),
+                        RadiusReport.getDescriptor(),
                         ListReservationsResponse.getDescriptor(),
                         LookupResponse.getDescriptor(),
                         RecordConflict.getDescriptor(),

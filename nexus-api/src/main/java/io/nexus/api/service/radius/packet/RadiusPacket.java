@@ -105,8 +105,11 @@ public record RadiusPacket(
         long inServerMillis = Math.max(0, nowMillis - receivedMillis(nowMillis) - MILLIS_PER_SECOND);
         long delayMillis = Math.min(integer("Acct-Delay-Time"), GIGAWORD) * MILLIS_PER_SECOND;
         long eventMillis = eventSeconds() < GIGAWORD ? eventSeconds() * MILLIS_PER_SECOND : 0;
-        return new ReportTiming(
-                inServerMillis + delayMillis, eventMillis, UPDATE_TYPES.contains(text("Acct-Status-Type")));
+        return new ReportTiming(inServerMillis + delayMillis, eventMillis, isInterimUpdate());
+    }
+
+    public boolean isInterimUpdate() {
+        return UPDATE_TYPES.contains(text("Acct-Status-Type"));
     }
 
     /** Returns a 64-bit octet counter, whose upper half RADIUS sends in a separate Gigawords attribute. */

@@ -9,6 +9,7 @@ import io.nexus.api.service.radius.RadiusAccess;
 import io.nexus.api.service.radius.RadiusAccounting;
 import io.nexus.api.service.radius.RadiusLevels;
 import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.api.service.radius.report.RadiusCounters;
 import io.nexus.api.service.radius.session.RadiusSessions;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -46,8 +47,14 @@ final class RadiusEndpoint {
         InstantSource clock = () -> Instant.ofEpochMilli(loop.now());
         this.node = node;
         RadiusSessions sessions = new RadiusSessions(node.records, clock);
-        RadiusLevels levels =
-                new RadiusLevels(node.allocations, node.lookups, node.pools, node.gateways, sessions, clock);
+        RadiusLevels levels = new RadiusLevels(
+                node.allocations,
+                node.lookups,
+                node.pools,
+                node.gateways,
+                sessions,
+                clock,
+                new RadiusCounters(clock, () -> 0));
         access = new RadiusAccess(node.allocations, node.pools, node.catalogue, levels, loop::after);
         accounting = new RadiusAccounting(levels);
     }

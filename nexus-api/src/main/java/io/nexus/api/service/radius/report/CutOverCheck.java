@@ -1,0 +1,174 @@
+package io.nexus.api.service.radius.report;
+
+import io.nexus.api.service.bng.BngStatus;
+import io.nexus.api.v1.RadiusBngCounts;
+import io.nexus.api.v1.RadiusConflict;
+import io.nexus.api.v1.RadiusNodeStatus;
+import io.nexus.api.v1.RadiusObstacle;
+import io.nexus.api.v1.RadiusReport;
+import io.nexus.api.v1.RadiusUncoveredRange;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Lists the obstacles to a cut-over, which is the moment when Nexus replaces the old allocator. Nexus could then give
+ * away the address of any session that it does not know. Every session reports once in its BNG's interim interval, so
+ * Nexus knows them all if it has missed nothing for one interval, and has met no new session in an Interim-Update.
+ */
+final class CutOverCheck {
+    private static final int NAMES_MAX = 5;
+
+    private final List<RadiusObstacle> obstacles = new ArrayList<>();
+
+    /** The names are part of the API. */
+    private enum Obstacle {
+        NODE_UNREACHABLE("The counts lack the nodes that did not answer"),
+        NODE_RESTARTED("The counts lack the time before a node started. Wait, or shorten the period"),
+        TABLE_OVERFLOWED("The counts are incomplete, because a table exceeded " + BoundedTable.ROWS_MAX + " rows"),
+        REPLICA_STALE("The responding node could not confirm that its leases are current"),
+        NO_ACCOUNTING("No accounting arrived in the period"),
+        BNG_NOT_REPORTING("Some BNGs are silent or send no Interim-Updates, so their sessions may be unknown"),
+        PERIOD_TOO_SHORT("Not every session had to report in the period. Wait, or lengthen it to the interim interval"),
+        UNKNOWN_SESSIONS("Nexus still meets new sessions in Interim-Updates. If that persists, Starts are lost or"
+                + " lack the address, or a pool's ttl is too short"),
+        UNRECORDED_REPORTS("Some reports were not recorded"),
+        UNCOVERED_ADDRESSES("Some reported addresses are outside every pool"),
+        UNLEASED_ADDRESSES(
+                "Some addresses got no lease, because their pool did not exist yet, is smaller than the prefix,"
+                        + " or is outside the scope of the sender's credential"),
+        CONFLICTS("Two subscribers use one address"),
+        DROPS("Dropped packets may have reported sessions");
+
+        final String message;
+
+        Obstacle(String message) {
+            this.message = message;
+        }
+    }
+
+    /**
+     * What the leases show.
+     *
+     * @param staleness why the replicas may be stale; empty if they are current
+     */
+    record Leases(List<BngStatus> bngs, String staleness) {}
+
+    private CutOverCheck() {}
+
+    static List<RadiusObstacle> obstacles(
+            RadiusReport report, Leases leases, Set<String> lateOrForeignPools, long nowMillis) {
+        CutOverCheck check = new CutOverCheck();
+        check.nodes(report.getNodesList());
+        check.add(Obstacle.REPLICA_STALE, Stream.of(leases.staleness).filter(text -> !text.isEmpty()));
+        check.coverage(report, leases.bngs, nowMillis);
+        check.findings(report, lateOrForeignPools);
+        return check.obstacles;
+    }
+
+    private void nodes(List<RadiusNodeStatus> nodes) {
+        add(
+                Obstacle.NODE_UNREACHABLE,
+                nodes.stream()
+                        .filter(node -> !node.getFailure().isEmpty())
+                        .map(node -> name(node) + " (" + node.getFailure() + ")"));
+        add(
+                Obstacle.NODE_RESTARTED,
+                nodes.stream()
+                        .filter(RadiusNodeStatus::getRestarted)
+                        .map(node -> name(node) + " at " + Instant.ofEpochSecond(node.getStartedMs() / 1_000)));
+        add(
+                Obstacle.TABLE_OVERFLOWED,
+                nodes.stream()
+                        .flatMap(node ->
+                                node.getOverflowedTablesList().stream().map(table -> table + " on " + name(node))));
+    }
+
+    /** Checks that each session had the chance to report. */
+    private void coverage(RadiusReport report, List<BngStatus> withLeases, long nowMillis) {
+        if (report.getBngsCount() == 0) {
+            add(Obstacle.NO_ACCOUNTING, Obstacle.NO_ACCOUNTING.message + ".");
+        }
+        Map<String, RadiusBngCounts> byName = new HashMap<>();
+        report.getBngsList().forEach(bng -> byName.put(bng.getBng(), bng));
+        List<String> silent = new ArrayList<>();
+        List<String> early = new ArrayList<>();
+        for (BngStatus bng : withLeases) {
+            List<String> names =
+                    bng.identities().stream().map(RadiusCounters::name).toList();
+            List<RadiusBngCounts> counts =
+                    names.stream().map(byName::get).filter(Objects::nonNull).toList();
+            long heardMillis = counts.stream()
+                    .mapToLong(part -> nowMillis - part.getFirstReportMs())
+                    .max()
+                    .orElse(Long.MAX_VALUE);
+            long intervalMillis = bng.pools().stream()
+                    .mapToLong(pool -> pool.observedMillis() > 0 ? pool.observedMillis() : pool.requestedMillis())
+                    .max()
+                    .orElse(0);
+            if (bng.state() != BngStatus.State.REPORTING) {
+                silent.add(names.get(0));
+            } else if (Math.min(heardMillis, report.getSinceSeconds() * 1_000) < intervalMillis) {
+                early.add(names.get(0) + " (" + (intervalMillis + 999) / 1_000 + " s)");
+            } else if (counts.stream().allMatch(part -> part.getInterimUpdates() == 0)) {
+                silent.add(names.get(0));
+            }
+        }
+        add(Obstacle.BNG_NOT_REPORTING, silent.stream());
+        add(Obstacle.PERIOD_TOO_SHORT, early.stream());
+    }
+
+    private void findings(RadiusReport report, Set<String> lateOrForeignPools) {
+        add(
+                Obstacle.UNKNOWN_SESSIONS,
+                report.getBngsList().stream()
+                        .filter(bng -> bng.getFirstSeenInInterim() > 0)
+                        .map(bng -> bng.getFirstSeenInInterim() + " at " + bng.getBng()));
+        add(
+                Obstacle.UNRECORDED_REPORTS,
+                report.getBngsList().stream()
+                        .filter(bng -> bng.getUnrecorded() > 0)
+                        .map(bng -> bng.getUnrecorded() + " of " + bng.getBng() + " (" + bng.getLastFailure() + ")"));
+        add(Obstacle.UNCOVERED_ADDRESSES, report.getUncoveredList().stream().map(RadiusUncoveredRange::getFirst));
+        add(Obstacle.UNLEASED_ADDRESSES, lateOrForeignPools.stream());
+        add(
+                Obstacle.CONFLICTS,
+                report.getConflictsList().stream()
+                        .filter(conflict -> conflict.getState().equals(ConflictClassifier.State.LASTING.name()))
+                        .map(RadiusConflict::getAddress));
+        add(
+                Obstacle.DROPS,
+                report.getSendersList().stream()
+                        .flatMap(sender -> sender.getDropsList().stream()
+                                .filter(drops -> !drops.getCause().equals("shadow_mode")) // only logins have this cause
+                                .map(drops -> drops.getCause() + " from " + sender.getAddress())));
+    }
+
+    /** Adds the obstacle if it has any instance, and names the first ones. */
+    private void add(Obstacle obstacle, Stream<String> instances) {
+        List<String> all = instances.distinct().toList();
+        if (!all.isEmpty()) {
+            String more = all.size() > NAMES_MAX ? " and " + (all.size() - NAMES_MAX) + " more" : "";
+            add(
+                    obstacle,
+                    obstacle.message + ": " + String.join(", ", all.subList(0, Math.min(all.size(), NAMES_MAX))) + more
+                            + ".");
+        }
+    }
+
+    private void add(Obstacle obstacle, String message) {
+        obstacles.add(RadiusObstacle.newBuilder()
+                .setReason(obstacle.name())
+                .setMessage(message)
+                .build());
+    }
+
+    private static String name(RadiusNodeStatus node) {
+        return node.getName().isEmpty() ? node.getNodeId() : node.getName();
+    }
+}

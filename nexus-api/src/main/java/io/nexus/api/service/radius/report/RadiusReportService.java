@@ -1,0 +1,111 @@
+package io.nexus.api.service.radius.report;
+
+import io.nexus.api.common.concurrent.Futures;
+import io.nexus.api.error.Problem;
+import io.nexus.api.peer.v1.NodeCounters;
+import io.nexus.api.service.Requests;
+import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.bng.BngQueryService;
+import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.service.history.UnitReader;
+import io.nexus.api.v1.RadiusObstacle;
+import io.nexus.api.v1.RadiusReport;
+import io.nexus.statemachine.storage.NodeStore;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * Builds the RADIUS report from the counters of all nodes and this node's replicas. The counters mix all tenants, so only
+ * a caller without a scope may ask. Thread-safe; never blocks. Futures fail with a {@code ProblemException}.
+ */
+public final class RadiusReportService {
+    private static final Duration DEFAULT_PERIOD = Duration.ofHours(1);
+    private static final Duration PERIOD_MAX = Duration.ofDays(30);
+
+    private final CounterCollector collector;
+    private final BngQueryService bngs;
+    private final NodeStore store;
+    private final Map<String, String> adviceByCause;
+    private final InstantSource clock;
+    private final Executor executor;
+
+    /** Takes the advice for each cause of drops, the lease clock, and an executor that may read the store. */
+    public RadiusReportService(
+            CounterCollector collector,
+            BngQueryService bngs,
+            NodeStore store,
+            Map<String, String> adviceByCause,
+            InstantSource clock,
+            Executor executor) {
+        this.collector = collector;
+        this.bngs = bngs;
+        this.store = store;
+        this.adviceByCause = Map.copyOf(adviceByCause);
+        this.clock = clock;
+        this.executor = executor;
+    }
+
+    /** Reports on the period that ends now; 0 seconds stand for one hour. */
+    public CompletableFuture<RadiusReport> report(long sinceSeconds, CallContext context) {
+        return Futures.guarded(() -> {
+            if (sinceSeconds < 0 || sinceSeconds > PERIOD_MAX.toSeconds()) {
+                throw Problem.field("since", "must be between 1 second and %d days", PERIOD_MAX.toDays())
+                        .exception();
+            }
+            Duration period = sinceSeconds == 0 ? DEFAULT_PERIOD : Duration.ofSeconds(sinceSeconds);
+            // The leases are read second, so that they are at least as new as the conflicts.
+            return collector
+                    .collect(period, Futures.partialDeadline(context.deadlineNanos(), 3))
+                    .thenCompose(nodes ->
+                            leases(context).thenApplyAsync(leases -> merge(period, nodes, leases, context), executor));
+        });
+    }
+
+    /** Catches up with the leaders. During an outage, a report from stale replicas is more useful than none. */
+    private CompletableFuture<CutOverCheck.Leases> leases(CallContext context) {
+        CallContext hurried = context.withDeadline(Futures.partialDeadline(context.deadlineNanos(), 2));
+        return Futures.either(
+                bngs.list("", Requests.Freshness.LINEARIZABLE, hurried),
+                listing -> CompletableFuture.completedFuture(new CutOverCheck.Leases(listing.bngs(), "")),
+                problem -> bngs.list("", Requests.Freshness.ANY, context)
+                        .thenApply(listing -> new CutOverCheck.Leases(
+                                listing.bngs(), problem.reason().name())));
+    }
+
+    private RadiusReport merge(
+            Duration period, List<NodeCounters> nodes, CutOverCheck.Leases leases, CallContext context) {
+        long now = clock.millis();
+        PoolDirectory directory = context.directory();
+        UncoveredAddresses uncovered = new UncoveredAddresses(nodes, directory);
+        RadiusReport whole = RadiusReport.newBuilder()
+                .addAllNodes(nodes.stream().map(NodeCounters::getNode).toList())
+                .setSinceSeconds(period.toSeconds())
+                .addAllBngs(TrafficTotals.bngs(nodes))
+                .addAllSenders(TrafficTotals.senders(nodes, adviceByCause))
+                .addAllUncovered(uncovered.ranges())
+                .addAllConflicts(
+                        new ConflictClassifier(new UnitReader(store, directory), directory, now).classify(nodes))
+                .build();
+        List<RadiusObstacle> obstacles = CutOverCheck.obstacles(whole, leases, uncovered.lateOrForeignPools(), now);
+        return RadiusReport.newBuilder()
+                .setSafeToCutOver(obstacles.isEmpty())
+                .addAllObstacles(obstacles)
+                .setSinceSeconds(period.toSeconds())
+                .addAllNodes(whole.getNodesList())
+                .addAllBngs(first(whole.getBngsList()))
+                .addAllSenders(first(whole.getSendersList()))
+                .addAllUncovered(first(whole.getUncoveredList()))
+                .addAllPoolCommands(first(uncovered.commands(
+                        id -> directory.byId(id) != null || context.resolver().localGroup(id) != null)))
+                .addAllConflicts(first(whole.getConflictsList()))
+                .build();
+    }
+
+    private static <T> List<T> first(List<T> rows) {
+        return rows.subList(0, Math.min(rows.size(), BoundedTable.ROWS_MAX));
+    }
+}

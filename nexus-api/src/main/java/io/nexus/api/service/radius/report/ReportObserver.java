@@ -1,0 +1,83 @@
+package io.nexus.api.service.radius.report;
+
+import io.nexus.api.error.Problem;
+import io.nexus.api.service.RequestValidator;
+import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.api.service.radius.packet.ReportedAddresses;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Family;
+import io.nexus.statemachine.model.LeaseMatch;
+import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.Reason;
+import java.util.List;
+
+/** Tells the {@link RadiusCounters} what became of one Start, Interim-Update or Stop. Thread-safe; never blocks. */
+public final class ReportObserver {
+    private static final Prefix LINK_LOCAL = new Prefix(Family.IPV6, 0xfe80L << 48, 0, 10);
+
+    private final RadiusCounters counters;
+    private final Bng bng;
+    private final boolean isStop;
+    private final boolean isInterimUpdate;
+    private final boolean isService;
+
+    /** Counts the report. */
+    public ReportObserver(RadiusCounters counters, RadiusPacket packet, Bng bng, boolean isStop) {
+        this.counters = counters;
+        this.bng = bng;
+        this.isStop = isStop;
+        isInterimUpdate = packet.isInterimUpdate();
+        isService = packet.isServiceSession();
+        counters.reported(bng, isInterimUpdate);
+    }
+
+    /** Notes an address that none of the caller's pools contains. A link-local address needs no pool. */
+    public void uncovered(String space, ReportedAddresses.Entry entry) {
+        Prefix unit = entry.prefix();
+        if (!isStop && !LINK_LOCAL.contains(unit)) {
+            counters.uncovered(bng, RequestValidator.space(space), entry.attribute(), unit);
+        }
+    }
+
+    /**
+     * Notes the outcome in one pool.
+     *
+     * @param named the packet's addresses that the pool contains
+     */
+    public void applied(PoolSpec pool, List<Prefix> named, Outcome.Reported outcome) {
+        outcome.conflicts().forEach(conflict -> counters.conflict(pool.id(), conflict));
+        if (!isStop
+                && !outcome.isLate()
+                && outcome.refusal() == null
+                && outcome.matches().isEmpty()) {
+            named.stream()
+                    .filter(prefix -> prefix.length() != pool.unitLength())
+                    .findFirst()
+                    .ifPresent(prefix -> counters.unrecorded(
+                            bng,
+                            "The BNG reports " + prefix + ", but pool " + pool.id() + " allocates /" + pool.unitLength()
+                                    + "."));
+        }
+    }
+
+    /** Notes the outcomes in all pools. A session that only adds a second address family was known before. */
+    public void delivered(List<Outcome.Reported> outcomes) {
+        List<LeaseMatch> matches =
+                outcomes.stream().flatMap(outcome -> outcome.matches().stream()).toList();
+        if (isInterimUpdate
+                && !isService
+                && !matches.isEmpty()
+                && matches.stream().allMatch(LeaseMatch::isFirstReport)) {
+            counters.firstSeenInInterim(bng);
+        }
+    }
+
+    /** Notes a failure, unless it is a conflict, which {@link #applied} has noted. */
+    public void failed(Problem problem) {
+        if (problem.reason() != Reason.ADDRESS_TAKEN) {
+            counters.unrecorded(bng, problem.message());
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.nexus.api.service.radius.report;
+
+import io.nexus.api.peer.v1.NodeCounters;
+import io.nexus.api.v1.RadiusBngCounts;
+import io.nexus.api.v1.RadiusDrops;
+import io.nexus.api.v1.RadiusSender;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Adds up the nodes' counts of each BNG and each sender. */
+final class TrafficTotals {
+    private TrafficTotals() {}
+
+    static List<RadiusBngCounts> bngs(List<NodeCounters> nodes) {
+        Map<String, RadiusBngCounts> byName = new TreeMap<>();
+        nodes.forEach(node -> node.getBngsList().forEach(bng -> byName.merge(bng.getBng(), bng, TrafficTotals::sum)));
+        return List.copyOf(byName.values());
+    }
+
+    /** Returns the senders with admitted packets first, and each cause of drops with its advice. */
+    static List<RadiusSender> senders(List<NodeCounters> nodes, Map<String, String> adviceByCause) {
+        Map<String, List<RadiusSender>> byAddress = nodes.stream()
+                .flatMap(node -> node.getSendersList().stream())
+                .collect(Collectors.groupingBy(RadiusSender::getAddress));
+        return byAddress.values().stream()
+                .map(parts -> sum(parts, adviceByCause))
+                .sorted(Comparator.comparing((RadiusSender sender) -> sender.getPackets() == 0)
+                        .thenComparing(RadiusSender::getAddress))
+                .toList();
+    }
+
+    private static RadiusBngCounts sum(RadiusBngCounts a, RadiusBngCounts b) {
+        return RadiusBngCounts.newBuilder()
+                .setBng(a.getBng())
+                .addAllSources(Stream.concat(a.getSourcesList().stream(), b.getSourcesList().stream())
+                        .distinct()
+                        .sorted()
+                        .limit(RadiusCounters.SOURCES_MAX)
+                        .toList())
+                .setReports(a.getReports() + b.getReports())
+                .setInterimUpdates(a.getInterimUpdates() + b.getInterimUpdates())
+                .setFirstSeenInInterim(a.getFirstSeenInInterim() + b.getFirstSeenInInterim())
+                .setUnrecorded(a.getUnrecorded() + b.getUnrecorded())
+                .setLastFailure(a.getLastFailure().isEmpty() ? b.getLastFailure() : a.getLastFailure())
+                .setFirstReportMs(Math.min(a.getFirstReportMs(), b.getFirstReportMs()))
+                .build();
+    }
+
+    private static RadiusSender sum(List<RadiusSender> parts, Map<String, String> adviceByCause) {
+        RadiusSender.Builder sender = RadiusSender.newBuilder()
+                .setAddress(parts.get(0).getAddress())
+                .setPackets(parts.stream().mapToLong(RadiusSender::getPackets).sum());
+        Map<String, Long> byCause = new TreeMap<>();
+        parts.forEach(part ->
+                part.getDropsList().forEach(drops -> byCause.merge(drops.getCause(), drops.getCount(), Long::sum)));
+        byCause.forEach((cause, count) -> sender.addDrops(RadiusDrops.newBuilder()
+                .setCause(cause)
+                .setCount(count)
+                .setAdvice(adviceByCause.getOrDefault(cause, ""))));
+        return sender.build();
+    }
+}

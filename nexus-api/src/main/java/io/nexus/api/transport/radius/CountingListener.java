@@ -1,0 +1,33 @@
+package io.nexus.api.transport.radius;
+
+import io.nexus.api.service.radius.report.RadiusCounters;
+import io.nexus.statemachine.model.AddressText;
+import io.nexus.statemachine.model.Parsed;
+import io.nexus.statemachine.model.Prefix;
+import java.net.InetSocketAddress;
+
+/** Passes the endpoint's packets and drops to the counters of the RADIUS report. */
+public final class CountingListener implements PacketMonitor.Listener {
+    private final RadiusCounters counters;
+
+    public CountingListener(RadiusCounters counters) {
+        this.counters = counters;
+    }
+
+    @Override
+    public void received(ClientPacket request) {
+        counters.received(text(request.source()));
+    }
+
+    @Override
+    public void dropped(DropCause cause, InetSocketAddress sender) {
+        counters.dropped(text(sender), cause.label());
+    }
+
+    /** Returns the form of RFC 5952, which the BNGs' sources have in the report. */
+    private static String text(InetSocketAddress sender) {
+        String text = sender.getAddress().getHostAddress();
+        Parsed<Prefix> parsed = AddressText.parseAddress(text);
+        return parsed.isOk() ? parsed.get().address() : text;
+    }
+}
