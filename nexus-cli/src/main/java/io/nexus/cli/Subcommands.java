@@ -5,6 +5,7 @@ import io.nexus.cli.command.allocation.AllocateCommand;
 import io.nexus.cli.command.allocation.AllocationsCommand;
 import io.nexus.cli.command.allocation.BngCommand;
 import io.nexus.cli.command.allocation.ConfirmCommand;
+import io.nexus.cli.command.allocation.DisconnectCommand;
 import io.nexus.cli.command.allocation.ExplainCommand;
 import io.nexus.cli.command.allocation.KeyCommands;
 import io.nexus.cli.command.allocation.LookupCommand;
@@ -79,7 +80,8 @@ public final class Subcommands {
                         new AllocateCommand(),
                         new ConfirmCommand(),
                         new RenewCommand(),
-                        new ReleaseCommand()),
+                        new ReleaseCommand(),
+                        new DisconnectCommand()),
                 group(
                         "Look up and watch",
                         new LookupCommand(),

@@ -167,6 +167,13 @@ public final class AccessRules {
                 "nexus.v1.GatewayService/ReleaseGateway",
                 "POST /api/v1/gateways/{gateway}/release");
 
+        // Disconnect-Requests
+        add(
+                rules,
+                needs(PROVISION).scoped().andAudited(),
+                "nexus.v1.DisconnectService/PlanDisconnect",
+                "nexus.v1.DisconnectService/Disconnect");
+
         // Watches and the key space
         add(
                 rules,

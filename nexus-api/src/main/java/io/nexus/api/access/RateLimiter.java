@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /** Keeps one token bucket per identity, which holds one second's worth of requests. Thread-safe and lock-free. */
-final class RateLimiter {
+public final class RateLimiter {
     private static final int BUCKETS_MAX = 20_000;
     private static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -16,12 +16,12 @@ final class RateLimiter {
     /** By identity, the time at which its bucket is full again. */
     private final Map<String, AtomicLong> fullAtNanos = new ConcurrentHashMap<>();
 
-    RateLimiter(LongSupplier nanoClock) {
+    public RateLimiter(LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
     }
 
     /** Takes a token and returns 0, or takes none and returns the nanoseconds until one is available. */
-    long acquire(String identity, int perSecond) {
+    public long acquire(String identity, int perSecond) {
         long now = nanoClock.getAsLong();
         AtomicLong bucket = fullAtNanos.get(identity);
         if (bucket == null) {

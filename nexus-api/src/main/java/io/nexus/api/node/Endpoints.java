@@ -20,6 +20,7 @@ import io.nexus.api.transport.grpc.ClusterEndpoint;
 import io.nexus.api.transport.grpc.CredentialEndpoint;
 import io.nexus.api.transport.grpc.DeadlineInterceptor;
 import io.nexus.api.transport.grpc.DiagnosticsEndpoint;
+import io.nexus.api.transport.grpc.DisconnectEndpoint;
 import io.nexus.api.transport.grpc.GatewayEndpoint;
 import io.nexus.api.transport.grpc.GroupEndpoint;
 import io.nexus.api.transport.grpc.GrpcServer;
@@ -89,6 +90,7 @@ final class Endpoints implements AutoCloseable {
                 new QueryEndpoint(services.queries),
                 new GatewayEndpoint(services.bngReleases),
                 new BngEndpoint(services.bngs, services.radiusReports),
+                new DisconnectEndpoint(services.disconnects),
                 new WatchEndpoint(base.watches()),
                 base.recovery(),
                 backups,

@@ -8,6 +8,7 @@ import io.nexus.api.admin.diagnostics.PeerProber;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.bootstrap.FeatureLevelProbe;
 import io.nexus.api.common.concurrent.ShutdownSequence;
+import io.nexus.api.config.RadiusConfig;
 import io.nexus.api.peer.PeerDialer;
 import io.nexus.api.peer.tls.Members;
 import io.nexus.api.raft.CommandRouter;
@@ -38,6 +39,9 @@ import io.nexus.api.service.pool.SingleReplicaPools;
 import io.nexus.api.service.pool.UtilizationAlerts;
 import io.nexus.api.service.query.AllocationQueryService;
 import io.nexus.api.service.radius.RadiusServices;
+import io.nexus.api.service.radius.disconnect.DisconnectPlanner;
+import io.nexus.api.service.radius.disconnect.DisconnectService;
+import io.nexus.api.service.radius.disconnect.SessionFinder;
 import io.nexus.api.service.radius.report.CounterCollector;
 import io.nexus.api.service.radius.report.RadiusCounters;
 import io.nexus.api.service.radius.report.RadiusReportService;
@@ -45,6 +49,7 @@ import io.nexus.api.service.read.LookupThreads;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.read.UnusedSegmentView;
 import io.nexus.api.service.record.RecordService;
+import io.nexus.api.transport.radius.DisconnectSender;
 import io.nexus.api.transport.radius.DropCause;
 import io.nexus.api.watch.keyspace.AllocationsSubtree;
 import io.nexus.api.watch.keyspace.CatalogueSubtrees;
@@ -53,10 +58,13 @@ import io.nexus.api.watch.keyspace.Keyspace;
 import io.nexus.api.watch.keyspace.PoolsSubtree;
 import io.nexus.api.watch.keyspace.Subtree;
 import io.nexus.statemachine.model.ClusterChanges;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Constructs the services that the transports share, and runs their background tasks. The services exist
@@ -80,6 +88,7 @@ final class Services implements AutoCloseable {
     private final BngMonitor bngMonitor;
     private final BindingSweeper bindingSweeper;
     private final ShrinkMonitor shrinkMonitor;
+    private final DisconnectSender disconnectSender;
 
     final InstantSource clock;
     final ClusterView readView;
@@ -94,6 +103,7 @@ final class Services implements AutoCloseable {
     final Keyspace keyspace;
     final AllocationQueryService queries;
     final BngReleaseService bngReleases;
+    final DisconnectService disconnects;
     final RadiusServices radius;
     final RadiusCounters radiusCounters;
     final CounterCollector counterCollector;
@@ -147,6 +157,8 @@ final class Services implements AutoCloseable {
         radiusReports = new RadiusReportService(
                 counterCollector, bngs, base.store(), DropCause.adviceByLabel(), clock, keyspaceThreads);
         credentials = newCredentialService();
+        disconnectSender = new DisconnectSender(radiusAddress(), DisconnectSender.WAITS, System::nanoTime);
+        disconnects = newDisconnectService();
 
         cluster = newClusterService(readiness, version);
         members = new MembershipService(
@@ -160,6 +172,17 @@ final class Services implements AutoCloseable {
         catalogueRestorer = new CatalogueRestorer(router, groupReader);
         recordRestorer = new RecordRestorer(base.records(), router, recordThreads);
         registerMetrics();
+    }
+
+    private DisconnectService newDisconnectService() {
+        DisconnectPlanner planner = new DisconnectPlanner(
+                base.radiusClients(), base.credentials(), base.pools(), catalogueDirectory, clock);
+        return new DisconnectService(new SessionFinder(freshness, keyspaceThreads), planner, disconnectSender);
+    }
+
+    private @Nullable InetAddress radiusAddress() {
+        RadiusConfig radius = base.setup().config().radius();
+        return radius == null ? null : new InetSocketAddress(radius.acctAddr().host(), 0).getAddress();
     }
 
     private ShrinkMonitor newShrinkMonitor() {
@@ -238,6 +261,12 @@ final class Services implements AutoCloseable {
     @Override
     public void close() {
         ShutdownSequence.closeInOrder(
-                bindingSweeper, shrinkMonitor, bngMonitor, recordThreads, groupThreads, keyspaceThreads);
+                disconnectSender,
+                bindingSweeper,
+                shrinkMonitor,
+                bngMonitor,
+                recordThreads,
+                groupThreads,
+                keyspaceThreads);
     }
 }

@@ -52,6 +52,7 @@ final class RetryProperties {
             "ListConflicts",
             "ListBngs",
             "GetRadiusReport",
+            "PlanDisconnect",
             "Inspect",
             "TellFound",
             "DescribeLogs",
@@ -70,6 +71,8 @@ final class RetryProperties {
             "Recover",
             "AgreeMeta",
             "KeepFound",
+            // It changes no state, and names one session, which a BNG can end only once.
+            "Disconnect",
             // A join token admits one node id.
             "Join",
             // The feature level never goes down.

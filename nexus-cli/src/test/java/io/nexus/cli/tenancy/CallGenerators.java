@@ -57,6 +57,8 @@ final class CallGenerators {
                 "POST /api/v1/allocations/{subscriber}/decline");
         add("gateway_id pool_id? request_id?", "GatewayService/ReleaseGateway");
         add("pool_id? request_id?", "POST /api/v1/gateways/{gateway}/release");
+        add("subscriber_id? ip? pool_id?", "DisconnectService/PlanDisconnect");
+        add("session/pool_id=pool_id session/ip session/subscriber_id", "DisconnectService/Disconnect");
 
         String packet = "User-Name NAS-Identifier NAS-IP-Address Calling-Station-Id Acct-Session-Id &source"
                 + " &subscriber_id? &space?";

@@ -73,7 +73,7 @@ class AccessMatrixIntegrationTest {
     private static final String ALLOCATING = ".*(Allocation|Gateway)Service/.*|.*/(Put|Delete)Session|POST /[a-z]+"
             + "|\\w+ /api/v1/(allocations.*|offers|radius/.*|gateways/.*|subscribers/\\{id}/session)";
     private static final String PROVISIONING =
-            ".*\\.(Pool|Group|Isp|Record)Service/.*|\\w+ /api/v1/(pools|groups|isps|subscribers|devices).*";
+            ".*\\.(Pool|Group|Isp|Record|Disconnect)Service/.*|\\w+ /api/v1/(pools|groups|isps|subscribers|devices).*";
 
     /** A text that only the other tenant's data contains. */
     private static final String SECRET = "tenant-secret";

@@ -26,7 +26,10 @@ final class SubjectOptions {
     boolean bySubscriber;
 
     boolean isAddress() {
-        return !bySubscriber
-                && (IPV4.matcher(text).matches() || IPV6.matcher(text).matches());
+        return !bySubscriber && looksLikeAddress(text);
+    }
+
+    static boolean looksLikeAddress(String text) {
+        return IPV4.matcher(text).matches() || IPV6.matcher(text).matches();
     }
 }

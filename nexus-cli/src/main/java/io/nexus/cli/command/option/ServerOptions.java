@@ -47,13 +47,18 @@ public final class ServerOptions extends ConnectionOptions {
 
     /** Makes a call whose response the node may delay on purpose. The delay extends the call and each attempt. */
     public <R> R call(List<String> nodes, Duration delay, Function<NexusClient, CompletableFuture<R>> request) {
+        try (NexusClient client = client(nodes, delay)) {
+            return Responses.await(request.apply(client));
+        }
+    }
+
+    /** Opens a client for calls whose responses the node may delay on purpose. The caller closes it. */
+    public NexusClient client(List<String> nodes, Duration delay) {
         Duration timeout = Duration.ofMillis(timeoutMillis());
         ClientSettings settings = ClientSettings.only(nodes, timeout.plus(delay))
                 .withAttemptTimeout(
                         ClientSettings.only(nodes, timeout).attemptTimeout().plus(delay));
-        try (NexusClient client = new NexusClient(settings.withSecurity(security()))) {
-            return Responses.await(request.apply(client));
-        }
+        return new NexusClient(settings.withSecurity(security()));
     }
 
     /** Fetches the node names. This costs an extra call, so JSON output does not use it. */

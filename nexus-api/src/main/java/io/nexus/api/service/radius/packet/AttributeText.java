@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class AttributeText {
     private static final Pattern HEX = Pattern.compile("0x(?:[0-9a-fA-F]{2})++");
     private static final int DIGEST_BYTES = 12;
+    private static final Pattern ABBREVIATED = Pattern.compile("~[0-9a-f]{" + 2 * DIGEST_BYTES + "}$");
 
     private AttributeText() {}
 
@@ -75,6 +76,11 @@ public final class AttributeText {
             end--;
         }
         return new String(bytes, 0, end, StandardCharsets.UTF_8) + suffix;
+    }
+
+    /** Returns false if stored text may be the hex form or the abbreviation of the value that a packet carried. */
+    public static boolean isVerbatim(String stored) {
+        return !isHex(stored) && !ABBREVIATED.matcher(stored).find();
     }
 
     /** Whether {@link #identifier} or {@link #decode} had to write the value in hex. */

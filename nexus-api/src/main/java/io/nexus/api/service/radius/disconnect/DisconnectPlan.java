@@ -1,0 +1,27 @@
+package io.nexus.api.service.radius.disconnect;
+
+import io.nexus.api.config.SharedSecret;
+import io.nexus.statemachine.model.Bng;
+import java.net.InetSocketAddress;
+
+/** The Disconnect-Request for one session, or the reason why Nexus may send none. */
+public sealed interface DisconnectPlan {
+    /**
+     * The destination and the identification attributes of a request (RFC 5176, section 3). Empty ones are omitted.
+     *
+     * @param sessionId not empty
+     * @param framedIpAddress not empty if {@code userName} is
+     * @param nas its source is not sent
+     */
+    record Request(
+            InetSocketAddress destination,
+            SharedSecret secret,
+            String sessionId,
+            String userName,
+            String framedIpAddress,
+            Bng nas)
+            implements DisconnectPlan {}
+
+    /** Nexus sends nothing, for the reason that the sentence gives. */
+    record Obstacle(String reason) implements DisconnectPlan {}
+}

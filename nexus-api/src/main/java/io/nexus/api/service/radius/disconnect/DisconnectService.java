@@ -1,0 +1,123 @@
+package io.nexus.api.service.radius.disconnect;
+
+import io.nexus.api.error.Problem;
+import io.nexus.api.service.access.CallContext;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks BNGs to end sessions. It changes no lease: the address is in use until the BNG's Stop says otherwise.
+ * Thread-safe; never blocks. Futures fail with a {@code ProblemException}.
+ */
+public final class DisconnectService {
+    private static final Logger LOG = LoggerFactory.getLogger(DisconnectService.class);
+
+    private final SessionFinder finder;
+    private final DisconnectPlanner planner;
+    private final Sender sender;
+
+    /** Exchanges a Disconnect-Request with a BNG. */
+    @FunctionalInterface
+    public interface Sender {
+        /** Sends at once or fails, and sends nothing after the deadline, which is a {@link System#nanoTime} value. */
+        CompletableFuture<Result> send(DisconnectPlan.Request request, long deadlineNanos);
+    }
+
+    /** How an attempt ended. The names are part of the API. */
+    public enum Status {
+        ACK,
+        NAK,
+        NO_RESPONSE,
+        NOT_SENT,
+        GONE
+    }
+
+    /**
+     * The end of one attempt.
+     *
+     * @param errorCause 0 if the response had none
+     */
+    public record Result(Status status, String detail, int errorCause) {}
+
+    /** Exactly one of a subscriber, an address in a space, and a page of a draining pool. */
+    public record Selection(String subscriber, String ip, String space, String poolId, long fromUnit) {}
+
+    /** A session, and what {@link #disconnect} would do with it now. */
+    public record Planned(LeaseSession session, DisconnectPlan plan) {}
+
+    /** The result of a dry run; see {@link SessionFinder.Page}. */
+    public record PlannedPage(List<Planned> sessions, long nextUnit) {}
+
+    public DisconnectService(SessionFinder finder, DisconnectPlanner planner, Sender sender) {
+        this.finder = finder;
+        this.planner = planner;
+        this.sender = sender;
+    }
+
+    /** Lists the selected sessions, and sends nothing. */
+    public CompletableFuture<PlannedPage> plan(Selection selection, CallContext context) {
+        return find(selection, context)
+                .thenApply(page -> new PlannedPage(
+                        page.sessions().stream()
+                                .map(session -> new Planned(session, planner.plan(session, context.scope())))
+                                .toList(),
+                        page.nextUnit()));
+    }
+
+    private CompletableFuture<SessionFinder.Page> find(Selection selection, CallContext context) {
+        if (Stream.of(selection.subscriber, selection.ip, selection.poolId)
+                        .filter(text -> !text.isEmpty())
+                        .count()
+                != 1) {
+            return CompletableFuture.failedFuture(
+                    Problem.field("subscriber_id", "Give exactly one of subscriber_id, ip and pool_id.")
+                            .exception());
+        }
+        if (!selection.ip.isEmpty()) {
+            return finder.atAddress(selection.ip, selection.space, context);
+        }
+        return selection.poolId.isEmpty()
+                ? finder.ofSubscriber(selection.subscriber, context)
+                : finder.inDrainingPool(selection.poolId, selection.fromUnit, context);
+    }
+
+    /** Sends the request for one session, if its lease still lists it. */
+    public CompletableFuture<Result> disconnect(LeaseSession.Key key, CallContext context) {
+        return finder.withKey(key, context)
+                .thenCompose(found -> context.confirmCredential().thenCompose(confirmed -> send(found, context)))
+                .thenApply(result -> log(key, result));
+    }
+
+    private CompletableFuture<Result> send(List<LeaseSession> found, CallContext context) {
+        if (found.isEmpty()) {
+            return CompletableFuture.completedFuture(
+                    new Result(Status.GONE, "The lease no longer lists the session.", 0));
+        }
+        // A login may be listed beside the open session that has its id.
+        LeaseSession session = found.stream()
+                .filter(listed -> !listed.entry().isPending())
+                .findFirst()
+                .orElse(found.get(0));
+        DisconnectPlan plan = planner.plan(session, context.scope());
+        return plan instanceof DisconnectPlan.Obstacle obstacle
+                ? CompletableFuture.completedFuture(new Result(Status.NOT_SENT, obstacle.reason(), 0))
+                : sender.send((DisconnectPlan.Request) plan, context.deadlineNanos());
+    }
+
+    private static Result log(LeaseSession.Key key, Result result) {
+        if (result.status != Status.GONE && result.status != Status.NOT_SENT) {
+            LOG.atInfo()
+                    .addKeyValue("subscriber", key.subscriber())
+                    .addKeyValue("address", key.ip())
+                    .addKeyValue("bng", key.bng().describe())
+                    .addKeyValue("session", key.sessionId())
+                    .addKeyValue("result", result.status)
+                    .addKeyValue("detail", result.detail)
+                    .log("Sent a Disconnect-Request");
+        }
+        return result;
+    }
+}

@@ -1,0 +1,30 @@
+package io.nexus.api.service.radius.disconnect;
+
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Prefix;
+
+/**
+ * A RADIUS session or login, as the row of one lease lists it.
+ *
+ * @param subscriber the lease's holder, or the name that a session in conflict reported, which may be empty
+ */
+public record LeaseSession(PoolEntry pool, Prefix address, String subscriber, AccountingSession entry) {
+    /** Returns whether the session reports an address that is leased to another line. */
+    public boolean isInConflict() {
+        return entry.state() == AccountingSession.State.FOREIGN;
+    }
+
+    public Key key() {
+        return new Key(
+                pool.spec().id(),
+                address.isAddress() ? address.address() : address.toString(),
+                subscriber,
+                entry.id(),
+                entry.bng());
+    }
+
+    /** Names a session in a request. */
+    public record Key(String poolId, String ip, String subscriber, String sessionId, Bng bng) {}
+}

@@ -1,0 +1,318 @@
+package io.nexus.api.service.radius;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.nexus.api.config.RadiusClient;
+import io.nexus.api.config.RadiusClients;
+import io.nexus.api.config.SharedSecret;
+import io.nexus.api.local.LocalCluster;
+import io.nexus.api.raft.Author;
+import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.Requests;
+import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.access.CallContextFactory;
+import io.nexus.api.service.access.RevocationFence;
+import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.radius.disconnect.DisconnectPlan;
+import io.nexus.api.service.radius.disconnect.DisconnectPlanner;
+import io.nexus.api.service.radius.disconnect.DisconnectService;
+import io.nexus.api.service.radius.disconnect.DisconnectService.Planned;
+import io.nexus.api.service.radius.disconnect.DisconnectService.PlannedPage;
+import io.nexus.api.service.radius.disconnect.DisconnectService.Result;
+import io.nexus.api.service.radius.disconnect.DisconnectService.Selection;
+import io.nexus.api.service.radius.disconnect.DisconnectService.Status;
+import io.nexus.api.service.radius.disconnect.LeaseSession;
+import io.nexus.api.service.radius.disconnect.SessionFinder;
+import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.statemachine.model.AddressText;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Credential;
+import io.nexus.statemachine.model.Role;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Checks which sessions a disconnect selects, and what it would send where. The sender is a list. */
+final class DisconnectTest {
+    private static final SharedSecret SECRET = new SharedSecret(new byte[] {1});
+    private static final String BNG = "127.1.0.1";
+    private static final String OTHER_BNG = "127.2.0.1";
+
+    private final RadiusNode node = new RadiusNode();
+    private final LocalCluster cluster = node.cluster;
+    private final List<RadiusClient> clients = new ArrayList<>();
+    private final List<DisconnectPlan.Request> sent = new ArrayList<>();
+    private final DisconnectService service = new DisconnectService(
+            new SessionFinder(cluster.pools.replicaFreshness(), Runnable::run),
+            new DisconnectPlanner(
+                    () -> new RadiusClients(clients),
+                    cluster.access,
+                    cluster.directory,
+                    cluster.catalogueDirectory.catalogueDirectory(),
+                    InstantSource.system()),
+            (request, deadlineNanos) -> {
+                sent.add(request);
+                return CompletableFuture.completedFuture(new Result(Status.ACK, "", 0));
+            });
+
+    @BeforeEach
+    void createPools() {
+        node.createPool("red", "10.0.0.0/22", 900);
+        node.createPool("blue", "10.1.0.0/24", 900);
+        Requests.NewPool v6 =
+                new Requests.NewPool("v6", "2001:db8::/48", 64, "", List.of(), List.of(), "", 900, Map.of());
+        cluster.pools.create(v6, "", Idempotency.NONE, admin()).join();
+        client("127.1.0.0/16", 3799, "", "");
+    }
+
+    @AfterEach
+    void close() {
+        node.close();
+    }
+
+    @Test
+    void dualStackSession_getsOneRequest_andKeepsItsLeasesUntilTheStop() {
+        String prefix = node.login(packet("jane", "s1", BNG), "v6", "Framed-IPv6-Prefix");
+        report("Start", "jane", "s1", BNG, "10.0.0.7", "Framed-IPv6-Prefix", prefix);
+        LeaseSession.Key key = only("jane").session().key();
+        assertThat(sent).isEmpty();
+
+        assertThat(disconnect(key, admin())).isEqualTo(Status.ACK);
+        assertThat(sent)
+                .containsExactly(new DisconnectPlan.Request(
+                        new InetSocketAddress(BNG, 3799),
+                        SECRET,
+                        "s1",
+                        "jane",
+                        "10.0.0.7",
+                        new Bng("edge", BNG, "", "")));
+        assertThat(node.held("jane")).hasSize(2);
+
+        report("Stop", "jane", "s1", BNG, "10.0.0.7", "Framed-IPv6-Prefix", prefix);
+        assertThat(node.held("jane")).isEmpty();
+        report("Start", "jane", "s2", BNG, "10.0.0.7");
+        assertThat(disconnect(key, admin())).isEqualTo(Status.GONE);
+        assertThat(sent).hasSize(1);
+    }
+
+    @Test
+    void addressInConflict_listsEachSessionUnderItsOwnName() {
+        report("Start", "jane", "s1", BNG, "10.0.0.7");
+        assertThatThrownBy(() -> report("Start", "joe", "s2", "127.1.0.2", "10.0.0.7"))
+                .hasMessageContaining("10.0.0.7");
+
+        List<Planned> both = plan(new Selection("", "10.0.0.7", "", "", 0)).sessions();
+        assertThat(both).extracting(planned -> planned.session().isInConflict()).containsExactly(false, true);
+        assertThat(request(both.get(1)).userName()).isEqualTo("joe");
+        assertThat(request(both.get(1)).destination()).isEqualTo(new InetSocketAddress("127.1.0.2", 3799));
+        assertThat(request(only("jane")).sessionId()).isEqualTo("s1");
+    }
+
+    @Test
+    void pool_mustBeDraining_andIsListedInPages() {
+        for (int i = 0; i < 260; i++) {
+            report("Start", "user" + i, "s" + i, BNG, "10.0." + (1 + i / 200) + "." + (1 + i % 200));
+        }
+        assertThatThrownBy(() -> plan(new Selection("", "", "", "red", 0))).hasMessageContaining("not draining");
+        Requests.Terms draining =
+                new Requests.Terms(null, null, null, null, null, null, 0, null, true, List.of(), null);
+        Requests.NewPool body = new Requests.NewPool(
+                "red", "", 0, "", List.of(), List.of(), "", 0, Map.of(), draining, 0, Requests.PoolOptions.DEFAULT);
+        cluster.pools
+                .update(new Requests.PoolChange(body, Set.of("draining")), Idempotency.NONE, admin())
+                .join();
+
+        PlannedPage first = plan(new Selection("", "", "", "red", 0));
+        PlannedPage last = plan(new Selection("", "", "", "red", first.nextUnit()));
+        assertThat(first.sessions()).hasSize(256);
+        assertThat(last.sessions())
+                .extracting(planned -> planned.session().subscriber())
+                .containsExactly("user256", "user257", "user258", "user259");
+        assertThat(last.nextUnit()).isZero();
+        assertThatThrownBy(() -> plan(new Selection("jane", "", "", "red", 0))).hasMessageContaining("exactly one");
+    }
+
+    @Test
+    void sessionWithoutAnExactId_getsNoRequest() {
+        report("Start", "long", "x".repeat(65), BNG, "10.0.0.9");
+        report("Start", "binary", "\1\2", BNG, "10.0.0.2");
+        report("Start", "none", "", BNG, "10.0.0.3");
+        node.login(packet("pending", "s4", BNG), "blue");
+
+        for (String subscriber : List.of("long", "binary", "none", "pending")) {
+            assertThat(obstacle(subscriber)).contains("Acct-Session-Id");
+            assertThat(disconnect(only(subscriber).session().key(), admin())).isEqualTo(Status.NOT_SENT);
+        }
+        assertThat(sent).isEmpty();
+    }
+
+    @Test
+    void attributesThatNexusHasRewritten_areOmitted() {
+        client("127.2.0.0/16", 3799, "", "{NAS-Port-Id}");
+        report("Start", "AA-BB-CC-00-11-22", "s1", BNG, "10.0.0.9", "NAS-Identifier", "n".repeat(65));
+        report("Start", "port-1", "s2", OTHER_BNG, "10.0.0.2");
+        report("Start", "port-2", "s3", OTHER_BNG, "", "Framed-IPv6-Prefix", "2001:db8:0:5::/64");
+
+        assertThat(request(only("AA-BB-CC-00-11-22")).userName()).isEmpty();
+        assertThat(request(only("AA-BB-CC-00-11-22")).nas().name()).isEmpty();
+        assertThat(request(only("port-1")).userName()).isEmpty();
+        assertThat(obstacle("port-2")).contains("neither the User-Name nor an IPv4 address");
+    }
+
+    @Test
+    void destination_liesInAnEntryWithADisconnectPort() {
+        client("127.2.0.0/16", 1700, "", "");
+        client("127.1.9.0/24", 0, "", "");
+        report("Start", "unknown", "s1", "127.3.0.1", "10.0.0.9");
+        report("Start", "closed", "s2", "127.1.9.1", "10.0.0.2");
+        report("Start", "copied", "s3", BNG, "10.0.0.3", "Packet-Src-IP-Address", "127.1.9.1");
+        report("Start", "nat", "s4", BNG, "10.0.0.4", "Packet-Src-IP-Address", OTHER_BNG);
+
+        assertThat(obstacle("unknown")).contains("disconnect_port");
+        assertThat(obstacle("closed")).contains("disconnect_port");
+        assertThat(request(only("copied")).destination()).isEqualTo(new InetSocketAddress(BNG, 3799));
+        assertThat(request(only("nat")).destination()).isEqualTo(new InetSocketAddress(OTHER_BNG, 1700));
+    }
+
+    @Test
+    void tenantsReport_cannotDirectARequestToAnotherBng() {
+        credential("red-bngs", "red");
+        credential("blue-bngs", "blue");
+        credential("shared-bngs", "red", "blue");
+        client("127.2.0.0/16", 3799, "blue-bngs", "");
+        client("127.3.0.0/16", 3799, "red-bngs", "");
+        client("127.4.0.0/16", 3799, "shared-bngs", "");
+        report("Start", "at-operator", "s1", BNG, "10.0.0.9");
+        report("Start", "at-blue", "s2", OTHER_BNG, "10.0.0.2");
+        report("Start", "at-red", "s3", "127.3.0.1", "10.0.0.3");
+        report("Start", "at-shared", "s4", "127.4.0.1", "10.0.0.4");
+
+        assertThat(obstacle("at-operator")).contains("needs a credential");
+        assertThat(obstacle("at-blue")).contains("outside the scope");
+        for (String subscriber : List.of("at-operator", "at-blue", "at-shared")) {
+            assertThat(disconnect(only(subscriber).session().key(), tenant("red")))
+                    .isEqualTo(Status.NOT_SENT);
+        }
+        LeaseSession.Key own = only("at-red").session().key();
+        assertThatThrownBy(() -> disconnect(own, tenant("blue"))).hasMessageContaining("outside the scope");
+        assertThat(service.plan(new Selection("at-red", "", "", "", 0), tenant("blue"))
+                        .join()
+                        .sessions())
+                .isEmpty();
+        assertThat(service.plan(new Selection("", "10.0.0.3", "", "", 0), tenant("blue"))
+                        .join()
+                        .sessions())
+                .isEmpty();
+        assertThat(sent).isEmpty();
+
+        assertThat(disconnect(own, tenant("red"))).isEqualTo(Status.ACK);
+        assertThat(disconnect(only("at-shared").session().key(), admin())).isEqualTo(Status.ACK);
+        cluster.access.revoke("red-bngs");
+        assertThat(obstacle("at-red")).contains("revoked");
+    }
+
+    @Test
+    void callerRevokedAfterItsAdmission_sendsNothing() {
+        report("Start", "jane", "s1", BNG, "10.0.0.7");
+        credential("noc");
+        RevocationFence fence = new RevocationFence(
+                new RevocationFence.Sources(
+                        cluster.access::credentials, () -> 0, List::of, InstantSource.system(), System::nanoTime),
+                Duration.ZERO);
+        CallContext caller = new CallContextFactory(
+                        cluster.directory, admin().resolver(), new CommandIds(), cluster.access::credentials, fence)
+                .create(
+                        Scope.ALL,
+                        new Author(Author.idOf(cluster.access.credentials().get(0)), true),
+                        LocalCluster.deadlineNanos());
+        cluster.access.revoke("noc");
+
+        assertThatThrownBy(() -> disconnect(only("jane").session().key(), caller))
+                .hasMessageContaining("revoked");
+        assertThat(sent).isEmpty();
+    }
+
+    private void client(String network, int port, String credential, String subscriberId) {
+        clients.add(new RadiusClient(
+                network,
+                List.of(AddressText.parseAddressOrPrefix(network).get()),
+                SECRET,
+                RadiusClient.Mode.SHADOW,
+                List.of(),
+                List.of(),
+                "",
+                subscriberId,
+                credential,
+                false,
+                false,
+                port));
+    }
+
+    private void credential(String name, String... pools) {
+        cluster.access.key(name, Role.BNG, new Credential.Limits(List.of(pools), List.of(), List.of()));
+    }
+
+    private static CallContext admin() {
+        return LocalCluster.deadline();
+    }
+
+    private CallContext tenant(String pool) {
+        Credential.Limits limits = new Credential.Limits(List.of(pool), List.of(), List.of());
+        return cluster.contexts.create(
+                Scope.of(limits, cluster.directory, cluster.catalogueDirectory.catalogueDirectory()),
+                LocalCluster.deadlineNanos());
+    }
+
+    private static RadiusPacket packet(String user, String session, String bng, String... namesAndValues) {
+        Map<String, List<String>> attributes = new HashMap<>(Map.of(
+                "User-Name", List.of(user),
+                "Acct-Session-Id", List.of(session),
+                "NAS-Identifier", List.of("edge"),
+                "NAS-IP-Address", List.of(bng)));
+        for (int i = 0; i < namesAndValues.length; i += 2) {
+            attributes.put(namesAndValues[i], List.of(namesAndValues[i + 1]));
+        }
+        return new RadiusPacket(attributes, "", "", 0);
+    }
+
+    private void report(String type, String user, String session, String bng, String ip, String... namesAndValues) {
+        List<String> more = new ArrayList<>(List.of("Acct-Status-Type", type, "Framed-IP-Address", ip));
+        more.addAll(List.of(namesAndValues));
+        node.accounting()
+                .report(packet(user, session, bng, more.toArray(String[]::new)), "", admin())
+                .join();
+    }
+
+    private PlannedPage plan(Selection selection) {
+        return service.plan(selection, admin()).join();
+    }
+
+    private Planned only(String subscriber) {
+        List<Planned> sessions = plan(new Selection(subscriber, "", "", "", 0)).sessions();
+        assertThat(sessions).hasSize(1);
+        return sessions.get(0);
+    }
+
+    private static DisconnectPlan.Request request(Planned planned) {
+        return (DisconnectPlan.Request) planned.plan();
+    }
+
+    private String obstacle(String subscriber) {
+        return ((DisconnectPlan.Obstacle) only(subscriber).plan()).reason();
+    }
+
+    private Status disconnect(LeaseSession.Key key, CallContext caller) {
+        return service.disconnect(key, caller).join().status();
+    }
+}
