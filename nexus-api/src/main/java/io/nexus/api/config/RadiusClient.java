@@ -46,5 +46,11 @@ public record RadiusClient(
     }
 
     /** The two resolved ports of an AAA server. */
-    public record Upstream(InetSocketAddress auth, InetSocketAddress accounting) {}
+    public record Upstream(InetSocketAddress auth, InetSocketAddress accounting) {
+        /** Returns the server as the file names it: {@code HOST:AUTH:ACCT}. */
+        @Override
+        public String toString() {
+            return new HostPort(auth.getHostString(), auth.getPort()) + ":" + accounting.getPort();
+        }
+    }
 }

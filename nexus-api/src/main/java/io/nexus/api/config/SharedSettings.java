@@ -34,10 +34,31 @@ public final class SharedSettings {
         return settings;
     }
 
+    /** Returns the values of an entry of the RADIUS clients file by key, without its name and secret. */
+    public static Map<String, String> of(RadiusClient client) {
+        Map<String, String> settings = new LinkedHashMap<>();
+        settings.put(
+                "networks", ValueKind.format(client.networks().stream().sorted().toList()));
+        settings.put("mode", client.mode().name().toLowerCase(Locale.ROOT));
+        settings.put("upstreams", ValueKind.format(client.upstreams()));
+        settings.put("pools", ValueKind.format(client.pools()));
+        settings.put("space", client.space());
+        settings.put("subscriber_id", client.subscriberId());
+        settings.put("credential", client.credential());
+        settings.put(
+                "unsigned",
+                ((client.unsignedClients() ? "clients " : "") + (client.unsignedUpstreams() ? "upstreams" : ""))
+                        .strip());
+        settings.put("disconnect_port", client.disconnectPort() == 0 ? "" : String.valueOf(client.disconnectPort()));
+        settings.replaceAll((key, value) -> value.isEmpty() ? "empty" : value);
+        return settings;
+    }
+
     /** Returns null for a setting that may differ. The switch has no default, so that a new key must be classified. */
     private static @Nullable Object value(ConfigKey key, NodeConfig config) {
         SecurityConfig security = config.security();
         TlsSettings tls = security.tls();
+        RadiusConfig radius = config.radius();
         return switch (key) {
             // auto agrees with every number
             case SEGMENTS ->
@@ -67,14 +88,24 @@ public final class SharedSettings {
             case ADMIN_KEY_HASHES -> fingerprint(security.adminKeyHashes());
             case RATE_LIMIT -> security.rateLimit();
             case REVOCATION_WINDOW -> security.revocationWindow();
+            case RADIUS_AUTH_ADDR -> radius == null || radius.authAddr() == null ? "empty" : "set";
+            case RADIUS_ACCT_ADDR -> radius == null ? "empty" : "set";
             // Names and addresses. A node that joined later has other peers than the initial nodes.
             case PEER_ID, PEERS, PEER_ADDR, RAFT_ADDR, ADVERTISE_HOST, GRPC_ADDR, HTTP_ADDR, ALLOWED_HOSTS -> null;
-            // The nodes compare the entries of the clients file instead
-            case RADIUS_AUTH_ADDR, RADIUS_ACCT_ADDR, RADIUS_CLIENTS_FILE -> null;
+
             // Matters only to a node without data
             case AUTO_JOIN, BOOTSTRAP -> null;
             // Files
-            case DATA_DIR, TLS_CERT, TLS_KEY, TLS_CA, TLS_CRL, API_TLS_CERT, API_TLS_KEY, CLIENT_CA, AUDIT_LOG -> null;
+            case DATA_DIR,
+                    TLS_CERT,
+                    TLS_KEY,
+                    TLS_CA,
+                    TLS_CRL,
+                    API_TLS_CERT,
+                    API_TLS_KEY,
+                    CLIENT_CA,
+                    AUDIT_LOG,
+                    RADIUS_CLIENTS_FILE -> null;
             // Sizes that depend on the machine
             case STORE_MEMORY,
                     HTTP_THREADS,

@@ -190,6 +190,7 @@ public final class NexusNode implements AutoCloseable {
             RadiusSubsystem subsystem = new RadiusSubsystem(radiusConfig, base, services, ready, access, fatal);
             radius = subsystem;
             subsystem.start();
+            peerServer.add(services.radiusSettings);
         }
         JvmResources.log(setup.storeMemory());
         listening = true;

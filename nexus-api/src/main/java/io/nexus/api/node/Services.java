@@ -1,10 +1,12 @@
 package io.nexus.api.node;
 
+import io.grpc.Channel;
 import io.nexus.api.admin.backup.CatalogueRestorer;
 import io.nexus.api.admin.backup.PoolRestorer;
 import io.nexus.api.admin.backup.RecordRestorer;
 import io.nexus.api.admin.diagnostics.NodeDiagnostics;
 import io.nexus.api.admin.diagnostics.PeerProber;
+import io.nexus.api.admin.diagnostics.RadiusSettingsProbe;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.bootstrap.FeatureLevelProbe;
 import io.nexus.api.common.concurrent.ShutdownSequence;
@@ -60,9 +62,12 @@ import io.nexus.api.watch.keyspace.Subtree;
 import io.nexus.statemachine.model.ClusterChanges;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import io.nexus.statemachine.model.NodeEntry;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -110,6 +115,7 @@ final class Services implements AutoCloseable {
     final RadiusReportService radiusReports;
     final CredentialService credentials;
     final UpgradeService upgrades;
+    final RadiusSettingsProbe radiusSettings;
     final NodeDiagnostics diagnostics;
     final PoolRestorer poolRestorer;
     final CatalogueRestorer catalogueRestorer;
@@ -165,6 +171,7 @@ final class Services implements AutoCloseable {
                 gate.cluster(), router, replication, clock, base.setup().self(self));
         upgrades =
                 new UpgradeService(gate.cluster(), new FeatureLevelProbe(base.identity(), gate::peers)::probe, router);
+        radiusSettings = new RadiusSettingsProbe(base.radiusClients(), this::memberChannels);
         diagnostics = newDiagnostics();
         keyspace = new Keyspace(subtrees(), freshness, keyspaceThreads);
 
@@ -225,7 +232,23 @@ final class Services implements AutoCloseable {
                         self,
                         base.setup().bootstrapConfig().peers(),
                         members,
-                        new PeerDialer("", self, base.peerTls())));
+                        new PeerDialer("", self, base.peerTls())),
+                radiusSettings);
+    }
+
+    private Map<String, Channel> memberChannels() {
+        Map<String, Channel> channels = new HashMap<>();
+        if (gate.isOpen()) {
+            for (NodeEntry node :
+                    new Members(gate.cluster().plan(), gate.cluster().changes()).listed()) {
+                Channel channel =
+                        node.nodeId().equals(self) ? null : gate.peers().live(node.nodeId());
+                if (channel != null) {
+                    channels.put(node.nodeId(), channel);
+                }
+            }
+        }
+        return channels;
     }
 
     private List<Subtree> subtrees() {

@@ -21,6 +21,7 @@ public record Diagnosis(Survey survey, List<Finding> findings) {
         findings.addAll(CertificateCheck.findings(survey));
         findings.addAll(VersionCheck.findings(survey));
         findings.addAll(SettingsCheck.findings(survey));
+        findings.addAll(RadiusCheck.findings(survey));
         findings.addAll(WarningCheck.findings(survey, findings));
         findings.sort(Comparator.comparing(Finding::severity).thenComparing(Finding::check));
         return new Diagnosis(survey, List.copyOf(findings));

@@ -35,6 +35,7 @@ public record Finding(
         SECURITY,
         VERSIONS,
         SETTINGS,
+        RADIUS,
         WARNINGS
     }
 

@@ -15,25 +15,18 @@ import java.util.stream.Stream;
  */
 final class WarningCheck {
     /** The checks by the name of a kind. Any other kind, such as a newer node's, belongs to {@link Check#WARNINGS}. */
-    private static final Map<String, Check> CHECKS = Map.of(
-            Kind.NO_MAJORITY.name(),
-            Check.QUORUM,
-            Kind.NODE_UNREACHABLE.name(),
-            Check.NODES,
-            Kind.CLOCK_OFFSET.name(),
-            Check.CLOCKS,
-            Kind.UPGRADE_NOT_FINALIZED.name(),
-            Check.VERSIONS,
-            Kind.PEER_TLS_FAILED.name(),
-            Check.PORTS,
-            Kind.CERTIFICATE_EXPIRY.name(),
-            Check.CERTIFICATES,
-            Kind.TLS_FILES.name(),
-            Check.CERTIFICATES,
-            Kind.CREDENTIAL_EXPIRY.name(),
-            Check.SECURITY,
-            Kind.INSECURE_CONFIGURATION.name(),
-            Check.SECURITY);
+    private static final Map<String, Check> CHECKS = Map.ofEntries(
+            Map.entry(Kind.NO_MAJORITY.name(), Check.QUORUM),
+            Map.entry(Kind.NODE_UNREACHABLE.name(), Check.NODES),
+            Map.entry(Kind.CLOCK_OFFSET.name(), Check.CLOCKS),
+            Map.entry(Kind.UPGRADE_NOT_FINALIZED.name(), Check.VERSIONS),
+            Map.entry(Kind.PEER_TLS_FAILED.name(), Check.PORTS),
+            Map.entry(Kind.CERTIFICATE_EXPIRY.name(), Check.CERTIFICATES),
+            Map.entry(Kind.TLS_FILES.name(), Check.CERTIFICATES),
+            Map.entry(Kind.CREDENTIAL_EXPIRY.name(), Check.SECURITY),
+            Map.entry(Kind.INSECURE_CONFIGURATION.name(), Check.SECURITY),
+            Map.entry(Kind.RADIUS_CLIENTS.name(), Check.RADIUS),
+            Map.entry(Kind.RADIUS_UPSTREAM_SILENT.name(), Check.RADIUS));
 
     private WarningCheck() {}
 

@@ -28,13 +28,20 @@ public final class NodeDiagnostics {
     private final NodeConfig config;
     private final @Nullable NodeTls tls;
     private final IntSupplier featureLevel;
+    private final RadiusSettingsProbe radius;
     private final SharedProbe<DiskProbe> disk;
     private final SharedProbe<List<PortProbe>> ports;
 
     /**
      * @param tls null if this node has no certificate
      */
-    public NodeDiagnostics(NodeConfig config, @Nullable NodeTls tls, IntSupplier featureLevel, PeerProber peers) {
+    public NodeDiagnostics(
+            NodeConfig config,
+            @Nullable NodeTls tls,
+            IntSupplier featureLevel,
+            PeerProber peers,
+            RadiusSettingsProbe radius) {
+        this.radius = radius;
         this.config = config;
         this.tls = tls;
         this.featureLevel = featureLevel;
@@ -66,8 +73,10 @@ public final class NodeDiagnostics {
         return disk.result()
                 .thenCombine(
                         ports.result(),
-                        (diskProbe, portProbes) -> report.setDisk(diskProbe)
-                                .addAllPorts(portProbes)
+                        (diskProbe, portProbes) -> report.setDisk(diskProbe).addAllPorts(portProbes))
+                .thenCombine(
+                        radius.probe(),
+                        (probed, clients) -> probed.addAllRadiusClients(clients)
                                 .setSentAtMs(System.currentTimeMillis())
                                 .build());
     }
