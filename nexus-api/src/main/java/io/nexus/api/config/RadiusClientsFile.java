@@ -2,6 +2,7 @@ package io.nexus.api.config;
 
 import io.nexus.api.config.RadiusClient.Mode;
 import io.nexus.api.config.RadiusClient.Upstream;
+import io.nexus.api.transport.radius.codec.AttributeDictionary;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.Prefix;
@@ -16,6 +17,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
@@ -31,6 +34,7 @@ public final class RadiusClientsFile {
     private static final int UPSTREAMS_MAX = 8;
     private static final int POOLS_MAX = 16;
     private static final int TEXT_MAX = 253;
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{([^{}]*)}");
     private static final List<String> REQUIRED = List.of("name", "networks", "secret_file", "mode");
     private static final Set<String> KEYS = new LinkedHashSet<>(List.of(
             "name",
@@ -145,7 +149,7 @@ public final class RadiusClientsFile {
                     list("upstreams", UPSTREAMS_MAX, text -> upstreams.computeIfAbsent(text, resolver::resolve));
             List<String> pools = list("pools", POOLS_MAX, RadiusClientsFile::template);
             String space = optional("space", Parsed::ok, "");
-            String subscriberId = optional("subscriber_id", RadiusClientsFile::template, "");
+            String subscriberId = optional("subscriber_id", RadiusClientsFile::subscriberId, "");
             String credential = optional("credential", Parsed::ok, "");
             List<String> unsigned = list("unsigned", 2, text -> choice(text, "clients", "upstreams"));
             int disconnectPort = optional("disconnect_port", RadiusClientsFile::port, 0);
@@ -279,9 +283,26 @@ public final class RadiusClientsFile {
 
     /** Checks text that may name attributes, such as {@code homes-{NAS-Identifier}}. */
     private static Parsed<String> template(String text) {
-        return text.matches("([^{}%]|%(?!\\{)|\\{[\\w.-]+\\})*")
-                ? Parsed.ok(text)
-                : ValueKind.expected("attribute names in braces, like \"homes-{NAS-Identifier}\"", text);
+        if (!text.matches("([^{}%]|%(?!\\{)|\\{[\\w.-]+\\})*")) {
+            return ValueKind.expected("attribute names in braces, like \"homes-{NAS-Identifier}\"", text);
+        }
+        Matcher placeholder = PLACEHOLDER.matcher(text);
+        while (placeholder.find()) {
+            String name = placeholder.group(1);
+            if (!name.equals("Packet-Src-IP-Address") && AttributeDictionary.canonicalName(name) == null) {
+                String suggestion = SpellingSuggester.suggest(name, AttributeDictionary.names());
+                return Parsed.bad(
+                        "Nexus knows no attribute %s; %s",
+                        name, suggestion == null ? "use one like NAS-Identifier" : "did you mean " + suggestion + "?");
+            }
+        }
+        return Parsed.ok(text);
+    }
+
+    private static Parsed<String> subscriberId(String text) {
+        return text.contains("{")
+                ? template(text)
+                : Parsed.bad("would give all subscribers one id; name an attribute, like \"{Calling-Station-Id}\"");
     }
 
     private static Parsed<Integer> port(String text) {

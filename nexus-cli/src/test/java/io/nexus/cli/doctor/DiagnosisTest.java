@@ -324,6 +324,38 @@ final class DiagnosisTest {
                         .setMessage(message));
     }
 
+    @Test
+    void radiusClients_areComparedAmongTheNodesThatServeRadius() {
+        for (Node node : nodes) {
+            node.report.putSettings("radius.acct_addr", "set");
+            node.report.addRadiusClientsBuilder().setName("bngs").putSettings("mode", "proxy");
+        }
+        assertThat(diagnose().findings()).isEmpty();
+
+        n2.report.getRadiusClientsBuilder(0).putSettings("mode", "shadow");
+        assertThat(only(WARNING, Check.RADIUS).nodes()).containsExactly("n2");
+        assertThat(only(WARNING, Check.RADIUS).problem()).startsWith("The key mode of the RADIUS client bngs differs");
+
+        n2.report.clearRadiusClients();
+        assertThat(only(WARNING, Check.RADIUS).problem()).contains("missing on n2");
+
+        n2.report.putSettings("radius.acct_addr", "empty");
+        assertThat(only(WARNING, Check.SETTINGS).nodes()).containsExactly("n2");
+    }
+
+    @Test
+    void radiusSecretOfOneNode_isOneFailure() {
+        for (Node node : nodes) {
+            node.report.putSettings("radius.acct_addr", "set");
+            node.report
+                    .addRadiusClientsBuilder()
+                    .setName("bngs")
+                    .addAllOtherSecretNodeIds(node.name.equals("n2") ? List.of("n1", "n3") : List.of("n2"));
+        }
+
+        assertThat(only(FAILURE, Check.RADIUS).nodes()).containsExactly("n2");
+    }
+
     private Diagnosis diagnose() {
         return Diagnosis.of(new Survey(nodes.stream().map(Node::survey).toList(), false, NOW));
     }

@@ -149,6 +149,11 @@ public final class AttributeDictionary {
 
     private AttributeDictionary() {}
 
+    /** Returns the names of all attributes in the table. */
+    public static List<String> names() {
+        return BY_NUMBER.values().stream().map(Definition::name).sorted().toList();
+    }
+
     /** Returns the table's spelling of a name, without a tag, or null if the table lacks the attribute. */
     public static @Nullable String canonicalName(String name) {
         Definition definition = byName(name);
