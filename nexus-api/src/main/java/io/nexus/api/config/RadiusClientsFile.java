@@ -2,7 +2,6 @@ package io.nexus.api.config;
 
 import io.nexus.api.config.RadiusClient.Mode;
 import io.nexus.api.config.RadiusClient.Upstream;
-import io.nexus.api.transport.radius.codec.AttributeDictionary;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.Prefix;
@@ -50,6 +49,7 @@ public final class RadiusClientsFile {
             "disconnect_port"));
 
     private final YamlDocument yaml;
+    private final List<String> attributes;
     private final Path directory;
     private final UpstreamResolver resolver;
     private final Set<String> names = new HashSet<>();
@@ -57,7 +57,8 @@ public final class RadiusClientsFile {
     private final Map<String, Parsed<SharedSecret>> secrets = new HashMap<>();
     private final Map<String, Parsed<Upstream>> upstreams = new HashMap<>();
 
-    private RadiusClientsFile(RadiusConfig config, YamlDocument yaml) {
+    private RadiusClientsFile(RadiusConfig config, List<String> attributes, YamlDocument yaml) {
+        this.attributes = attributes;
         this.yaml = yaml;
         // Symbolic links stay unresolved, because Kubernetes updates a volume by replacing one.
         this.directory = config.clientsFile().toAbsolutePath().resolveSibling("");
@@ -67,9 +68,10 @@ public final class RadiusClientsFile {
     /**
      * Reads the file and the secrets that it names, and resolves the upstreams. It blocks.
      *
+     * @param attributes the names of the attributes that a template may use
      * @throws RadiusFileException with up to 100 errors
      */
-    public static RadiusClients read(RadiusConfig config) {
+    public static RadiusClients read(RadiusConfig config, List<String> attributes) {
         Path file = config.clientsFile();
         List<String> errors = new ArrayList<>();
         List<RadiusClient> clients = List.of();
@@ -79,7 +81,7 @@ public final class RadiusClientsFile {
                 YamlDocument yaml = new YamlDocument(file.toString(), text.get(), errors);
                 Node root = yaml.compose().orElse(null);
                 if (root != null) {
-                    clients = new RadiusClientsFile(config, yaml).entries(root);
+                    clients = new RadiusClientsFile(config, attributes, yaml).entries(root);
                 } else if (errors.isEmpty()) {
                     errors.add(file + ": is empty; add an entry, or write [] to serve no client");
                 }
@@ -147,9 +149,9 @@ public final class RadiusClientsFile {
             }
             List<Upstream> servers =
                     list("upstreams", UPSTREAMS_MAX, text -> upstreams.computeIfAbsent(text, resolver::resolve));
-            List<String> pools = list("pools", POOLS_MAX, RadiusClientsFile::template);
+            List<String> pools = list("pools", POOLS_MAX, RadiusClientsFile.this::template);
             String space = optional("space", Parsed::ok, "");
-            String subscriberId = optional("subscriber_id", RadiusClientsFile::subscriberId, "");
+            String subscriberId = optional("subscriber_id", RadiusClientsFile.this::subscriberId, "");
             String credential = optional("credential", Parsed::ok, "");
             List<String> unsigned = list("unsigned", 2, text -> choice(text, "clients", "upstreams"));
             int disconnectPort = optional("disconnect_port", RadiusClientsFile::port, 0);
@@ -282,15 +284,15 @@ public final class RadiusClientsFile {
     }
 
     /** Checks text that may name attributes, such as {@code homes-{NAS-Identifier}}. */
-    private static Parsed<String> template(String text) {
+    private Parsed<String> template(String text) {
         if (!text.matches("([^{}%]|%(?!\\{)|\\{[\\w.-]+\\})*")) {
             return ValueKind.expected("attribute names in braces, like \"homes-{NAS-Identifier}\"", text);
         }
         Matcher placeholder = PLACEHOLDER.matcher(text);
         while (placeholder.find()) {
             String name = placeholder.group(1);
-            if (!name.equals("Packet-Src-IP-Address") && AttributeDictionary.canonicalName(name) == null) {
-                String suggestion = SpellingSuggester.suggest(name, AttributeDictionary.names());
+            if (!name.equals("Packet-Src-IP-Address") && attributes.stream().noneMatch(name::equalsIgnoreCase)) {
+                String suggestion = SpellingSuggester.suggest(name, attributes);
                 return Parsed.bad(
                         "Nexus knows no attribute %s; %s",
                         name, suggestion == null ? "use one like NAS-Identifier" : "did you mean " + suggestion + "?");
@@ -299,7 +301,7 @@ public final class RadiusClientsFile {
         return Parsed.ok(text);
     }
 
-    private static Parsed<String> subscriberId(String text) {
+    private Parsed<String> subscriberId(String text) {
         return text.contains("{")
                 ? template(text)
                 : Parsed.bad("would give all subscribers one id; name an attribute, like \"{Calling-Station-Id}\"");

@@ -21,28 +21,32 @@ public final class RadiusClientsReloader implements Supplier<RadiusClients>, Aut
 
     private final ScheduledExecutorService poller =
             Threads.daemons("radius-reload").scheduler();
+    private final Supplier<RadiusClients> file;
     private volatile RadiusClients clients;
     private volatile @Nullable String failure;
     /** The entries or the error that the last poll found. */
     private Object polled = List.of();
 
-    RadiusClientsReloader(RadiusClients clients) {
-        this.clients = clients;
+    RadiusClientsReloader(Supplier<RadiusClients> file) {
+        this.file = file;
+        this.clients = file.get();
     }
 
     /**
      * Loads the file and starts to poll it.
      *
      * @param config null if RADIUS is off; there are then no entries
+     * @param attributes the names of the attributes that a template may use
      * @throws RadiusFileException if the file is invalid
      */
-    public static RadiusClientsReloader start(@Nullable RadiusConfig config) {
+    public static RadiusClientsReloader start(@Nullable RadiusConfig config, List<String> attributes) {
         if (config == null) {
-            return new RadiusClientsReloader(new RadiusClients(List.of()));
+            return new RadiusClientsReloader(() -> new RadiusClients(List.of()));
         }
-        RadiusClientsReloader reloader = new RadiusClientsReloader(RadiusClientsFile.read(config));
+        Supplier<RadiusClients> file = () -> RadiusClientsFile.read(config, attributes);
+        RadiusClientsReloader reloader = new RadiusClientsReloader(file);
         var unused = reloader.poller.scheduleWithFixedDelay(
-                () -> reloader.poll(config), POLL_INTERVAL_SECONDS, POLL_INTERVAL_SECONDS, TimeUnit.SECONDS);
+                reloader::poll, POLL_INTERVAL_SECONDS, POLL_INTERVAL_SECONDS, TimeUnit.SECONDS);
         return reloader;
     }
 
@@ -58,9 +62,9 @@ public final class RadiusClientsReloader implements Supplier<RadiusClients>, Aut
                         + " not restart: " + error);
     }
 
-    synchronized void poll(RadiusConfig config) {
+    synchronized void poll() {
         try {
-            RadiusClients read = RadiusClientsFile.read(config);
+            RadiusClients read = file.get();
             if (repeats(read.all()) && (failure != null || !read.all().equals(clients.all()))) {
                 clients = read;
                 failure = null;

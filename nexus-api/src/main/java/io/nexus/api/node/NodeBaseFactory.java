@@ -33,6 +33,7 @@ import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.api.service.read.UnusedSegmentView;
 import io.nexus.api.tls.NodeTls;
 import io.nexus.api.tls.TlsSettings;
+import io.nexus.api.transport.radius.codec.AttributeDictionary;
 import io.nexus.api.watch.WatchHub;
 import io.nexus.api.watch.Watches;
 import io.nexus.api.watch.keyspace.RecordSubtrees;
@@ -71,7 +72,7 @@ final class NodeBaseFactory {
     NodeBase open() throws IOException {
         NodeTls tls = openCertificates();
         RadiusClientsReloader radiusClients =
-                components.register(RadiusClientsReloader.start(setup.config().radius()));
+                components.register(RadiusClientsReloader.start(setup.config().radius(), AttributeDictionary.names()));
         NodeIdentity identity = components.register(directory.open(setup.immutableSettings(), setup.addresses()));
         NodeEntry self = setup.self(identity.nodeId());
         NodeStore store = openStore();

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nexus.api.transport.radius.codec.AttributeDictionary;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -181,6 +182,7 @@ final class RadiusClientsFileTest {
     private RadiusClients read(String text) throws IOException {
         Path file = Files.writeString(dir.resolve("radius.yaml"), text);
         return RadiusClientsFile.read(
-                new RadiusConfig(new HostPort("10.0.0.1", 1812), new HostPort("10.0.0.1", 1813), file));
+                new RadiusConfig(new HostPort("10.0.0.1", 1812), new HostPort("10.0.0.1", 1813), file),
+                AttributeDictionary.names());
     }
 }

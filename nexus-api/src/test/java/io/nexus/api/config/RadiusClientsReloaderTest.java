@@ -19,7 +19,6 @@ final class RadiusClientsReloaderTest {
     @TempDir
     Path dir;
 
-    private RadiusConfig config;
     private RadiusClientsReloader reloader;
 
     @BeforeEach
@@ -28,8 +27,8 @@ final class RadiusClientsReloaderTest {
         for (String name : List.of("radius.yaml", "secret")) {
             Files.createSymbolicLink(dir.resolve(name), Path.of("..data", name));
         }
-        config = new RadiusConfig(null, new HostPort("127.0.0.1", 1813), dir.resolve("radius.yaml"));
-        reloader = new RadiusClientsReloader(RadiusClientsFile.read(config));
+        RadiusConfig config = new RadiusConfig(null, new HostPort("127.0.0.1", 1813), dir.resolve("radius.yaml"));
+        reloader = new RadiusClientsReloader(() -> RadiusClientsFile.read(config, List.of()));
     }
 
     @Test
@@ -45,20 +44,20 @@ final class RadiusClientsReloaderTest {
     @Test
     void invalidFile_keepsTheEntriesAndWarnsUntilItIsRestored() throws IOException {
         publish(ENTRY.replace("shadow", "proxy"), "second");
-        reloader.poll(config);
+        reloader.poll();
         assertThat(reloader.warning()).isEmpty();
 
         assertThat(secretAfterPoll()).isEqualTo("first");
         assertThat(reloader.warning().orElseThrow()).contains("radius.yaml:1:3 bngs.upstreams: is required");
 
         publish(ENTRY, "first");
-        reloader.poll(config);
-        reloader.poll(config);
+        reloader.poll();
+        reloader.poll();
         assertThat(reloader.warning()).isEmpty();
     }
 
     private String secretAfterPoll() {
-        reloader.poll(config);
+        reloader.poll();
         return new String(reloader.get().all().get(0).secret().bytes(), UTF_8);
     }
 

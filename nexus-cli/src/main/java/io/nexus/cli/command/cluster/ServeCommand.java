@@ -13,6 +13,7 @@ import io.nexus.api.node.OwnCertificateCheck;
 import io.nexus.api.tls.NodeTls;
 import io.nexus.api.tls.TlsFileException;
 import io.nexus.api.tls.TlsSettings;
+import io.nexus.api.transport.radius.codec.AttributeDictionary;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.TerminalText;
@@ -97,7 +98,8 @@ public final class ServeCommand implements Callable<Integer> {
         RadiusConfig radius = config.radius();
         try {
             if (radius != null) {
-                radius.warnings(RadiusClientsFile.read(radius)).forEach(LOG::warn);
+                radius.warnings(RadiusClientsFile.read(radius, AttributeDictionary.names()))
+                        .forEach(LOG::warn);
             }
         } catch (RadiusFileException e) {
             throw startupFailure(e);
