@@ -5,6 +5,8 @@ resources:
   - services.yaml
   - statefulset.yaml
   - disruption-budget.yaml
+# Uncomment this line to serve RADIUS over UDP.
+#components: [radius]
 images:
   # Set newName and newTag to the image that you built from the Containerfile.
   - name: nexus

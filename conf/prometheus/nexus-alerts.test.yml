@@ -589,6 +589,44 @@ tests:
               summary: nexus keeps refusing RADIUS requests as UNAUTHENTICATED.
               runbook_url: docs/operations/runbook.md#nexusradiusrefused
 
+  - name: NexusRadiusDropping
+    interval: 1m
+    input_series:
+      - series: nexus_radius_drops_total{job="nexus", instance="n1", cause="wrong_secret"}
+        values: 0+1x10
+      - series: nexus_radius_drops_total{job="nexus", instance="n2", cause="wrong_secret"}
+        values: 0+5x10
+      - series: nexus_radius_drops_total{job="nexus", instance="n2", cause="overloaded"}
+        values: 0x10
+      - series: nexus_radius_drops_total{job="nexus-ok", instance="n1", cause="unavailable"}
+        values: 0 40x9
+    alert_rule_test:
+      - {alertname: NexusRadiusDropping, eval_time: 5m, exp_alerts: []}
+      - alertname: NexusRadiusDropping
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {job: nexus, cause: wrong_secret, severity: warning}
+            exp_annotations:
+              summary: nexus keeps dropping RADIUS packets as wrong_secret.
+              runbook_url: docs/operations/runbook.md#nexusradiusdropping
+
+  - name: NexusRadiusUpstreamSilent
+    interval: 15s
+    input_series:
+      - series: nexus_radius_silent_upstreams{job="nexus", instance="n1"}
+        values: 1 1 0 1 0 1 1 0 1 1 0 1 0 1 1 0 1
+      - series: nexus_radius_silent_upstreams{job="nexus", instance="n2"}
+        values: 1 1 0x14
+    alert_rule_test:
+      - {alertname: NexusRadiusUpstreamSilent, eval_time: 2m, exp_alerts: []}
+      - alertname: NexusRadiusUpstreamSilent
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: nexus, instance: n1, severity: critical}
+            exp_annotations:
+              summary: An AAA server does not respond to node n1.
+              runbook_url: docs/operations/runbook.md#nexusradiusupstreamsilent
+
   - name: NexusFsyncSlow
     interval: 1m
     input_series:

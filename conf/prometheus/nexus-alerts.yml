@@ -265,6 +265,26 @@ groups:
           summary: '{{ $labels.job }} keeps refusing RADIUS requests as {{ $labels.reason }}.'
           runbook_url: docs/operations/runbook.md#nexusradiusrefused
 
+      # As above, a single drop does not fire the alert.
+      - alert: NexusRadiusDropping
+        expr: sum by (job, cause) (increase(nexus_radius_drops_total[3m])) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.job }} keeps dropping RADIUS packets as {{ $labels.cause }}.'
+          runbook_url: docs/operations/runbook.md#nexusradiusdropping
+
+      # A node tries a silent AAA server again every 30 seconds, and the gauge is 0 meanwhile.
+      - alert: NexusRadiusUpstreamSilent
+        expr: max by (job, instance) (max_over_time(nexus_radius_silent_upstreams[1m])) > 0
+        for: 3m
+        labels:
+          severity: critical
+        annotations:
+          summary: An AAA server does not respond to node {{ $labels.instance }}.
+          runbook_url: docs/operations/runbook.md#nexusradiusupstreamsilent
+
   - name: nexus-resources
     rules:
       - alert: NexusFsyncSlow
