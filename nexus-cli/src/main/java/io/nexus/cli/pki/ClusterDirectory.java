@@ -1,7 +1,9 @@
 package io.nexus.cli.pki;
 
 import io.nexus.api.common.ApiKeys;
+import io.nexus.api.config.HostPort;
 import io.nexus.api.config.NodeConfig;
+import io.nexus.api.config.RadiusConfig;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.pki.ConfigWriter.SharedSettings;
@@ -10,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,16 +33,31 @@ public final class ClusterDirectory {
      * @param sharedHosts names that every node's certificate covers
      * @param segments null for the cluster's value, or the default
      * @param dataParent the parent of the nodes' data directories; null for the default
+     * @param radius null for the cluster's files, if it has any
+     * @param radiusAddresses the nodes' RADIUS listen addresses that differ from the default
      */
     public record Request(
             List<NodeSpec> nodes,
             List<String> sharedHosts,
             int days,
             @Nullable Integer segments,
-            @Nullable Path dataParent) {}
+            @Nullable Path dataParent,
+            @Nullable RadiusFiles radius,
+            List<NodeSpec> radiusAddresses) {
+        /** Describes nodes without RADIUS options. */
+        public Request(
+                List<NodeSpec> nodes,
+                List<String> sharedHosts,
+                int days,
+                @Nullable Integer segments,
+                @Nullable Path dataParent) {
+            this(nodes, sharedHosts, days, segments, dataParent, null, List.of());
+        }
+    }
 
     /** A node whose files were written. */
-    public record AddedNode(NodeSpec spec, Path dataDir) {}
+    public record AddedNode(
+            NodeSpec spec, Path dataDir, @Nullable RadiusConfig radius) {}
 
     public ClusterDirectory(Path dir) throws IOException {
         this.store = CertificateStore.read(dir);
@@ -73,11 +91,13 @@ public final class ClusterDirectory {
                         request.sharedHosts().stream().map(Names::requireAlternativeName))
                 .toList();
         SharedSettings settings = settings(request, nodes, adminKey);
+        RadiusFiles radius = radiusFiles(request);
+        Map<String, RadiusConfig> endpoints = radius == null ? Map.of() : radiusEndpoints(request, nodes, radius);
         List<AddedNode> added = new ArrayList<>();
         List<NodeSpec> earlier = new ArrayList<>(existingNodes());
         for (NodeSpec node : nodes) {
             store.requireUnused(node.name());
-            added.add(new AddedNode(node, dataDir(node, request.dataParent(), earlier)));
+            added.add(new AddedNode(node, dataDir(node, request.dataParent(), earlier), endpoints.get(node.name())));
             earlier.add(node);
         }
         if (existing.isEmpty()) {
@@ -89,9 +109,48 @@ public final class ClusterDirectory {
                     .flatMap(List::stream)
                     .toList();
             store.issueNode(spec.name(), spec.hasPeerId(), hosts, request.days());
-            ConfigWriter.write(store.dir().resolve(spec.name()), spec, node.dataDir(), settings);
+            Path home = store.dir().resolve(spec.name());
+            if (radius != null) {
+                radius.writeTo(home);
+            }
+            ConfigWriter.write(home, node, settings);
         }
         return added;
+    }
+
+    /** Returns the RADIUS files of the new nodes, or null if the cluster serves no RADIUS. */
+    private @Nullable RadiusFiles radiusFiles(Request request) throws IOException {
+        if (request.radius() != null && !existing.isEmpty()) {
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    "--radius-clients is only for a new cluster, because later nodes get the RADIUS files of the existing"
+                            + " ones. To change those, see docs/guides/radius.md.");
+        }
+        for (NodeFiles node : existing) {
+            RadiusConfig config = node.config().radius();
+            if (config != null) {
+                return RadiusFiles.copyOf(store.dir().resolve(node.spec().name()), config);
+            }
+        }
+        if (request.radius() == null && !request.radiusAddresses().isEmpty()) {
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    "The cluster has no RADIUS endpoint. Give --radius-clients, or omit --radius-listen.");
+        }
+        return request.radius();
+    }
+
+    private Map<String, RadiusConfig> radiusEndpoints(Request request, List<NodeSpec> nodes, RadiusFiles files)
+            throws IOException {
+        List<RadiusConfig> earlier = existing.stream()
+                .flatMap(node -> Stream.ofNullable(node.config().radius()))
+                .toList();
+        Map<String, RadiusConfig> endpoints =
+                new RadiusAddresses(earlier).assign(nodes, request.radiusAddresses(), files.clientsFile());
+        if (existing.isEmpty()) {
+            files.check(endpoints.values());
+        }
+        return endpoints;
     }
 
     /**
@@ -99,8 +158,14 @@ public final class ClusterDirectory {
      * certificate and one configuration. The admin profile points at a forwarded port.
      *
      * @param segments null for the default
+     * @param radius null for no RADIUS files; the manifests set the listen addresses
      */
-    public void addPods(KubernetesNames names, List<String> extraHosts, int days, @Nullable Integer segments)
+    public void addPods(
+            KubernetesNames names,
+            List<String> extraHosts,
+            int days,
+            @Nullable Integer segments,
+            @Nullable RadiusFiles radius)
             throws IOException {
         if (!existing.isEmpty()) {
             throw new CommandException(
@@ -113,10 +178,18 @@ public final class ClusterDirectory {
                 .map(Names::requireAlternativeName)
                 .toList();
         store.requireUnused(KubernetesNames.DIRECTORY);
+        if (radius != null) { // The pods' addresses are not known yet.
+            radius.check(List.of(RadiusAddresses.endpoint(
+                    new HostPort("0.0.0.0", RadiusAddresses.DEFAULT_PORT), radius.clientsFile())));
+        }
         String adminKey = ApiKeys.generate();
         createCluster(List.of("127.0.0.1:" + NodeSpec.DEFAULT_PORT), adminKey);
         store.issueNode(KubernetesNames.DIRECTORY, false, hosts, days);
-        ConfigWriter.writeForPods(store.dir().resolve(KubernetesNames.DIRECTORY), segments, ApiKeys.hash(adminKey));
+        Path home = store.dir().resolve(KubernetesNames.DIRECTORY);
+        if (radius != null) {
+            radius.writeTo(home);
+        }
+        ConfigWriter.writeForPods(home, segments, ApiKeys.hash(adminKey));
     }
 
     private void createCluster(List<String> servers, String adminKey) throws IOException {

@@ -4,6 +4,7 @@ import io.nexus.api.common.DurableFile;
 import io.nexus.api.config.ConfigKey;
 import io.nexus.api.config.HostPort;
 import io.nexus.api.config.NodeConfig;
+import io.nexus.api.config.RadiusConfig;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -32,7 +33,8 @@ final class ConfigWriter {
 
     private ConfigWriter() {}
 
-    static void write(Path home, NodeSpec node, Path dataDir, SharedSettings shared) throws IOException {
+    static void write(Path home, ClusterDirectory.AddedNode added, SharedSettings shared) throws IOException {
+        NodeSpec node = added.spec();
         String text = """
                 # Check this file with `nexus serve --config config.yaml --check-config`. conf/nexus.yaml lists all settings.
                 cluster:
@@ -51,7 +53,7 @@ final class ConfigWriter {
                 node:
                   # Under systemd, a directory other than /var/lib/nexus must be listed in ReadWritePaths=.
                   data_dir: %s
-
+                %s
                 # This section also works in another configuration of this node. Its paths are relative to the file.
                 # A running plaintext cluster needs transitional settings with it: see docs/operations/security.md.
                 security:
@@ -71,7 +73,8 @@ final class ConfigWriter {
                         hashring(shared.hashring()),
                         listenAddress(node, 0),
                         listenAddress(node, 1),
-                        scalar(dataDir.toString()),
+                        scalar(added.dataDir().toString()),
+                        radius(added.radius()),
                         list(shared.adminKeyHashes()));
         DurableFile.replace(home.resolve(FILE_NAME), text.getBytes(StandardCharsets.UTF_8));
     }
@@ -94,6 +97,22 @@ final class ConfigWriter {
         DurableFile.replace(home.resolve(FILE_NAME), text.getBytes(StandardCharsets.UTF_8));
     }
 
+    private static String radius(@Nullable RadiusConfig radius) {
+        return radius == null
+                ? ""
+                : """
+
+                radius:
+                  # UDP. Each address must belong to this machine, and be the one that the BNGs call.
+                  auth_addr: %s
+                  acct_addr: %s
+                  clients_file: %s
+                """.formatted(
+                                scalar(String.valueOf(radius.authAddr())),
+                                scalar(radius.acctAddr().toString()),
+                                scalar(radius.clientsFile().toString()));
+    }
+
     private static String segments(@Nullable Integer count) {
         return count == null ? ConfigKey.SEGMENTS.defaultText() : count.toString();
     }
@@ -110,7 +129,7 @@ final class ConfigWriter {
         return scalar(new HostPort(node.isLoopback() ? node.host() : "", node.port() + offset).toString());
     }
 
-    private static String list(List<String> values) {
+    static String list(List<String> values) {
         return values.stream().map(ConfigWriter::quoted).collect(Collectors.joining(", ", "[", "]"));
     }
 

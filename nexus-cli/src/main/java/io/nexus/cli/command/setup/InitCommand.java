@@ -6,6 +6,7 @@ import io.nexus.cli.pki.ClusterDirectory;
 import io.nexus.cli.pki.ClusterDirectory.AddedNode;
 import io.nexus.cli.pki.KubernetesNames;
 import io.nexus.cli.pki.NodeSpec;
+import io.nexus.cli.pki.RadiusFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Option;
             "  nexus init --dir prod --node n1=10.0.0.1 --node n2=10.0.0.2 --node n3=10.0.0.3",
             "  nexus init --dir prod --node n4=n4.example.net",
             "  nexus init --dir prod --kubernetes nexus",
+            "  nexus init --dir prod --node n1=10.0.0.1 --radius-clients 10.1.0.0/24",
             "  nexus init --dir lab --node n1=127.0.0.1:9100 --segments 1"
         })
 public final class InitCommand extends DirectoryCommand {
@@ -75,6 +77,9 @@ public final class InitCommand extends DirectoryCommand {
     @Mixin
     ValidityOption validity = new ValidityOption();
 
+    @Mixin
+    RadiusOptions radius = new RadiusOptions();
+
     @Override
     void run(PrintWriter out) throws IOException {
         if (segments != null && (segments < 1 || segments > SEGMENTS_MAX)) {
@@ -83,18 +88,24 @@ public final class InitCommand extends DirectoryCommand {
         if (nodes.isEmpty() == (namespace == null)) {
             throw new CommandException(ExitCode.USAGE, "Give either --node, once for each node, or --kubernetes.");
         }
+        RadiusFiles radiusFiles = radius.files();
         if (namespace != null) {
             if (dataParent != null) {
                 throw new CommandException(ExitCode.USAGE, "The StatefulSet sets the data directory. Omit --data-dir.");
             }
-            new ClusterDirectory(dir).addPods(KubernetesNames.of(namespace), sharedHosts, validity.days(), segments);
-            new InitInstructions(this, out).printKubernetes(namespace);
+            if (!radius.listenAddresses.isEmpty()) {
+                throw new CommandException(
+                        ExitCode.USAGE, "A pod listens on its own IP address. Omit --radius-listen.");
+            }
+            new ClusterDirectory(dir)
+                    .addPods(KubernetesNames.of(namespace), sharedHosts, validity.days(), segments, radiusFiles);
+            new InitInstructions(this, out).printKubernetes(namespace, radiusFiles != null);
             return;
         }
         List<NodeSpec> requested = nodes.stream().map(NodeSpec::parse).toList();
         ClusterDirectory directory = new ClusterDirectory(dir);
-        List<AddedNode> added = directory.addNodes(
-                new ClusterDirectory.Request(requested, sharedHosts, validity.days(), segments, dataParent));
+        List<AddedNode> added = directory.addNodes(new ClusterDirectory.Request(
+                requested, sharedHosts, validity.days(), segments, dataParent, radiusFiles, radius.listenAddresses()));
         new InitInstructions(this, out).print(directory.existingNodes(), added);
     }
 }

@@ -1,14 +1,17 @@
 package io.nexus.cli.command.setup;
 
+import io.nexus.api.config.RadiusConfig;
 import io.nexus.cli.pki.CertificateStore;
 import io.nexus.cli.pki.ClusterDirectory;
 import io.nexus.cli.pki.ClusterDirectory.AddedNode;
 import io.nexus.cli.pki.KubernetesNames;
 import io.nexus.cli.pki.NodeSpec;
+import io.nexus.cli.pki.RadiusFiles;
 import io.nexus.cli.profile.Profile;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Prints the steps that follow {@code nexus init}, as commands that can be pasted into a shell. */
 final class InitInstructions {
@@ -41,12 +44,18 @@ final class InitInstructions {
         } else {
             printJoin(existing.get(0), added, isLocal);
         }
+        printRadius(added, existing.isEmpty());
         printKeyAdvice();
     }
 
-    void printKubernetes(String namespace) {
+    void printKubernetes(String namespace, boolean hasRadius) {
         String kubectl = "kubectl -n " + namespace + " ";
         out.println("Wrote the pods' secret and an admin profile to " + command.dir + ".");
+        if (hasRadius) {
+            step("For RADIUS, uncomment `components` in kustomization.yaml, and put the BNGs' networks into"
+                    + " radius/network-policy.yaml.");
+            printSecret(KubernetesNames.DIRECTORY);
+        }
         step("Deploy the cluster, with your image in kustomization.yaml (see docs/operations/kubernetes.md):");
         line("kubectl create namespace " + namespace);
         line(kubectl + "create secret generic " + KubernetesNames.SECRET + " --from-file="
@@ -58,6 +67,25 @@ final class InitInstructions {
         exportProfile();
         line("nexus status --wait 60");
         printKeyAdvice();
+    }
+
+    private void printRadius(List<AddedNode> added, boolean isNewCluster) {
+        List<RadiusConfig> endpoints =
+                added.stream().flatMap(node -> Stream.ofNullable(node.radius())).toList();
+        if (endpoints.isEmpty()) {
+            return;
+        }
+        step("Open these UDP ports to the BNGs. In proxy mode, also make each node a client of the AAA servers (see"
+                + " docs/guides/radius.md):");
+        endpoints.forEach(ports -> out.println("- logins " + ports.authAddr() + ", accounting " + ports.acctAddr()));
+        if (isNewCluster) {
+            printSecret(added.get(0).spec().name());
+        }
+    }
+
+    private void printSecret(String directory) {
+        out.println("The BNGs and AAA servers need the secret in "
+                + command.path(directory + "/" + RadiusFiles.SECRET_FILE) + ".");
     }
 
     private void printKeyAdvice() {

@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.nexus.api.transport.radius.codec.Attribute;
+import io.nexus.api.transport.radius.codec.PacketSigner;
+import io.nexus.api.transport.radius.codec.RadiusMessage;
 import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.LocalSecurity;
 import io.nexus.cli.local.NodeProcess;
@@ -14,14 +17,20 @@ import io.nexus.cli.system.FreePorts;
 import io.nexus.cli.system.lab.Operator;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -39,8 +48,12 @@ final class MonitoringSystemTest {
     private static final String RULES = "nexus-alerts.yml";
     /** A port of the cluster's range that no node uses. */
     private static final int PROMETHEUS_PORT_OFFSET = 5;
+    /** The UDP port on which the first node takes accounting. */
+    private static final int RADIUS_PORT_OFFSET = 6;
+
+    private static final String RADIUS_SECRET = "a secret";
     /** Omits the alerts that depend on the speed and the free disk space of the test machine. */
-    private static final String ACTIVE_ALERTS = "ALERTS{alertname!~'.*Slow|NexusDisk.*'}";
+    private static final String ACTIVE_ALERTS = "ALERTS{alertname!~'.*Slow|NexusDisk.*|NexusRadiusDropping'}";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path dir;
@@ -88,7 +101,7 @@ final class MonitoringSystemTest {
     void dashboardHasData_andAlertsFollowTheClusterState() throws Exception {
         int basePort = FreePorts.base();
         Path launcher = Path.of(System.getProperty("nexus.launcher"));
-        cluster = new LocalCluster(3, dir, basePort, launcher, Map.of("NEXUS_SEGMENTS", "3"));
+        cluster = newCluster(basePort, launcher);
         security = cluster.secure(dir.resolve("pki"));
         client = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
@@ -114,6 +127,7 @@ final class MonitoringSystemTest {
 
         eventually(() -> {
             sendLoad();
+            sendAccounting(basePort + RADIUS_PORT_OFFSET);
             assertThat(prometheus.query("nexus_ready == 1")).hasSize(3);
             assertDashboardHasData();
         });
@@ -142,6 +156,39 @@ final class MonitoringSystemTest {
         cluster.nodes().get(1).kill();
         eventually(() -> assertThat(activeAlerts()).containsOnlyOnce("NexusNoLeader"));
         assertThat(prometheus.ruleHealth()).containsOnly("ok");
+    }
+
+    /** Configures three nodes, of which the first serves RADIUS in shadow mode. */
+    private LocalCluster newCluster(int basePort, Path launcher) throws IOException {
+        Files.writeString(dir.resolve("secret"), RADIUS_SECRET);
+        Path clients = Files.writeString(
+                dir.resolve("radius.yaml"), "- {name: bngs, networks: [127.0.0.1], secret_file: secret, mode: shadow}");
+        List<Integer> peerPorts = List.of(basePort + 2, basePort + 12, basePort + 22);
+        List<NodeProcess> nodes = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            Map<String, String> environment = new HashMap<>(Map.of("NEXUS_SEGMENTS", "3"));
+            if (i == 0) {
+                environment.put("NEXUS_RADIUS_ACCT_ADDR", "127.0.0.1:" + (basePort + RADIUS_PORT_OFFSET));
+                environment.put("NEXUS_RADIUS_CLIENTS_FILE", clients.toString());
+            }
+            String name = "n" + (i + 1);
+            nodes.add(new NodeProcess(name, dir.resolve(name), basePort + 10 * i, peerPorts, launcher, environment));
+        }
+        return new LocalCluster(nodes);
+    }
+
+    private static void sendAccounting(int port) throws IOException {
+        byte[] stop = new PacketSigner(RADIUS_SECRET.getBytes(StandardCharsets.UTF_8))
+                .signRequest(new RadiusMessage(
+                        RadiusMessage.ACCOUNTING_REQUEST,
+                        0,
+                        List.of(
+                                Attribute.text(Attribute.USER_NAME, "gone"),
+                                Attribute.integer(Attribute.ACCT_STATUS_TYPE, 2))));
+        try (DatagramSocket socket = new DatagramSocket(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
+            socket.send(new DatagramPacket(
+                    stop, stop.length, new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
+        }
     }
 
     /** Copies the shipped files, and changes only the targets and the intervals. */
