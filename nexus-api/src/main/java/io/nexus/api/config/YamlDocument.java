@@ -57,8 +57,11 @@ final class YamlDocument {
         return Optional.empty();
     }
 
-    /** Removes the text that the parser repeats, which may be a secret, and adds the remedy for unquoted brackets. */
-    private static String explain(String problem) {
+    /** Removes the text that the parser repeats, which may be a secret, and adds the remedy for common mistakes. */
+    private String explain(String problem) {
+        if (text.contains(":\u00A0") && problem.startsWith("mapping values")) {
+            return problem + "; the file has a no-break space after a colon, which must be a plain space";
+        }
         return problem.replaceFirst("(?s)(undefined alias|undefined tag handle) .*", "$1")
                 + (problem.startsWith("expected ',' or ']'") ? "; quote each value that contains [ ] { or }" : "");
     }

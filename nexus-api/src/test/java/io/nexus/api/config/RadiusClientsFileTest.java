@@ -120,6 +120,7 @@ final class RadiusClientsFileTest {
     @Test
     void invalidStructure_isNamedWithoutTheSecret() {
         assertInvalid("# nothing\n", "is empty; add an entry");
+        assertInvalid(ENTRY.replace("name: ", "name:\u00A0"), "no-break space");
         assertInvalid(SECRET, "expected a list of entries");
         assertInvalid("- " + SECRET, "entry 1: expected keys");
         assertInvalid(ENTRY + ENTRY, ":6:9 entry 2.name: another entry is named bngs");
