@@ -6,6 +6,7 @@ import io.nexus.api.common.DurableFile;
 import io.nexus.api.config.RadiusClientsFile;
 import io.nexus.api.config.RadiusConfig;
 import io.nexus.api.config.RadiusFileException;
+import io.nexus.api.transport.radius.codec.AttributeDictionary;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import java.io.IOException;
@@ -172,7 +173,7 @@ public final class RadiusFiles {
 
     private static void check(RadiusConfig config, Path scratch) {
         try {
-            RadiusClientsFile.read(config);
+            RadiusClientsFile.read(config, AttributeDictionary.names());
         } catch (RadiusFileException e) {
             if (!e.isTemporary()) { // The nodes may resolve a name that this machine cannot.
                 throw new CommandException(

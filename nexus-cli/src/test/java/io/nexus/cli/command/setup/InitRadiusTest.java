@@ -7,6 +7,7 @@ import io.nexus.api.config.ConfigLoader;
 import io.nexus.api.config.RadiusClient;
 import io.nexus.api.config.RadiusClientsFile;
 import io.nexus.api.config.RadiusConfig;
+import io.nexus.api.transport.radius.codec.AttributeDictionary;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -118,7 +119,8 @@ final class InitRadiusTest {
         RadiusConfig radius = ConfigLoader.load(pods.resolve("config.yaml"), environment, "nexus-0")
                 .config()
                 .radius();
-        assertThat(RadiusClientsFile.read(radius).all()).hasSize(1);
+        assertThat(RadiusClientsFile.read(radius, AttributeDictionary.names()).all())
+                .hasSize(1);
     }
 
     @Test
@@ -159,7 +161,8 @@ final class InitRadiusTest {
     }
 
     private List<RadiusClient> clients(String node) {
-        return RadiusClientsFile.read(cluster.config(node).radius()).all();
+        return RadiusClientsFile.read(cluster.config(node).radius(), AttributeDictionary.names())
+                .all();
     }
 
     private String mode(String file) throws IOException {
