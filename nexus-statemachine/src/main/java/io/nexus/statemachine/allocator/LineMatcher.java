@@ -114,7 +114,25 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
     private boolean isAtLoginBng(AccountingSession session) {
         return session.state() == AccountingSession.State.INHERITED
                 ? session.isAt(login.bng())
-                : session.bng().mayBeSenderOf(login.bng());
+                : session.bng().mayBeSenderOf(login.bng()) || isLearnedFromLoginBng(session);
+    }
+
+    /**
+     * True if only reports have shown the session, and they had the login's NAS address. Their source does not count,
+     * because in shadow mode it is the AAA server that copies them. Unconfigured BNGs all send a loopback address.
+     */
+    private boolean isLearnedFromLoginBng(AccountingSession session) {
+        Bng bng = session.bng();
+        boolean hasSameAddress = bng.ipv4().isEmpty()
+                ? !bng.ipv6().isEmpty()
+                        && !bng.ipv6().equals("::1")
+                        && bng.ipv6().equals(login.bng().ipv6())
+                : !bng.ipv4().startsWith("127.")
+                        && bng.ipv4().equals(login.bng().ipv4());
+        return session.state() == AccountingSession.State.OPEN
+                && session.loginAtMillis() == 0
+                && hasSameAddress
+                && bng.mayBe(login.bng());
     }
 
     private boolean isSameSession(AccessLine line, List<AccountingSession> users) {

@@ -224,6 +224,13 @@ final class ReportHandler {
             sessions.inherit(row);
             binding = new Binding(report.line(), 1, false, 0, 0)
                     .at(row.attachment().gateway());
+        } else if (revealsLine(binding, sessions, reference)) {
+            binding = new Binding(
+                    report.line(),
+                    binding.leases(),
+                    binding.hasIpv4(),
+                    binding.leaseSecondsMin(),
+                    binding.gatewayHash());
         }
         boolean wasInUse =
                 sessions.has(AccountingSession::isUser) || row.usage().isInUse(sessions::isLive);
@@ -267,6 +274,21 @@ final class ReportHandler {
             extend(lease, sessions, binding, session.expiresAtMillis());
             matches.add(new LeaseMatch(subscriber, binding, result.session().login(), result.previous() == null, true));
         }
+    }
+
+    /**
+     * A session that has taken over a disputed address holds it without a line, because a foreign entry stores none. From
+     * feature level 2 on, its next report supplies the line, so that a redial keeps the address.
+     */
+    private boolean revealsLine(Binding binding, SessionList sessions, Reference reference) {
+        return timer != null
+                && binding.line().isUnknown()
+                && reference == Reference.NAMED
+                && !report.is(Flag.RESOLVED)
+                && !report.sessionId().isEmpty()
+                && sessions.has(AccountingSession::isUser)
+                && !sessions.has(session ->
+                        session.isUser() && (session.loginAtMillis() != 0 || !matcher.isSameSession(session)));
     }
 
     private void extend(UnitState lease, SessionList sessions, Binding binding, long deadlineMillis) {
@@ -386,14 +408,26 @@ final class ReportHandler {
         long now = transaction.clockMillis();
         LeaseUsage usage = lease.row().usage();
         SessionList sessions = new SessionList(lease, transaction);
-        sessions.take(session -> session.state() == State.FOREIGN
+        List<AccountingSession> earlier = sessions.take(session -> session.state() == State.FOREIGN
                 && session.id().equals(report.sessionId())
                 && session.isAt(report.bng()));
         if (!report.is(Flag.STOP)) {
             long deadline = now + command.leaseSeconds() * MILLIS_PER_SECOND;
             if (!report.sessionId().isEmpty()) { // without the mandatory id, no Stop could end the entry
-                sessions.add(new AccountingSession(
-                        State.FOREIGN, report.bng(), report.sessionId(), report.subscriber(), 0, 0, 0, now, deadline));
+                AccountingSession session = new AccountingSession(
+                        State.FOREIGN, report.bng(), report.sessionId(), report.subscriber(), 0, 0, 0, now, deadline);
+                // These reports show that the BNG's accounting works, so a holder whose Stop was lost expires.
+                SessionTracker.Result result =
+                        new SessionTracker.Result(session, earlier.isEmpty() ? null : earlier.get(0), earlier);
+                sessions.add(
+                        timer == null
+                                ? session
+                                : timer.time(
+                                        result,
+                                        true,
+                                        command.leaseSeconds()
+                                                * MILLIS_PER_SECOND
+                                                / SessionLiveness.REPORTS_PER_LEASE));
             }
             conflicts.add(conflict(lease, usage.latestUser()));
             rejection = Rejections.taken(pool, lease.unit());
