@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -183,8 +184,9 @@ public final class ClusterDecisions implements RadiusDecisions {
         return new RadiusMessage(RadiusMessage.ACCESS_REJECT, 0, attributes);
     }
 
+    /** Yields the final refusal, if there is one. */
     @Override
-    public CompletableFuture<?> account(ClientPacket request) {
+    public CompletableFuture<Optional<Problem>> account(ClientPacket request) {
         RadiusClient client = request.client();
         Map<String, List<String>> attributes = attributesOf(request);
         String subscriber = AttributeTemplate.expand(client.subscriberId(), attributes);
@@ -196,13 +198,13 @@ public final class ClusterDecisions implements RadiusDecisions {
         Admission admission = admit(REPORT_OPERATION, request);
         return Futures.either(
                 call(admission, reportMeters, client, context -> reports.report(packet, client.space(), context)),
-                CompletableFuture::completedFuture,
+                done -> CompletableFuture.completedFuture(Optional.empty()),
                 problem -> {
                     if (!isFinal(problem) || REPORT_DENIALS.contains(problem.reason())) {
                         return CompletableFuture.failedFuture(problem.exception());
                     }
                     logRefusal("report", request, problem);
-                    return CompletableFuture.completedFuture(null);
+                    return CompletableFuture.completedFuture(Optional.of(problem));
                 });
     }
 

@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.BiFunction;
 
 /** A server over a cluster in the heap, and callers of it. */
 final class HttpFixture implements AutoCloseable {
@@ -39,6 +40,9 @@ final class HttpFixture implements AutoCloseable {
             () -> Instant.ofEpochMilli(cluster.clockMillis.get()),
             cluster.radiusCounters);
     final HttpServer server;
+    /** Takes the path and the body of a RADIUS request. A test may replace it to use another transport. */
+    BiFunction<String, String, Answer> radiusTransport = this::post;
+
     private final int port;
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests the rules for lines under a name that has so many that they are searched by key. */
-class RadiusCrowdedNameHttpTest extends RadiusHttpTestBase {
+class RadiusCrowdedNameHttpTest extends RadiusSessionTestBase {
     private static final int LINES = 2 * IndexRule.CROWDED_ROWS;
 
     private final List<RadiusLine> lines = new ArrayList<>();

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which logins count as one line, at gateways that say little about their lines, and which packets are too old. */
-class RadiusIdentityHttpTest extends RadiusHttpTestBase {
+class RadiusIdentityHttpTest extends RadiusSessionTestBase {
     private static final String CALLER = "Calling-Station-Id";
     private static final String CIRCUIT = "ADSL-Agent-Circuit-Id";
     private static final String REMOTE = "ADSL-Agent-Remote-Id";
@@ -510,6 +510,7 @@ class RadiusIdentityHttpTest extends RadiusHttpTestBase {
 
     @Test
     void reportUnderAnotherName_belongsToTheLoginWithoutIdentityWhoseAddressItNames() {
+        http.radiusTransport = http::post; // only rlm_rest can omit the Request Authenticator
         RadiusLine line = bare(1).query("pool_id=v4,pd").login(ID, "").with("User-Name", "wholesale");
 
         line.report("Start", "Delegated-IPv6-Prefix", "");

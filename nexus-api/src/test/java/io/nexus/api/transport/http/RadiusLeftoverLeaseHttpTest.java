@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests a line that has a leftover lease: one that it no longer uses, and that its next login could not take over
  * because the packets left a doubt.
  */
-class RadiusLeftoverLeaseHttpTest extends RadiusHttpTestBase {
+class RadiusLeftoverLeaseHttpTest extends RadiusSessionTestBase {
     private static final String[] SECOND_BNG = {"NAS-Identifier", "bng-2", "NAS-IP-Address", "192.0.2.2"};
 
     /** Seed 6109 of the basic simulation model: the redial at the end got the leftover lease. */

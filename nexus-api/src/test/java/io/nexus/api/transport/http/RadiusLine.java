@@ -41,7 +41,7 @@ final class RadiusLine {
     }
 
     Answer access(String... more) {
-        Answer answer = http.post("/api/v1/radius/access?" + query, json(attributes, more));
+        Answer answer = http.radiusTransport.apply("/api/v1/radius/access?" + query, json(attributes, more));
         if (answer.status() == 200) {
             given.clear();
             ADDRESSES.forEach(name -> put(given, name, reply(answer, name)));
@@ -65,7 +65,7 @@ final class RadiusLine {
         Map<String, String> all = new LinkedHashMap<>(attributes);
         all.putAll(given);
         all.put("Acct-Status-Type", type);
-        return http.post("/api/v1/radius/accounting", json(all, more));
+        return http.radiusTransport.apply("/api/v1/radius/accounting", json(all, more));
     }
 
     RadiusLine report(String type, String... more) {
@@ -101,7 +101,8 @@ final class RadiusLine {
     }
 
     static Answer restart(HttpFixture http, String... attributes) {
-        return http.post("/api/v1/radius/accounting", json(Map.of("Acct-Status-Type", "Accounting-On"), attributes));
+        return http.radiusTransport.apply(
+                "/api/v1/radius/accounting", json(Map.of("Acct-Status-Type", "Accounting-On"), attributes));
     }
 
     static String reply(Answer answer, String attribute) {

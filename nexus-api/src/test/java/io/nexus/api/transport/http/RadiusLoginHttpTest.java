@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which address a login gets, and when it gets none. */
-final class RadiusLoginHttpTest extends RadiusHttpTestBase {
+final class RadiusLoginHttpTest extends RadiusSessionTestBase {
 
     @Test
     void secondLine_getsAnotherAddress_andItsStopLeavesTheFirst() {

@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Whose leases an Accounting-On ends. */
-final class RadiusRestartHttpTest extends RadiusHttpTestBase {
+final class RadiusRestartHttpTest extends RadiusSessionTestBase {
 
     private void restart(String... attributes) {
         http.cluster.passSeconds(2);

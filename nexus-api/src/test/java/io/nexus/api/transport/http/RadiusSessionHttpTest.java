@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Which accounting reports keep a lease, and which end it. */
-final class RadiusSessionHttpTest extends RadiusHttpTestBase {
+final class RadiusSessionHttpTest extends RadiusSessionTestBase {
 
     @Test
     void serviceStop_keepsTheLease_untilItsParentStops() {

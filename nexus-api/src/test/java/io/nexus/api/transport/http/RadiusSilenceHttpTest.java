@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that a RADIUS lease expires only on evidence. The pool's lease lasts 180 s, so a report is due every 60 s. */
-class RadiusSilenceHttpTest extends RadiusHttpTestBase {
+class RadiusSilenceHttpTest extends RadiusSessionTestBase {
     private static final String[] SECOND_BNG = {"NAS-Identifier", "bng-2", "NAS-IP-Address", "192.0.2.2"};
     private static final int ADDRESSES = 5;
 

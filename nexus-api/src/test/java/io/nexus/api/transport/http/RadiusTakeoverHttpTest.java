@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Logins and reports take over the leases that an import created through the allocation API. */
-final class RadiusTakeoverHttpTest extends RadiusHttpTestBase {
+final class RadiusTakeoverHttpTest extends RadiusSessionTestBase {
     private static final String MAC_1 = "02:aa:00:00:00:01";
     private static final String MAC_2 = "02:aa:00:00:00:02";
     private static final String NAS = "192.0.2.1";

@@ -1,6 +1,9 @@
 package io.nexus.api.service.radius.simulation;
 
+import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
+import io.nexus.api.metrics.Meters;
+import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.pool.IspService;
@@ -8,20 +11,29 @@ import io.nexus.api.service.radius.LoginOptions;
 import io.nexus.api.service.radius.RadiusAccess;
 import io.nexus.api.service.radius.RadiusAccounting;
 import io.nexus.api.service.radius.RadiusLevels;
+import io.nexus.api.service.radius.RadiusServices;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.report.RadiusCounters;
 import io.nexus.api.service.radius.session.RadiusSessions;
+import io.nexus.api.transport.radius.ClusterDecisions;
+import io.nexus.api.transport.radius.UdpCaller;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/** Calls one node's RADIUS service as its HTTP routes do. No other class of the simulation knows that service. */
+/**
+ * Calls one node's RADIUS service, either as its HTTP routes do or through the decisions of its UDP endpoint. No other
+ * class of the simulation knows that service.
+ */
 final class RadiusEndpoint {
     /** What the released FreeRADIUS configuration passes on of an Access-Request. */
     private static final Set<String> RELEASED_LOGIN_ATTRIBUTES = Set.of(
@@ -42,7 +54,9 @@ final class RadiusEndpoint {
     private final RadiusAccess access;
     private final RadiusAccounting accounting;
 
-    RadiusEndpoint(EventLoop loop, SimulatedNode node, Isp isp) {
+    private final @Nullable UdpCaller udp;
+
+    RadiusEndpoint(EventLoop loop, SimulatedNode node, Isp isp, boolean usesUdp) {
         this.isp = isp;
         InstantSource clock = () -> Instant.ofEpochMilli(loop.now());
         this.node = node;
@@ -57,6 +71,13 @@ final class RadiusEndpoint {
                 new RadiusCounters(clock, () -> 0));
         access = new RadiusAccess(node.allocations, node.pools, node.catalogue, levels, loop::after);
         accounting = new RadiusAccounting(levels);
+        udp = usesUdp
+                ? new UdpCaller(new ClusterDecisions(
+                        new RadiusServices(access, accounting),
+                        node.access,
+                        Duration.ofHours(1),
+                        new Meters(MetricNames.base())))
+                : null;
     }
 
     static CompletableFuture<?> putIsp(SimulatedNode node, Isp isp, List<String> pools) {
@@ -93,10 +114,22 @@ final class RadiusEndpoint {
     private CompletableFuture<Map<String, List<String>>> call(Packet packet, long receivedMillis) {
         Map<String, List<String>> attributes = new HashMap<>();
         packet.attributes().forEach((name, value) -> attributes.put(name, List.of(value.split(Packet.NEXT_VALUE, -1))));
+        attributes.computeIfPresent(
+                UdpCaller.VECTOR,
+                (name, vector) -> List.of("0x" + HexFormat.of().formatHex(UdpCaller.authenticator(vector.get(0)))));
         if (!isp.releasedConfiguration()) {
             attributes.put("Packet-Src-IP-Address", List.of(packet.source()));
         } else if (packet.isAccessRequest()) {
             attributes.keySet().retainAll(RELEASED_LOGIN_ATTRIBUTES);
+        }
+        if (udp != null) {
+            return udp.send(UdpCaller.client(List.of(), "", "", ""), attributes, receivedMillis / 1_000)
+                    .thenApply(result -> {
+                        if (result.refusal() != null) {
+                            throw Problem.of(result.refusal(), "refused").exception();
+                        }
+                        return result.attributes();
+                    });
         }
         CallContext deadline = node.context().withDeadline(System.nanoTime() + TimeUnit.HOURS.toNanos(1));
         if (packet.isAccessRequest()) {

@@ -6,7 +6,8 @@ import java.util.function.Consumer;
 
 /**
  * The network and FreeRADIUS between the BNGs and the nodes. Each packet goes to the next node. After a transient failure
- * FreeRADIUS asks the other nodes; if all fail, it rejects a login and does not answer a report.
+ * FreeRADIUS asks the other nodes; if all fail, it rejects a login and does not answer a report. Unless the ISP runs
+ * the released configuration, every other node gets its packets over UDP, so each session moves between the transports.
  */
 final class RadiusServer {
     private final Run run;
@@ -26,7 +27,11 @@ final class RadiusServer {
         this.loop = run.loop();
         this.cluster = cluster;
         this.nodes = cluster.nodes().stream()
-                .map(node -> new RadiusEndpoint(loop, node, run.isp()))
+                .map(node -> new RadiusEndpoint(
+                        loop,
+                        node,
+                        run.isp(),
+                        !run.isp().releasedConfiguration() && cluster.nodes().indexOf(node) % 2 == 0))
                 .toList();
     }
 

@@ -1,5 +1,7 @@
 package io.nexus.api.service.radius.simulation;
 
+import io.nexus.api.access.AccessControl;
+import io.nexus.api.access.TestAccess;
 import io.nexus.api.cluster.SteadyCluster;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.local.LocalDirectory;
@@ -47,6 +49,7 @@ final class SimulatedNode {
     final CatalogueServices catalogue;
     final BngReleaseService gateways;
     final RecordService records;
+    final AccessControl access;
 
     private final Run run;
     private final InMemoryNodeStore replica = SimulatedCluster.emptyStore();
@@ -73,6 +76,7 @@ final class SimulatedNode {
         CommandIds ids = new CommandIds((number + 1L) << 48);
         PoolResolver poolResolver = new PoolResolver(directory, directory.catalogueDirectory(), router, ids, nanoClock);
         contexts = new CallContextFactory(directory, poolResolver, ids);
+        access = new TestAccess().control(directory, contexts, meters);
         ReplicaFreshness ages = new ReplicaFreshness(replica, view, new RemoteLeaders(), lagging);
         allocations = new AllocationService(
                 new PoolGroupReader(replica, Runnable::run), router, lagging, meters, poolId -> 0);

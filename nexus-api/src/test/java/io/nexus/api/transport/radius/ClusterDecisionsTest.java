@@ -1,0 +1,375 @@
+package io.nexus.api.transport.radius;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.nexus.api.access.AccessControl;
+import io.nexus.api.config.RadiusClient;
+import io.nexus.api.error.Problem;
+import io.nexus.api.error.Problems;
+import io.nexus.api.local.LocalCluster;
+import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.Requests;
+import io.nexus.api.service.pool.IspService;
+import io.nexus.api.service.radius.RadiusServices;
+import io.nexus.api.transport.radius.codec.Attribute;
+import io.nexus.api.transport.radius.codec.AttributeDictionary;
+import io.nexus.api.transport.radius.codec.PacketSigner;
+import io.nexus.api.transport.radius.codec.RadiusMessage;
+import io.nexus.statemachine.model.Credential;
+import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.Role;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the rules that only the UDP endpoint has. Attributes are given as {@code NAME=VALUE}. */
+class ClusterDecisionsTest {
+    private static final String ADDRESS = "Framed-IP-Address";
+
+    private final LocalCluster cluster = new LocalCluster();
+    private final AccessControl access = cluster.accessControl();
+    private final ClusterDecisions decisions = new ClusterDecisions(
+            RadiusServices.create(
+                    cluster.allocations,
+                    cluster.lookupService,
+                    cluster.pools,
+                    cluster.catalogue,
+                    cluster.gateways,
+                    cluster.records,
+                    () -> Instant.ofEpochMilli(cluster.clockMillis.get())),
+            access,
+            Duration.ofSeconds(5),
+            cluster.meters);
+    private RadiusClient client = UdpCaller.client(List.of("homes"), "", "", "");
+    private int sessions;
+
+    @BeforeEach
+    void createPools() {
+        pool("homes", "10.0.0.0/28", "");
+        pool("homes-", "10.1.0.0/28", "");
+        pool("homes-north", "10.2.0.0/28", "");
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    @Test
+    void loginsWithoutAnAddress_passUnchanged_evenWithoutTheCluster() {
+        access.shutOffBy(operation -> Problem.of(Reason.NODE_STOPPING, "left"));
+        for (String attribute : List.of(
+                "Service-Type=Administrative-User",
+                "reply:Service-Type=NAS-Prompt-User",
+                "reply:Service-Type=Login-User",
+                "reply:Tunnel-Type:1=L2TP",
+                "reply:Tunnel-Server-Endpoint:2=192.0.2.7",
+                "reply:Alc-Tunnel-Group=g",
+                "reply:Cisco-AVPair=vpdn:tunnel-type=l2tp")) {
+            Map<String, List<String>> attributes = attributes("User-Name=jane", attribute);
+            RadiusMessage accept = UdpCaller.accept(attributes);
+            assertThat(decisions
+                            .login(UdpCaller.request(client, attributes, 0), accept)
+                            .join())
+                    .as(attribute)
+                    .isSameAs(accept);
+        }
+        for (String attribute : List.of("reply:Tunnel-Type=13", "reply:Service-Type=Framed-User")) {
+            assertSilent(Reason.NODE_STOPPING, login("User-Name=jane", attribute));
+        }
+        assertSilent(
+                Reason.NODE_STOPPING,
+                login("User-Name=root", "Service-Type=Login-User", "reply:Framed-IP-Address=10.0.0.9"));
+        assertSilent(Reason.NODE_STOPPING, report("Acct-Status-Type=Accounting-On"));
+
+        client = UdpCaller.client(List.of(), "", "", "");
+        assertThat(reply("User-Name=jane")).isEmpty();
+        assertSilent(Reason.NODE_STOPPING, login("User-Name=jane@isp.example"));
+    }
+
+    @Test
+    void staticAddressesAndRoutes_areCheckedInEveryForm() {
+        String taken = address("User-Name=jane");
+        client = UdpCaller.client(List.of(), "", "", "");
+
+        for (String claim : List.of(
+                "Framed-IP-Address=%s",
+                "Cisco-AVPair=ip:addr=%s",
+                "Framed-Route= %s/32 0.0.0.0 1",
+                "Cisco-AVPair=ip:route#1=vrf red %s 255.255.255.255")) {
+            assertThat(reply("User-Name=joe", "reply:" + claim.formatted(taken)))
+                    .as(claim)
+                    .isEqualTo(Map.of("Reply-Message", List.of("No address was assigned: ADDRESS_TAKEN")));
+        }
+        assertThat(address("User-Name=joe", "reply:Framed-IP-Address=" + taken, "reply:Cisco-AVPair=addr=10.0.0.9"))
+                .isEqualTo("10.0.0.9");
+        assertThat(leases("joe")).isOne();
+    }
+
+    @Test
+    void nameInTheReply_isTheSubscriber_andTakesTheOuterRealm() {
+        address("User-Name=anonymous@isp.example", "reply:User-Name=jane");
+        address("User-Name=anonymous@isp.example", "reply:User-Name=joe@other.example");
+
+        assertThat(leases("jane@isp.example")).isOne();
+        assertThat(leases("joe@other.example")).isOne();
+        assertThat(leases("anonymous@isp.example")).isZero();
+    }
+
+    @Test
+    void servedPoolName_isRemoved_andAPoolOfTheBngStays() {
+        Map<String, List<String>> served = reply(
+                "User-Name=jane",
+                "reply:Framed-IP-Address=255.255.255.254",
+                "reply:Cisco-AVPair=ip:addr-pool=homes-north",
+                "reply:Cisco-AVPair=qos=gold",
+                "reply:Framed-IPv6-Pool=local6");
+
+        assertThat(served.get(ADDRESS)).singleElement().asString().startsWith("10.2.0.");
+        assertThat(served).containsEntry("Cisco-AVPair", List.of("qos=gold")).containsKey("Framed-IPv6-Pool");
+        assertThat(reply("User-Name=joe", "reply:ERX-Address-Pool-Name=local"))
+                .containsOnlyKeys("ERX-Address-Pool-Name");
+    }
+
+    @Test
+    void attributesOfTheIsp_mergeWithThoseOfTheUser() {
+        Map<String, String> ofIsp = Map.of(
+                "session-timeout",
+                "600",
+                "Filter-Id",
+                "isp",
+                "Cisco-AVPair",
+                "a=isp",
+                "Idle-Timeout",
+                "soon",
+                "Unheard-Of",
+                "1",
+                "Framed-Protocol",
+                "PPP");
+        cluster.catalogue
+                .isps()
+                .put(
+                        new IspService.Request(
+                                "isp", "", "isp.example", List.of("homes"), List.of("192.0.2.53"), ofIsp, "", ""),
+                        null,
+                        Idempotency.NONE,
+                        LocalCluster.deadline())
+                .join();
+
+        assertThat(reply(
+                        "User-Name=jane@isp.example",
+                        "reply:Acct-Interim-Interval=300",
+                        "reply:Session-Timeout=0",
+                        "reply:Filter-Id=own",
+                        "reply:Cisco-AVPair=a=own",
+                        "reply:Class=0x01",
+                        "reply:Alc-Primary-Dns=192.0.2.1"))
+                .containsEntry("Acct-Interim-Interval", List.of("300"))
+                .containsEntry("Session-Timeout", List.of("600"))
+                .containsEntry("Filter-Id", List.of("own"))
+                .containsEntry("Cisco-AVPair", List.of("a=own", "a=isp"))
+                .containsEntry("Class", List.of("0x01"))
+                .containsEntry("Framed-Protocol", List.of("PPP"))
+                .doesNotContainKeys("MS-Primary-DNS-Server", "Idle-Timeout");
+        assertThat(reply("User-Name=joe@isp.example", "reply:Acct-Interim-Interval=7200"))
+                .containsEntry("Acct-Interim-Interval", List.of("1200"))
+                .containsEntry("MS-Primary-DNS-Server", List.of("192.0.2.53"))
+                .containsKey("Class");
+    }
+
+    @Test
+    void refusedEapLogin_getsEapFailureAndItsProxyState() {
+        client = UdpCaller.client(List.of("missing"), "", "", "");
+        ClientPacket plain = UdpCaller.request(client, attributes("User-Name=jane"), 0);
+        Attribute state = Attribute.text(Attribute.PROXY_STATE, "p");
+        RadiusMessage request = plain.message()
+                .with(List.of(
+                        Attribute.text(Attribute.USER_NAME, "jane"),
+                        state,
+                        new Attribute(Attribute.EAP_MESSAGE, new byte[] {2, 77, 0, 5, 25})));
+
+        RadiusMessage response = decisions
+                .login(
+                        new ClientPacket(client, plain.source(), request, 0),
+                        UdpCaller.accept(attributes("reply:Class=0x01")))
+                .join();
+
+        assertThat(response.code()).isEqualTo(RadiusMessage.ACCESS_REJECT);
+        assertThat(response.attributes())
+                .containsExactly(new Attribute(Attribute.EAP_MESSAGE, new byte[] {4, 77, 0, 4}), state);
+    }
+
+    @Test
+    void replyAtTheSizeLimit_losesItsClass_andOneBeyondItIsRolledBack() {
+        RadiusMessage fitting = loginWithRoomFor(12, "jane"); // the address and the interval
+        assertThat(PacketSigner.signedSize(fitting)).isEqualTo(RadiusMessage.BYTES_MAX);
+        assertThat(fitting.has(Attribute.FRAMED_IP_ADDRESS)).isTrue();
+
+        assertThat(loginWithRoomFor(11, "joe").code()).isEqualTo(RadiusMessage.ACCESS_REJECT);
+        assertThat(leases("joe")).isZero();
+    }
+
+    private RadiusMessage loginWithRoomFor(int octets, String user) {
+        List<Attribute> padding = new ArrayList<>();
+        RadiusMessage empty = UdpCaller.accept(Map.of());
+        for (int left = RadiusMessage.BYTES_MAX - PacketSigner.signedSize(empty) - octets; left > 0; left -= 255) {
+            padding.add(new Attribute(200, new byte[Math.min(left, 255) - 2]));
+        }
+        return decisions
+                .login(UdpCaller.request(client, attributes("User-Name=" + user), 0), empty.with(padding))
+                .join();
+    }
+
+    @Test
+    void missingLeader_leavesLoginsAndReportsUnanswered() {
+        LocalCluster.segments().forEach(segment -> cluster.router.leaderless(segment, true));
+
+        assertSilent(Reason.NO_LEADER, login("User-Name=jane"));
+        assertSilent(Reason.NO_LEADER, report("Acct-Status-Type=Start", "User-Name=jane", ADDRESS + "=10.0.0.9"));
+    }
+
+    @Test
+    void poolTemplate_needsItsAttribute_andTakesTheValueAsText() {
+        client = UdpCaller.client(List.of("homes-{called-station-id}"), "", "", "");
+
+        assertThat(address("User-Name=jane", "Called-Station-Id=north")).startsWith("10.2.0.");
+        assertThat(login("User-Name=joe").join().code()).isEqualTo(RadiusMessage.ACCESS_REJECT);
+        for (String value : List.of("\0", "north,homes", "{User-Name}", "$0")) {
+            assertThat(login("User-Name=north", "Called-Station-Id=" + value)
+                            .join()
+                            .code())
+                    .as(value)
+                    .isEqualTo(RadiusMessage.ACCESS_REJECT);
+        }
+    }
+
+    @Test
+    void subscriberTemplate_neverFallsBackToTheUserName() {
+        client = UdpCaller.client(List.of("homes"), "", "{NAS-Port-Id}", "");
+        address("User-Name=jane", "NAS-Port-Id=line7", "Acct-Session-Id=S");
+
+        assertThat(login("User-Name=line7").join().code()).isEqualTo(RadiusMessage.ACCESS_REJECT);
+        report("Acct-Status-Type=Stop", "User-Name=line7", "Acct-Session-Id=S").join();
+        assertThat(leases("line7")).isOne();
+        report("Acct-Status-Type=Stop", "User-Name=jane", "NAS-Port-Id=line7", "Acct-Session-Id=S")
+                .join();
+        assertThat(leases("line7")).isZero();
+    }
+
+    @Test
+    void space_selectsThePoolOfAReportedAddress() {
+        pool("vrf", "10.0.0.0/28", "red");
+        client = UdpCaller.client(List.of(), "red", "", "");
+
+        report("Acct-Status-Type=Start", "User-Name=jane", ADDRESS + "=10.0.0.9")
+                .join();
+
+        assertThat(reply("User-Name=joe", "reply:" + ADDRESS + "=10.0.0.9")).containsOnlyKeys("Reply-Message");
+        client = UdpCaller.client(List.of(), "", "", "");
+        assertThat(address("User-Name=joe", "reply:" + ADDRESS + "=10.0.0.9")).isEqualTo("10.0.0.9");
+    }
+
+    @Test
+    void credential_limitsThePools_andItsRefusalsAreNotAcknowledged() {
+        String[] start = {"Acct-Status-Type=Start", "User-Name=jane", ADDRESS + "=10.0.0.9"};
+        client = UdpCaller.client(List.of("homes"), "", "", "tenant");
+        assertSilent(Reason.UNAUTHENTICATED, login("User-Name=jane"));
+
+        cluster.access.key("tenant", Role.READER, Credential.Limits.NONE);
+        assertSilent(Reason.PERMISSION_DENIED, login("User-Name=jane"));
+        assertSilent(Reason.PERMISSION_DENIED, report(start));
+
+        cluster.access.key("tenant", Role.BNG, new Credential.Limits(List.of("homes-north"), List.of(), List.of()));
+        assertThat(reply("User-Name=jane"))
+                .containsEntry("Reply-Message", List.of("No address was assigned: PERMISSION_DENIED"));
+        report(start).join(); // for this credential, the address lies in no pool
+        assertThat(leases("jane")).isZero();
+        client = UdpCaller.client(List.of("homes-north"), "", "", "tenant");
+        assertThat(address("User-Name=jane")).startsWith("10.2.0.");
+
+        cluster.access.revoke("tenant");
+        assertSilent(Reason.UNAUTHENTICATED, report(start));
+        assertThat(cluster.meters
+                        .counter(MetricNames.RADIUS_REFUSALS, "request", "accounting", "reason", "UNAUTHENTICATED")
+                        .getCount())
+                .isOne();
+    }
+
+    @Test
+    void missingNasAddress_isTheSource_asInFreeRadius() {
+        address("User-Name=jane", "Packet-Src-IP-Address=192.0.2.1");
+
+        assertThat(cluster.lookupService
+                        .bySubscriber("jane", null, Requests.Freshness.ANY, LocalCluster.deadline())
+                        .join()
+                        .allocations()
+                        .get(0)
+                        .allocation()
+                        .attachment()
+                        .gateway())
+                .isEqualTo("192.0.2.1");
+    }
+
+    private void pool(String id, String cidr, String space) {
+        cluster.pools
+                .create(
+                        new Requests.NewPool(id, cidr, 0, "", List.of(), List.of(), space, 3_600, Map.of()),
+                        "",
+                        Idempotency.NONE,
+                        LocalCluster.deadline())
+                .join();
+    }
+
+    private Map<String, List<String>> attributes(String... pairs) {
+        Map<String, List<String>> attributes = new LinkedHashMap<>();
+        Arrays.stream(pairs)
+                .map(pair -> pair.split("=", 2))
+                .forEach(pair -> attributes
+                        .computeIfAbsent(pair[0], name -> new ArrayList<>())
+                        .add(pair[1]));
+        attributes.putIfAbsent("Acct-Session-Id", List.of("S" + ++sessions));
+        return attributes;
+    }
+
+    private CompletableFuture<RadiusMessage> login(String... pairs) {
+        Map<String, List<String>> attributes = attributes(pairs);
+        return decisions.login(UdpCaller.request(client, attributes, 0), UdpCaller.accept(attributes));
+    }
+
+    private CompletableFuture<?> report(String... pairs) {
+        return decisions.account(UdpCaller.request(client, attributes(pairs), 0));
+    }
+
+    private Map<String, List<String>> reply(String... pairs) {
+        return AttributeDictionary.decode(login(pairs).join().attributes());
+    }
+
+    private String address(String... pairs) {
+        Map<String, List<String>> reply = reply(pairs);
+        assertThat(reply).containsKey(ADDRESS);
+        return String.join(",", reply.get(ADDRESS));
+    }
+
+    private int leases(String subscriber) {
+        return cluster.lookupService
+                .bySubscriber(subscriber, null, Requests.Freshness.ANY, LocalCluster.deadline())
+                .join()
+                .allocations()
+                .size();
+    }
+
+    private static void assertSilent(Reason reason, CompletableFuture<?> decision) {
+        assertThatThrownBy(decision::join)
+                .satisfies(thrown -> assertThat(Problems.of(thrown).reason()).isEqualTo(reason));
+    }
+}
