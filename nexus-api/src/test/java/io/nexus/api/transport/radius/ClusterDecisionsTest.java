@@ -46,7 +46,8 @@ class ClusterDecisionsTest {
                     cluster.catalogue,
                     cluster.gateways,
                     cluster.records,
-                    () -> Instant.ofEpochMilli(cluster.clockMillis.get())),
+                    () -> Instant.ofEpochMilli(cluster.clockMillis.get()),
+                    cluster.radiusCounters),
             access,
             Duration.ofSeconds(5),
             cluster.meters);
