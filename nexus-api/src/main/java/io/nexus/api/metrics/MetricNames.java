@@ -103,7 +103,7 @@ public final class MetricNames {
             summary(ALLOCATION_LATENCY, "Allocate request latency", "pool"),
             histogram(ALLOCATION_DURATION, "Allocate request latency, for all pools and transports"),
             histogram(LOOKUP_DURATION, "Latency of lookups by subscriber or address, for all transports"),
-            histogram(RADIUS_DURATION, "Latency of requests from FreeRADIUS: access or accounting", "request"),
+            histogram(RADIUS_DURATION, "Latency of RADIUS decisions: access or accounting", "request"),
             counter(RADIUS_PACKETS, "Admitted UDP requests: access, accounting or duplicate", "type"),
             counter(RADIUS_RESPONSES, "UDP responses: accept, reject, challenge or accounting", "type"),
             counter(RADIUS_DROPS, "UDP packets that were dropped or left unanswered", "cause"),
@@ -111,7 +111,7 @@ public final class MetricNames {
             gauge(RADIUS_SILENT_UPSTREAMS, "Ports of AAA servers that are skipped because they do not respond"),
             counter(
                     RADIUS_REFUSALS,
-                    "Requests from FreeRADIUS refused as UNAUTHENTICATED, PERMISSION_DENIED or RATE_LIMITED",
+                    "RADIUS requests refused as UNAUTHENTICATED, PERMISSION_DENIED or RATE_LIMITED",
                     "request",
                     "reason"),
             histogram(COMMIT_DURATION, "Time on the leader from proposing a batch until it is committed and applied"),
