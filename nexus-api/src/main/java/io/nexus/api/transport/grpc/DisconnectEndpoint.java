@@ -4,7 +4,7 @@ import io.grpc.stub.StreamObserver;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.radius.disconnect.DisconnectPlan;
 import io.nexus.api.service.radius.disconnect.DisconnectService;
-import io.nexus.api.service.radius.disconnect.LeaseSession.Key;
+import io.nexus.api.service.radius.disconnect.LeaseSession.SessionKey;
 import io.nexus.api.v1.BngIdentity;
 import io.nexus.api.v1.DisconnectRequest;
 import io.nexus.api.v1.DisconnectResponse;
@@ -56,10 +56,10 @@ public final class DisconnectEndpoint extends DisconnectServiceGrpc.DisconnectSe
                         .build());
     }
 
-    private static Key key(LeaseSession session) {
+    private static SessionKey key(LeaseSession session) {
         BngIdentity bng = session.getBng();
         try {
-            return new Key(
+            return new SessionKey(
                     session.getPoolId(),
                     session.getIp(),
                     session.getSubscriberId(),
@@ -71,7 +71,7 @@ public final class DisconnectEndpoint extends DisconnectServiceGrpc.DisconnectSe
     }
 
     private static PlannedDisconnect message(DisconnectService.Planned planned) {
-        Key key = planned.session().key();
+        SessionKey key = planned.session().key();
         PlannedDisconnect.Builder message = PlannedDisconnect.newBuilder()
                 .setSession(LeaseSession.newBuilder()
                         .setPoolId(key.poolId())

@@ -85,7 +85,7 @@ final class DisconnectTest {
     void dualStackSession_getsOneRequest_andKeepsItsLeasesUntilTheStop() {
         String prefix = node.login(packet("jane", "s1", BNG), "v6", "Framed-IPv6-Prefix");
         report("Start", "jane", "s1", BNG, "10.0.0.7", "Framed-IPv6-Prefix", prefix);
-        LeaseSession.Key key = only("jane").session().key();
+        LeaseSession.SessionKey key = only("jane").session().key();
         assertThat(sent).isEmpty();
 
         assertThat(disconnect(key, admin())).isEqualTo(Status.ACK);
@@ -204,7 +204,7 @@ final class DisconnectTest {
             assertThat(disconnect(only(subscriber).session().key(), tenant("red")))
                     .isEqualTo(Status.NOT_SENT);
         }
-        LeaseSession.Key own = only("at-red").session().key();
+        LeaseSession.SessionKey own = only("at-red").session().key();
         assertThatThrownBy(() -> disconnect(own, tenant("blue"))).hasMessageContaining("outside the scope");
         assertThat(service.plan(new Selection("at-red", "", "", "", 0), tenant("blue"))
                         .join()
@@ -312,7 +312,7 @@ final class DisconnectTest {
         return ((DisconnectPlan.Obstacle) only(subscriber).plan()).reason();
     }
 
-    private Status disconnect(LeaseSession.Key key, CallContext caller) {
+    private Status disconnect(LeaseSession.SessionKey key, CallContext caller) {
         return service.disconnect(key, caller).join().status();
     }
 }

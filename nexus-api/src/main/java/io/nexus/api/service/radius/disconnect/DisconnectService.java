@@ -85,7 +85,7 @@ public final class DisconnectService {
     }
 
     /** Sends the request for one session, if its lease still lists it. */
-    public CompletableFuture<Result> disconnect(LeaseSession.Key key, CallContext context) {
+    public CompletableFuture<Result> disconnect(LeaseSession.SessionKey key, CallContext context) {
         return finder.withKey(key, context)
                 .thenCompose(found -> context.confirmCredential().thenCompose(confirmed -> send(found, context)))
                 .thenApply(result -> log(key, result));
@@ -107,7 +107,7 @@ public final class DisconnectService {
                 : sender.send((DisconnectPlan.Request) plan, context.deadlineNanos());
     }
 
-    private static Result log(LeaseSession.Key key, Result result) {
+    private static Result log(LeaseSession.SessionKey key, Result result) {
         if (result.status != Status.GONE && result.status != Status.NOT_SENT) {
             LOG.atInfo()
                     .addKeyValue("subscriber", key.subscriber())

@@ -16,8 +16,8 @@ public record LeaseSession(PoolEntry pool, Prefix address, String subscriber, Ac
         return entry.state() == AccountingSession.State.FOREIGN;
     }
 
-    public Key key() {
-        return new Key(
+    public SessionKey key() {
+        return new SessionKey(
                 pool.spec().id(),
                 address.isAddress() ? address.address() : address.toString(),
                 subscriber,
@@ -26,5 +26,5 @@ public record LeaseSession(PoolEntry pool, Prefix address, String subscriber, Ac
     }
 
     /** Names a session in a request. */
-    public record Key(String poolId, String ip, String subscriber, String sessionId, Bng bng) {}
+    public record SessionKey(String poolId, String ip, String subscriber, String sessionId, Bng bng) {}
 }

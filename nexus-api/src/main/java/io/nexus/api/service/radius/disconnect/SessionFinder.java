@@ -150,7 +150,7 @@ public final class SessionFinder {
     }
 
     /** Returns the session with this key, or an empty list if its lease no longer lists it. */
-    CompletableFuture<List<LeaseSession>> withKey(LeaseSession.Key key, CallContext context) {
+    CompletableFuture<List<LeaseSession>> withKey(LeaseSession.SessionKey key, CallContext context) {
         return read(
                 () -> Stream.ofNullable(context.directory().byId(key.poolId())),
                 context,
