@@ -198,7 +198,7 @@ public final class RadiusClientsFile {
         private Parsed<String> name(String text) {
             Parsed<Object> name = ValueKind.name().read().apply(text);
             if (!name.isOk()) {
-                return Parsed.bad("%s", name.problem());
+                return Parsed.bad("%s", String.valueOf(name.problem()));
             }
             return names.add(text) ? Parsed.ok(text) : Parsed.bad("another entry is named %s; rename one", text);
         }

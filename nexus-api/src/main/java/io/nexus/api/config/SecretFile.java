@@ -28,7 +28,9 @@ final class SecretFile {
                 return Parsed.bad("expected a regular file, got a directory, pipe or device");
             }
             Parsed<String> text = ConfigText.read(file, BYTES_MAX);
-            return text.isOk() ? parse(text.get()) : Parsed.bad("the file is unusable: %s", text.problem());
+            return text.isOk()
+                    ? parse(text.get())
+                    : Parsed.bad("the file is unusable: %s", String.valueOf(text.problem()));
         } catch (NoSuchFileException | InvalidPathException e) {
             return Parsed.bad(
                     "no such file; give the path of a file that holds the secret, absolute or relative to %s",

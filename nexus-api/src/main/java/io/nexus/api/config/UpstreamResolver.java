@@ -55,7 +55,7 @@ final class UpstreamResolver {
         }
         Parsed<Prefix> literal = AddressText.parseAddress(host);
         if (!literal.isOk() && (host.contains(":") || host.matches("[0-9.]+"))) {
-            return Parsed.bad("%s", literal.problem()); // The JDK would read 10.5.1 as 10.5.0.1.
+            return Parsed.bad("%s", String.valueOf(literal.problem())); // The JDK would read 10.5.1 as 10.5.0.1.
         }
         try {
             InetAddress address = Stream.of(InetAddress.getAllByName(host))
