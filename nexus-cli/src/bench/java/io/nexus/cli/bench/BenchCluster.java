@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,18 @@ public final class BenchCluster implements NodeControl, AutoCloseable {
             Path launcher,
             boolean keep,
             Map<String, String> environment,
+            boolean secure) {
+        return start(size, dir, basePort, launcher, keep, node -> environment, secure);
+    }
+
+    /** Starts nodes whose additional environment variables depend on their number, counted from 0. */
+    public static BenchCluster start(
+            int size,
+            @Nullable Path dir,
+            int basePort,
+            Path launcher,
+            boolean keep,
+            IntFunction<Map<String, String>> environment,
             boolean secure) {
         LocalCluster.requireFreePorts(size, basePort);
         NodesDirectory dataDir = NodesDirectory.prepare(dir, size);

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 
 /** Manages a cluster of node processes on this machine. Not thread-safe. */
 public final class LocalCluster {
@@ -31,14 +32,20 @@ public final class LocalCluster {
      * @param extraEnvironment additional environment variables for every node
      */
     public LocalCluster(int size, Path dir, int basePort, Path launcher, Map<String, String> extraEnvironment) {
+        this(size, dir, basePort, launcher, node -> extraEnvironment);
+    }
+
+    /** Configures nodes whose additional environment variables depend on their number. */
+    public LocalCluster(
+            int size, Path dir, int basePort, Path launcher, IntFunction<Map<String, String>> extraEnvironment) {
         List<Integer> peerPorts = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             peerPorts.add(basePort + 10 * i + 2);
         }
         for (int i = 0; i < size; i++) {
             String name = "n" + (i + 1);
-            nodes.add(
-                    new NodeProcess(name, dir.resolve(name), basePort + 10 * i, peerPorts, launcher, extraEnvironment));
+            nodes.add(new NodeProcess(
+                    name, dir.resolve(name), basePort + 10 * i, peerPorts, launcher, extraEnvironment.apply(i)));
         }
     }
 

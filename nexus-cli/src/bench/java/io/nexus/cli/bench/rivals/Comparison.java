@@ -94,6 +94,7 @@ public final class Comparison {
             }
             case radius_http -> radius.httpRoutes();
             case login_nexus -> radius.nexusLogins();
+            case login_proxy -> radius.proxyLogins();
             case login_sqlippool -> radius.sqlIpPoolLogins(warmup(NATIVE_WARMUP));
         };
     }

@@ -33,6 +33,11 @@ public final class ComparisonReport {
                     "login_nexus_of_sqlippool",
                     "Logins with Nexus / with rlm_sqlippool",
                     RadiusComparison.LOGIN_NEXUS,
+                    RadiusComparison.LOGIN_SQLIPPOOL),
+            new NamedRatio(
+                    "login_proxy_of_sqlippool",
+                    "Logins through the proxy / with rlm_sqlippool",
+                    RadiusComparison.LOGIN_PROXY,
                     RadiusComparison.LOGIN_SQLIPPOOL));
 
     /** The quotient of two systems' allocation rates. */

@@ -22,6 +22,10 @@ public final class PeersRun {
     private static final Set<ComparedSystem> REQUIRED = Set.of(
             ComparedSystem.nexus, ComparedSystem.nexus_streamed, ComparedSystem.nexus_cold, ComparedSystem.radius_http);
 
+    /** These measure Nexus too, and are skipped only if they cannot start. */
+    private static final Set<ComparedSystem> NEED_FREERADIUS =
+            Set.of(ComparedSystem.login_nexus, ComparedSystem.login_proxy);
+
     private PeersRun() {}
 
     public static void run(PeersOptions options, PrintWriter out, ProgressLine progress) throws InterruptedException {
@@ -43,9 +47,8 @@ public final class PeersRun {
             try {
                 rows.addAll(comparison.run(system));
             } catch (CommandException e) {
-                // login_nexus is skipped only if it cannot start, such as without FreeRADIUS.
-                if (REQUIRED.contains(system)
-                        || (system == ComparedSystem.login_nexus && e.code() != ExitCode.REFUSED)) {
+
+                if (REQUIRED.contains(system) || (NEED_FREERADIUS.contains(system) && e.code() != ExitCode.REFUSED)) {
                     throw e;
                 }
                 notes.add(system + " was skipped: " + e.getMessage());

@@ -8,6 +8,7 @@ import io.nexus.cli.bench.rivals.login.FreeRadius;
 import io.nexus.cli.bench.rivals.login.HttpJobs;
 import io.nexus.cli.bench.rivals.login.LoginJob;
 import io.nexus.cli.bench.rivals.login.NexusBackend;
+import io.nexus.cli.bench.rivals.login.ProxySettings;
 import io.nexus.cli.bench.rivals.login.SqlIpPoolBackend;
 import io.nexus.cli.bench.rivals.login.Subscribers;
 import io.nexus.cli.command.bench.Benchmarks.ComparedSystem;
@@ -24,16 +25,18 @@ import java.util.Map;
 import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Measures RADIUS logins: on the HTTP route of Nexus, and through FreeRADIUS with Nexus or PostgreSQL. Not thread-safe. */
+/** Measures RADIUS logins: on the HTTP route, through FreeRADIUS with Nexus or PostgreSQL, and through the proxy. */
 final class RadiusComparison {
     static final String HTTP_ALLOCATE = "http allocate";
     static final String HTTP_ACCESS = "http radius access";
     static final String LOGIN_NEXUS = "login nexus";
+    static final String LOGIN_PROXY = "login proxy";
     static final String LOGIN_SQLIPPOOL = "login sqlippool";
 
     /** Jobs that share a cluster take turns of at most this length during the warm-up. */
     private static final Duration WARMUP_TURN = Duration.ofSeconds(10);
 
+    private static final int PROXY_PORT_OFFSET = 30;
     private static final int RADIUS_PORT_OFFSET = 38;
     private static final String NEXUS_DURABILITY = "3 copies, fsync";
 
@@ -73,7 +76,7 @@ final class RadiusComparison {
         Path dir = runner.prepare("nexus radius");
         List<Comparison.Row> rows;
         try (NexusBackend nexus = new NexusBackend(
-                        options, dir, subscribers, NodeEnvironment.forWarmup(options, System.getenv()));
+                        options, dir, subscribers, node -> NodeEnvironment.forWarmup(options, System.getenv()));
                 FreeRadius radius = installation == null ? null : startFreeRadius(installation, nexus, dir);
                 ExchangeLoop loop = new ExchangeLoop()) {
             List<Subject> subjects = new ArrayList<>();
@@ -97,11 +100,37 @@ final class RadiusComparison {
                         LOGIN_NEXUS,
                         "Login, " + radius.version() + ", " + version,
                         NEXUS_DURABILITY,
-                        new LoginJob(radius, subscribers, loop, options.inFlight()),
+                        new LoginJob(List.of(radius.ports()), subscribers, loop, options.inFlight()),
                         () -> radius.cpuSeconds() + nexus.cpuSeconds()));
             }
             warmUp(subjects, options.warmup(), warmupCalls);
             rows = measure(subjects, options.addresses());
+        }
+        return finish(rows, subscribers, dir);
+    }
+
+    /** Measures logins that go to the nodes, which forward them to a FreeRADIUS without pools. */
+    List<Comparison.Row> proxyLogins() throws InterruptedException {
+        FreeRadius.Installation installation = FreeRadius.requireInstalled("rlm_pap", "freeradius");
+        int warmupCalls = Comparison.WARMUP_ADDRESS_FACTOR * options.addresses();
+        Subscribers subscribers = new Subscribers(options.pools(), warmupCalls + options.addresses());
+        Map<String, String> common = NodeEnvironment.forWarmup(options, System.getenv());
+        Path dir = runner.prepare(LOGIN_PROXY);
+        List<Comparison.Row> rows;
+        try (FreeRadius radius = startFreeRadius(installation, FreeRadius.Backend.NONE, dir)) {
+            ProxySettings proxy = new ProxySettings(dir, options.basePort() + PROXY_PORT_OFFSET, radius.ports());
+            try (NexusBackend nexus =
+                            new NexusBackend(options, dir, subscribers, node -> proxy.environment(node, common));
+                    ExchangeLoop loop = new ExchangeLoop()) {
+                List<Subject> subjects = List.of(new Subject(
+                        LOGIN_PROXY,
+                        "Login, Nexus " + Version.number() + " as proxy, " + radius.version(),
+                        NEXUS_DURABILITY,
+                        new LoginJob(proxy.ports(), subscribers, loop, options.inFlight()),
+                        () -> radius.cpuSeconds() + nexus.cpuSeconds()));
+                warmUp(subjects, options.warmup(), warmupCalls);
+                rows = measure(subjects, options.addresses());
+            }
         }
         return finish(rows, subscribers, dir);
     }
@@ -119,7 +148,7 @@ final class RadiusComparison {
                     LOGIN_SQLIPPOOL,
                     "Login, " + radius.version() + ", " + database.version(),
                     "2 copies, fsync",
-                    new LoginJob(radius, subscribers, loop, options.inFlight()),
+                    new LoginJob(List.of(radius.ports()), subscribers, loop, options.inFlight()),
                     () -> radius.cpuSeconds() + database.cpuSeconds()));
             warmUp(subjects, warmup, options.addresses() / 3);
             rows = measure(subjects, options.addresses() * 2L / 3);

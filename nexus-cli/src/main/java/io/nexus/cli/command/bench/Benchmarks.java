@@ -36,7 +36,9 @@ public interface Benchmarks {
         /** Logins through FreeRADIUS with Nexus. It shares its cluster with {@link #radius_http}. */
         login_nexus,
         /** Logins through FreeRADIUS with rlm_sqlippool, on PostgreSQL with a synchronous standby. */
-        login_sqlippool;
+        login_sqlippool,
+        /** Logins through the nodes' RADIUS proxy, to a FreeRADIUS that only authenticates. */
+        login_proxy;
 
         /** The systems that run without {@code --systems}, in the order of measurement. */
         public static List<ComparedSystem> defaults() {

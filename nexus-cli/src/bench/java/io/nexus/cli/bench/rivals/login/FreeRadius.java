@@ -109,6 +109,8 @@ public final class FreeRadius implements AutoCloseable {
 
     /** The source of addresses. */
     public interface Backend {
+        /** Leaves the addresses to a proxy, so that the server only authenticates and acknowledges accounting. */
+        Backend NONE = dir -> new Sections("ok", "", "");
         /** Writes the files that the configuration includes to {@code dir}, and returns the backend's part of it. */
         Sections configure(Path dir) throws IOException;
     }
@@ -124,7 +126,7 @@ public final class FreeRadius implements AutoCloseable {
     public record Installation(Path program, Path moduleDir) {}
 
     /** Finds FreeRADIUS with the given module, and refuses to continue without them. */
-    static Installation requireInstalled(String module, String debianPackage) {
+    public static Installation requireInstalled(String module, String debianPackage) {
         Path program = ServerProcess.require("freeradius", "freeradius", List.of(Path.of("/usr/sbin")));
         Path moduleDir = MODULE_DIRS.stream()
                 .filter(dir -> Files.exists(dir.resolve(module + ".so")))
@@ -177,12 +179,8 @@ public final class FreeRadius implements AutoCloseable {
         }
     }
 
-    int authenticationPort() {
-        return port;
-    }
-
-    int accountingPort() {
-        return port + 1;
+    public RadiusPorts ports() {
+        return RadiusPorts.startingAt(port);
     }
 
     public String version() {

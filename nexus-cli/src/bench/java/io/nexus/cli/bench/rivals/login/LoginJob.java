@@ -1,16 +1,21 @@
 package io.nexus.cli.bench.rivals.login;
 
+import io.nexus.api.transport.radius.codec.Attribute;
+import io.nexus.api.transport.radius.codec.PacketSigner;
+import io.nexus.api.transport.radius.codec.RadiusMessage;
 import io.nexus.cli.bench.load.Job;
 import io.nexus.cli.bench.rivals.client.ExchangeLoop;
-import io.nexus.cli.bench.rivals.client.RadiusMessage;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
 /**
  * Logs in new subscribers as a BNG does. One call is an Access-Request, followed by an Accounting Start with the address
@@ -25,15 +30,23 @@ public final class LoginJob implements Job {
     private final List<Slot> slots;
     private final Job job;
 
-    /** The sockets of one call in flight, and the identifier of its latest requests. */
+    /** The sockets and the signer of one call in flight, and the identifier of its latest requests. */
     private record Slot(
-            ExchangeLoop.Endpoint authentication, ExchangeLoop.Endpoint accounting, AtomicInteger identifier) {}
+            ExchangeLoop.Endpoint authentication,
+            ExchangeLoop.Endpoint accounting,
+            PacketSigner signer,
+            AtomicInteger identifier) {}
 
-    public LoginJob(FreeRadius server, Subscribers subscribers, ExchangeLoop loop, int inFlight) {
+    /** Spreads the calls in flight evenly over the servers. */
+    public LoginJob(List<RadiusPorts> servers, Subscribers subscribers, ExchangeLoop loop, int inFlight) {
         this.subscribers = subscribers;
-        this.slots = Stream.generate(() -> new Slot(
-                        loop.udp(server.authenticationPort()), loop.udp(server.accountingPort()), new AtomicInteger()))
-                .limit(inFlight)
+        this.slots = IntStream.range(0, inFlight)
+                .mapToObj(slot -> servers.get(slot % servers.size()))
+                .map(server -> new Slot(
+                        loop.udp(server.authentication()),
+                        loop.udp(server.accounting()),
+                        new PacketSigner(SECRET),
+                        new AtomicInteger()))
                 .toList();
         this.job = subscribers.job("login", this::requestAccess);
     }
@@ -50,68 +63,86 @@ public final class LoginJob implements Job {
 
     private void requestAccess(PppoeSubscriber subscriber, Ticket ticket) {
         Slot slot = slots.get(ticket.slot());
-        byte[] authenticator = new byte[16];
+        byte[] authenticator = new byte[RadiusMessage.AUTHENTICATOR_BYTES];
         ThreadLocalRandom.current().nextBytes(authenticator);
-        byte[] request = describe(
-                        subscriber,
-                        RadiusMessage.ACCESS_REQUEST,
-                        slot.identifier().incrementAndGet())
-                .encodeAccessRequest(PASSWORD, authenticator, SECRET);
+        List<Attribute> attributes = describe(subscriber);
+        attributes.add(hiddenPassword(authenticator));
         exchange(
                 slot.authentication(),
-                request,
+                new RadiusMessage(
+                        RadiusMessage.ACCESS_REQUEST, slot.identifier().incrementAndGet(), authenticator, attributes),
                 RadiusMessage.ACCESS_ACCEPT,
                 ticket,
                 accept -> startAccounting(subscriber, accept, ticket));
     }
 
+    /** Hides the password, which fits into one block of 16 octets (RFC 2865, section 5.2). */
+    private static Attribute hiddenPassword(byte[] authenticator) {
+        try {
+            MessageDigest md5 = MessageDigest.getInstance("MD5");
+            md5.update(SECRET);
+            byte[] hidden = md5.digest(authenticator);
+            for (int i = 0; i < PASSWORD.length; i++) {
+                hidden[i] ^= PASSWORD[i];
+            }
+            return new Attribute(Attribute.USER_PASSWORD, hidden);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("RADIUS needs MD5.", e);
+        }
+    }
+
     private void startAccounting(PppoeSubscriber subscriber, RadiusMessage accept, Ticket ticket) {
-        List<byte[]> addresses = accept.values(RadiusMessage.FRAMED_IP_ADDRESS);
-        if (addresses.size() != 1 || addresses.get(0).length != Integer.BYTES) {
+        List<Attribute> addresses = accept.all(Attribute.FRAMED_IP_ADDRESS);
+        if (addresses.size() != 1 || addresses.get(0).value().length != Integer.BYTES) {
             ticket.failed(0, "NO_ADDRESS");
             return;
         }
-        int address = ByteBuffer.wrap(addresses.get(0)).getInt();
+        int address = ByteBuffer.wrap(addresses.get(0).value()).getInt();
         subscribers.recordAddress(subscriber, Integer.toUnsignedLong(address));
         Slot slot = slots.get(ticket.slot());
-        RadiusMessage start = describe(
-                        subscriber,
-                        RadiusMessage.ACCOUNTING_REQUEST,
-                        slot.identifier().get())
-                .add(RadiusMessage.ACCT_STATUS_TYPE, STATUS_START)
-                .add(RadiusMessage.EVENT_TIMESTAMP, (int) (System.currentTimeMillis() / 1_000))
-                .add(RadiusMessage.FRAMED_IP_ADDRESS, address);
-        accept.values(RadiusMessage.CLASS).forEach(value -> start.add(RadiusMessage.CLASS, value));
+        List<Attribute> attributes = describe(subscriber);
+        attributes.add(Attribute.integer(Attribute.ACCT_STATUS_TYPE, STATUS_START));
+        attributes.add(Attribute.integer(Attribute.EVENT_TIMESTAMP, (int) (System.currentTimeMillis() / 1_000)));
+        attributes.addAll(addresses);
+        attributes.addAll(accept.all(Attribute.CLASS));
         exchange(
                 slot.accounting(),
-                start.encodeAccountingRequest(SECRET),
+                new RadiusMessage(
+                        RadiusMessage.ACCOUNTING_REQUEST, slot.identifier().get(), attributes),
                 RadiusMessage.ACCOUNTING_RESPONSE,
                 ticket,
                 response -> ticket.succeeded(0));
     }
 
-    private static RadiusMessage describe(PppoeSubscriber subscriber, int code, int identifier) {
-        return RadiusMessage.request(code, identifier)
-                .add(RadiusMessage.USER_NAME, subscriber.userName())
-                .add(RadiusMessage.ACCT_SESSION_ID, subscriber.sessionId())
-                .add(RadiusMessage.NAS_IDENTIFIER, subscriber.bngName())
-                .add(RadiusMessage.NAS_IP_ADDRESS, (int) subscriber.bngAddress())
-                .add(RadiusMessage.NAS_PORT, subscriber.number())
-                .add(RadiusMessage.NAS_PORT_ID, subscriber.portId())
-                .add(RadiusMessage.CALLING_STATION_ID, subscriber.macAddress())
-                .add(RadiusMessage.CALLED_STATION_ID, subscriber.pool());
+    private static List<Attribute> describe(PppoeSubscriber subscriber) {
+        return new ArrayList<>(List.of(
+                Attribute.text(Attribute.USER_NAME, subscriber.userName()),
+                Attribute.text(Attribute.ACCT_SESSION_ID, subscriber.sessionId()),
+                Attribute.text(Attribute.NAS_IDENTIFIER, subscriber.bngName()),
+                Attribute.integer(Attribute.NAS_IP_ADDRESS, (int) subscriber.bngAddress()),
+                Attribute.integer(Attribute.NAS_PORT, subscriber.number()),
+                Attribute.text(Attribute.NAS_PORT_ID, subscriber.portId()),
+                Attribute.text(Attribute.CALLING_STATION_ID, subscriber.macAddress()),
+                Attribute.text(Attribute.CALLED_STATION_ID, subscriber.pool())));
     }
 
-    private static void exchange(
+    private void exchange(
             ExchangeLoop.Endpoint socket,
-            byte[] request,
+            RadiusMessage request,
             int expectedCode,
             Ticket ticket,
             Consumer<RadiusMessage> next) {
-        socket.exchange(request, new ExchangeLoop.ResponseReader() {
+        PacketSigner signer = slots.get(ticket.slot()).signer();
+        byte[] datagram = signer.signRequest(request);
+        socket.exchange(datagram, new ExchangeLoop.ResponseReader() {
             @Override
             public Runnable read(byte[] bytes, int length) throws ProtocolException {
-                RadiusMessage response = RadiusMessage.parseResponse(bytes, length, request, SECRET);
+                RadiusMessage response = RadiusMessage.parse(bytes, length);
+                if (response.identifier() != request.identifier()
+                        || signer.verifyResponse(response, PacketSigner.authenticatorOf(datagram))
+                                == PacketSigner.Verdict.WRONG) {
+                    throw new ProtocolException("The response is damaged or belongs to another request.");
+                }
                 return response.code() == expectedCode ? () -> next.accept(response) : () -> failed("REJECTED");
             }
 

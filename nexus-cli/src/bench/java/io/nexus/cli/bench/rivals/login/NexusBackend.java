@@ -15,20 +15,22 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A three-node Nexus cluster with the pools of a RADIUS comparison, and the shipped FreeRADIUS configuration for it. */
 public final class NexusBackend implements FreeRadius.Backend, AutoCloseable {
-    private static final int NODES = 3;
+    static final int NODES = 3;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final Path shipped;
     private final BenchCluster cluster;
     private final List<Integer> httpPorts;
 
-    /** @param environment the nodes' additional environment variables */
-    public NexusBackend(PeersOptions options, Path dir, Subscribers subscribers, Map<String, String> environment) {
+    /** @param environment the additional environment variables of each node, counted from 0 */
+    public NexusBackend(
+            PeersOptions options, Path dir, Subscribers subscribers, IntFunction<Map<String, String>> environment) {
         this.shipped = options.launcher()
                 .toAbsolutePath()
                 .resolveSibling("../conf/freeradius")
