@@ -111,6 +111,11 @@ public final class Lab implements AutoCloseable {
         environment.put("NEXUS_PEER_ID", "n" + (number + 1));
         environment.put("NEXUS_DATA_DIR", disk.dir().resolve("data").toString());
         environment.put("NEXUS_CONFIG", home.resolve(PEERS_FILE).toString());
+        if (environment.containsKey("NEXUS_RADIUS_CLIENTS_FILE")) {
+            // RADIUS uses UDP, so it can have the port numbers of gRPC and HTTP.
+            environment.put("NEXUS_RADIUS_AUTH_ADDR", network.grpc(number));
+            environment.put("NEXUS_RADIUS_ACCT_ADDR", network.http(number));
+        }
         Clock clock = machine.can(Ability.CLOCKS) ? new Clock(home.resolve("clock")) : null;
         if (clock != null) {
             environment.put("LAB_TIME", clock.file().toString());

@@ -4,6 +4,7 @@ import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,6 +61,20 @@ public final class LabNode {
 
     public String grpcAddress() {
         return process.grpcAddress();
+    }
+
+    /** Returns the UDP address for logins, which is open if the lab's setup names a RADIUS clients file. */
+    public InetSocketAddress radiusAuthAddress() {
+        return socketAddress(process.grpcAddress());
+    }
+
+    public InetSocketAddress radiusAcctAddress() {
+        return socketAddress(process.httpAddress());
+    }
+
+    private static InetSocketAddress socketAddress(String address) {
+        int colon = address.lastIndexOf(':');
+        return new InetSocketAddress(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
     }
 
     /** Where the node keeps everything. */

@@ -52,6 +52,7 @@ final class Nemesis implements AutoCloseable {
     private final Lab lab;
     private final Workload load;
     private final Leases leases;
+    private final ProxyLoad proxyLoad;
     private final LookupProbe lookups;
     private final Scene scene;
     private final String loadKey = ApiKeys.generate();
@@ -89,7 +90,10 @@ final class Nemesis implements AutoCloseable {
         this.settings = settings;
         this.random = new Random(settings.seed);
         this.report = report;
+        Path radiusClients = dir.resolve("radius.yaml");
         Map<String, String> configuration = Map.of(
+                "NEXUS_RADIUS_CLIENTS_FILE",
+                radiusClients.toString(),
                 "NEXUS_SEGMENTS",
                 "" + settings.segments,
                 "NEXUS_REVOCATION_WINDOW",
@@ -106,8 +110,9 @@ final class Nemesis implements AutoCloseable {
         this.lookups = new LookupProbe(security, POOL);
         this.scene = new Scene(lab, load, POOL, random, report);
         try {
+            this.proxyLoad = new ProxyLoad(lab, load, radiusClients, settings.seed + 3);
             begin();
-        } catch (RuntimeException e) {
+        } catch (IOException | RuntimeException e) {
             lab.close();
             throw e;
         }
@@ -120,6 +125,7 @@ final class Nemesis implements AutoCloseable {
             client.createPool(pool(POOL, "10.20.0.0/20")).join();
             client.createPool(pool(SMALL_POOL, "10.30.0.0/28")).join();
             client.createPool(pool(LEASE_POOL, "10.31.0.0/24")).join();
+            client.createPool(pool(ProxyLoad.POOL, ProxyLoad.CIDR)).join();
             if (settings.secure) {
                 client.createPool(pool(RevocationLoad.TARGET.pool(), RevocationLoad.TARGET.cidr()))
                         .join();
@@ -131,6 +137,7 @@ final class Nemesis implements AutoCloseable {
         load.start(POOL, WORKERS, 60, settings.seed);
         load.start(SMALL_POOL, WORKERS_OF_SMALL, 8, settings.seed + 1);
         leases.start();
+        proxyLoad.start();
         if (settings.secure) {
             revocations = new RevocationLoad(lab, load, settings.seed + 2);
         }
@@ -278,6 +285,7 @@ final class Nemesis implements AutoCloseable {
     private void stopLoad() throws InterruptedException {
         leases.close();
         load.close();
+        proxyLoad.stop();
         if (revocations != null) {
             revocations.stop();
         }
@@ -290,6 +298,7 @@ final class Nemesis implements AutoCloseable {
         report.violations(new HistoryChecker().check(histories));
         report.violations(new AddressChecker().check(histories, load.addressReads()));
         report.violations(leases.violations());
+        proxyLoad.check(report);
         report.violations(usages.violations());
         report.counts(
                 load.operations(),
@@ -339,6 +348,7 @@ final class Nemesis implements AutoCloseable {
     private void keepHistory() throws IOException {
         List<String> lines = new ArrayList<>();
         load.histories().values().forEach(ops -> ops.forEach(op -> lines.add(op.toString())));
+        proxyLoad.histories().values().forEach(ops -> ops.forEach(op -> lines.add(op.toString())));
         load.addressReads().forEach(read -> lines.add(read.toString()));
         if (revocations != null) {
             revocations.lateWrites().forEach(write -> lines.add(write.toString()));
