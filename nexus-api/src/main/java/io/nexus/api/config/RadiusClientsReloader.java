@@ -29,7 +29,20 @@ public final class RadiusClientsReloader implements Supplier<RadiusClients>, Aut
 
     RadiusClientsReloader(Supplier<RadiusClients> file) {
         this.file = file;
-        this.clients = file.get();
+        this.clients = firstEntries(file);
+    }
+
+    /** An outage of DNS must not keep a node from serving its other clients and from voting. */
+    private static RadiusClients firstEntries(Supplier<RadiusClients> file) {
+        try {
+            return file.get();
+        } catch (RadiusFileException e) {
+            if (!e.isTemporary()) {
+                throw e;
+            }
+            LOG.atWarn().log("This node serves no RADIUS client until a name resolves:\n  {}", e.getMessage());
+            return new RadiusClients(List.of());
+        }
     }
 
     /**
@@ -58,8 +71,7 @@ public final class RadiusClientsReloader implements Supplier<RadiusClients>, Aut
     /** Returns the warning for the node's status while the file is invalid. */
     public Optional<String> warning() {
         return Optional.ofNullable(failure)
-                .map(error -> "the RADIUS clients file is invalid, so this node keeps its previous entries and could"
-                        + " not restart: " + error);
+                .map(error -> "the RADIUS clients file is invalid, so this node keeps its previous entries: " + error);
     }
 
     synchronized void poll() {

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +55,26 @@ final class RadiusClientsReloaderTest {
         reloader.poll();
         reloader.poll();
         assertThat(reloader.warning()).isEmpty();
+    }
+
+    @Test
+    void unresolvedName_delaysTheEntries_butNotTheStart() {
+        RadiusClients entries = reloader.get();
+        AtomicBoolean resolves = new AtomicBoolean();
+        reloader = new RadiusClientsReloader(() -> {
+            if (!resolves.get()) {
+                throw new RadiusFileException(List.of(UpstreamResolver.UNRESOLVED), true);
+            }
+            return entries;
+        });
+        reloader.poll();
+        reloader.poll();
+        assertThat(reloader.get().all()).isEmpty();
+        assertThat(reloader.warning().orElseThrow()).contains(UpstreamResolver.UNRESOLVED);
+
+        resolves.set(true);
+        reloader.poll();
+        assertThat(secretAfterPoll()).isEqualTo("first");
     }
 
     private String secretAfterPoll() {
