@@ -1,8 +1,11 @@
 package io.nexus.cli.system;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.SocketException;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Ports on loopback that nobody uses at the moment, for a cluster of three. */
 public final class FreePorts {
@@ -11,6 +14,8 @@ public final class FreePorts {
     private static final int RANGES = 110;
 
     private static final int WIDTH = 100;
+    private static final AtomicLong NEXT_UDP =
+            new AtomicLong(ProcessHandle.current().pid() * WIDTH);
 
     private FreePorts() {}
 
@@ -24,6 +29,19 @@ public final class FreePorts {
             }
         }
         throw new IOException("no free ports");
+    }
+
+    /** Returns a UDP port on loopback. It lies below the ephemeral ports, so no client takes it before its server starts. */
+    static int udp() {
+        for (int attempt = 0; attempt < RANGES * WIDTH; attempt++) {
+            int port = FIRST + (int) (NEXT_UDP.getAndIncrement() % (RANGES * WIDTH));
+            try (DatagramSocket probe = new DatagramSocket(port, InetAddress.getLoopbackAddress())) {
+                return probe.getLocalPort();
+            } catch (SocketException inUse) {
+                // The next port may be free.
+            }
+        }
+        throw new IllegalStateException("no free UDP port");
     }
 
     private static boolean free(int base) {

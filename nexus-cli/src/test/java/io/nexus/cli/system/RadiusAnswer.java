@@ -3,6 +3,7 @@ package io.nexus.cli.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -33,6 +34,15 @@ record RadiusAnswer(String code, Map<String, String> attributes) {
         // Newer servers add this to every answer.
         attributes.remove("Message-Authenticator");
         return Optional.of(new RadiusAnswer(received.group(1), attributes));
+    }
+
+    /** Reads the output of a {@code radclient -x} that sent many packets. */
+    static List<RadiusAnswer> parseAll(String output) {
+        return Pattern.compile("^(?=\\S)", Pattern.MULTILINE)
+                .splitAsStream(output)
+                .filter(packet -> packet.startsWith("Received "))
+                .flatMap(packet -> parse(packet).stream())
+                .toList();
     }
 
     boolean isAccept() {

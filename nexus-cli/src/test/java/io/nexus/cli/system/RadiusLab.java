@@ -18,17 +18,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
 
-/** A running cluster behind FreeRADIUS. Cases share it, so each gets its own pools, BNGs and lines. One thread. */
+/** A running cluster that serves RADIUS. Cases share it, so each gets its own pools, BNGs and lines. One thread. */
 final class RadiusLab implements AutoCloseable {
     private static final int LEASE_SECONDS = 3600;
 
     private final LocalCluster cluster;
     private final NexusClient nexus;
-    private final RadiusServer server;
+    private final @Nullable RadiusServer server;
+    private Radclient client;
     private int pools;
     private int lines;
 
@@ -40,7 +43,17 @@ final class RadiusLab implements AutoCloseable {
 
     /** Closing the lab closes the server. */
     RadiusLab(LocalCluster cluster, RadiusServer server) {
+        this(cluster, server, server.client());
+    }
+
+    /** Creates a lab whose BNGs send to a node's own RADIUS endpoint. */
+    RadiusLab(LocalCluster cluster, Radclient client) {
+        this(cluster, null, client);
+    }
+
+    private RadiusLab(LocalCluster cluster, @Nullable RadiusServer server, Radclient client) {
         this.cluster = cluster;
+        this.client = client;
         this.server = server;
         this.nexus = new NexusClient(ClientSettings.only(cluster.servers(), Duration.ofSeconds(30))
                 .withSecurity(cluster.nodes().get(0).clientSecurity()));
@@ -61,7 +74,12 @@ final class RadiusLab implements AutoCloseable {
     }
 
     RadiusServer server() {
-        return server;
+        return Objects.requireNonNull(server);
+    }
+
+    /** Makes new lines send their packets with this client. */
+    void sendWith(Radclient other) {
+        client = other;
     }
 
     /** Creates a /29, which has five addresses. */
@@ -120,7 +138,7 @@ final class RadiusLab implements AutoCloseable {
     RadiusLine line(String user) {
         int number = ++lines;
         return new RadiusLine(
-                server,
+                client,
                 Map.of(
                         RadiusLine.USER,
                         user,
@@ -145,13 +163,29 @@ final class RadiusLab implements AutoCloseable {
         return found.get(0);
     }
 
+    /** Requires Access-Accepts of different users of an {@link AaaServer}, each with the address of its user's only lease. */
+    void assertEachHasItsOwnLease(List<RadiusAnswer> answers) {
+        assertThat(answers).allMatch(RadiusAnswer::isAccept);
+        assertThat(answers)
+                .map(answer -> answer.attributes().get(RadiusLine.ADDRESS))
+                .doesNotHaveDuplicates();
+        for (RadiusAnswer answer : answers) {
+            assertThat(leasesOf(answer.attributes().get("Reply-Message")))
+                    .as("leases for %s", answer)
+                    .extracting(Allocation::getIp)
+                    .containsExactly(answer.attributes().get(RadiusLine.ADDRESS));
+        }
+    }
+
     List<Allocation> leasesOf(String subscriber) {
         return nexus.lookupBySubscriber(subscriber, ReadAt.OWNER).join().getAllocationsList();
     }
 
     @Override
     public void close() {
-        server.close();
+        if (server != null) {
+            server.close();
+        }
         nexus.close();
     }
 

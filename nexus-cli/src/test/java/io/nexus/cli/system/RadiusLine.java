@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The packets that a BNG sends for one session on one access line. Immutable: a change yields a copy. */
-record RadiusLine(RadiusServer server, Map<String, String> attributes) {
+record RadiusLine(Radclient client, Map<String, String> attributes) {
     static final String USER = "User-Name";
     static final String SESSION = "Acct-Session-Id";
     static final String CLASS = "Class";
@@ -26,17 +26,21 @@ record RadiusLine(RadiusServer server, Map<String, String> attributes) {
     RadiusLine with(String name, String value) {
         Map<String, String> changed = new LinkedHashMap<>(attributes);
         changed.put(name, value);
-        return new RadiusLine(server, changed);
+        return new RadiusLine(client, changed);
     }
 
     RadiusLine without(String... names) {
         Map<String, String> changed = new LinkedHashMap<>(attributes);
         changed.keySet().removeAll(List.of(names));
-        return new RadiusLine(server, changed);
+        return new RadiusLine(client, changed);
     }
 
     /** The same session, reported to another RADIUS server. */
     RadiusLine via(RadiusServer other) {
+        return via(other.client());
+    }
+
+    RadiusLine via(Radclient other) {
         return new RadiusLine(other, attributes);
     }
 
@@ -57,7 +61,7 @@ record RadiusLine(RadiusServer server, Map<String, String> attributes) {
     }
 
     RadiusAnswer request() {
-        return server.access(attributes);
+        return client.access(attributes);
     }
 
     /** Requires an Access-Accept, and returns the line with the addresses and the Class that it carried. */
@@ -101,11 +105,11 @@ record RadiusLine(RadiusServer server, Map<String, String> attributes) {
     void accountingOn(String... names) {
         Map<String, String> bng = new LinkedHashMap<>(attributes);
         bng.keySet().retainAll(List.of(names));
-        new RadiusLine(server, bng).report("Accounting-On");
+        new RadiusLine(client, bng).report("Accounting-On");
     }
 
     private RadiusLine report(String type) {
-        assertThat(server.accounting(type, attributes).code()).isEqualTo("Accounting-Response");
+        assertThat(client.accounting(type, attributes).code()).isEqualTo("Accounting-Response");
         return this;
     }
 }

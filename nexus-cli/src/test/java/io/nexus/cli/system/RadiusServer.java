@@ -4,16 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -36,25 +31,11 @@ final class RadiusServer implements AutoCloseable {
     private static final int SILENCE_SECONDS = 1;
     private static final Path REST_MODULE = Path.of("/usr/lib/freeradius/rlm_rest.so");
     private static final List<String> PROGRAMS = List.of("freeradius", "radclient");
-    /** radclient starts for each packet, and loading all dictionaries would take most of its time. */
-    private static final List<String> CLIENT_DICTIONARIES = List.of(
-            "rfc2865",
-            "rfc2866",
-            "rfc2868",
-            "rfc2869",
-            "rfc3162",
-            "rfc4679",
-            "rfc4818",
-            "rfc6911",
-            "3gpp",
-            "alcatel.sr",
-            "cisco",
-            "erx",
-            "microsoft");
 
     private final Path dir;
-    private final int authPort = freePort();
-    private final int accountingPort = freePort();
+    private final int authPort = FreePorts.udp();
+    private final int accountingPort = FreePorts.udp();
+    private final Radclient client;
     private final Process process;
 
     /**
@@ -90,14 +71,10 @@ final class RadiusServer implements AutoCloseable {
         }
         Files.writeString(
                 dir.resolve("users"), "DEFAULT Cleartext-Password := \"secret\"\n\tFall-Through = yes\n" + users);
-        Files.write(
-                Files.createDirectories(dir.resolve("client")).resolve("dictionary"),
-                CLIENT_DICTIONARIES.stream()
-                        .map(name -> "$INCLUDE /usr/share/freeradius/dictionary." + name)
-                        .toList());
+        client = new Radclient(dir.resolve("client"), authPort, accountingPort, SECRET, Map.of());
         Files.writeString(dir.resolve("radiusd.conf"), configuration());
         ProcessBuilder builder = new ProcessBuilder(
-                        executable("freeradius").orElseThrow(), "-f", "-l", "stdout", "-d", dir.toString())
+                        Daemon.executable("freeradius").orElseThrow(), "-f", "-l", "stdout", "-d", dir.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(dir.resolve("log").toFile());
         builder.environment().put("TZ", "CST-8"); // rlm_rest prints dates in local time
@@ -148,7 +125,7 @@ final class RadiusServer implements AutoCloseable {
     static List<String> missing() {
         List<String> missing = new ArrayList<>();
         for (String program : PROGRAMS) {
-            if (executable(program).isEmpty()) {
+            if (Daemon.executable(program).isEmpty()) {
                 missing.add(program);
             }
         }
@@ -158,41 +135,32 @@ final class RadiusServer implements AutoCloseable {
         return missing;
     }
 
-    private static Optional<String> executable(String program) {
-        return Stream.of(System.getenv("PATH").split(":"), new String[] {"/usr/sbin"})
-                .flatMap(Stream::of)
-                .map(path -> Path.of(path, program))
-                .filter(Files::isExecutable)
-                .map(Path::toString)
-                .findFirst();
+    /** Returns a client of this server, which takes the user's Pool-Name from Called-Station-Id. */
+    Radclient client() {
+        return client;
     }
 
-    /** Sends an Access-Request with the right password. A Called-Station-Id becomes the user's Pool-Name. */
     RadiusAnswer access(Map<String, String> attributes) {
-        return login(attributes, ANSWER_SECONDS).orElseThrow(this::noAnswer);
+        return client.access(attributes);
     }
 
     /** Sends an Access-Request, and requires that FreeRADIUS finishes it without an answer. */
     void assertIgnoresLogin(Map<String, String> attributes) throws IOException {
         int logged = log().length();
-        assertThat(login(attributes, SILENCE_SECONDS))
+        assertThat(client.login(attributes, SILENCE_SECONDS))
                 .as("the answer to %s", attributes)
                 .isEmpty();
         awaitLog(logged, "not answered, because no Nexus node is available");
     }
 
-    private Optional<RadiusAnswer> login(Map<String, String> attributes, int timeoutSeconds) {
-        return send("auth", authPort, "User-Password = \"secret\"\n", attributes, timeoutSeconds);
-    }
-
     RadiusAnswer accounting(String type, Map<String, String> attributes) {
-        return report(type, attributes, ANSWER_SECONDS).orElseThrow(this::noAnswer);
+        return client.accounting(type, attributes);
     }
 
     /** Sends an Interim-Update, requires that it stays unacknowledged, and waits until the log names the cause. */
     void assertIgnoresReport(Map<String, String> attributes, String cause) throws IOException {
         int logged = log().length();
-        assertThat(report("Interim-Update", attributes, SILENCE_SECONDS))
+        assertThat(client.report("Interim-Update", attributes, SILENCE_SECONDS))
                 .as("the answer to the report")
                 .isEmpty();
         awaitLog(logged, cause);
@@ -204,50 +172,9 @@ final class RadiusServer implements AutoCloseable {
                 .untilAsserted(() -> assertThat(log().substring(offset)).contains(text));
     }
 
-    private Optional<RadiusAnswer> report(String type, Map<String, String> attributes, int timeoutSeconds) {
-        return send("acct", accountingPort, "Acct-Status-Type = " + type + "\n", attributes, timeoutSeconds);
-    }
-
-    private AssertionError noAnswer() {
-        return new AssertionError("FreeRADIUS did not answer. See " + dir.resolve("log"));
-    }
-
     /** Returns the normal log, without debug output. */
     String log() throws IOException {
         return Files.readString(dir.resolve("log"));
-    }
-
-    private Optional<RadiusAnswer> send(
-            String command, int port, String firstLine, Map<String, String> attributes, int timeoutSeconds) {
-        StringBuilder packet = new StringBuilder(firstLine);
-        // In single quotes, radclient expands nothing but the backslash and the quote.
-        attributes.forEach((name, value) -> packet.append(name)
-                .append(" = '")
-                .append(value.replace("\\", "\\\\").replace("'", "\\'"))
-                .append("'\n"));
-        try {
-            Process client = new ProcessBuilder(
-                            "radclient",
-                            "-D",
-                            dir.resolve("client").toString(),
-                            "-d",
-                            dir.toString(),
-                            "-x",
-                            "-r",
-                            "1",
-                            "-t",
-                            Integer.toString(timeoutSeconds),
-                            "127.0.0.1:" + port,
-                            command,
-                            SECRET)
-                    .redirectErrorStream(true)
-                    .start();
-            client.getOutputStream().write(packet.toString().getBytes(StandardCharsets.UTF_8));
-            client.getOutputStream().close();
-            return RadiusAnswer.parse(new String(client.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private void copyConfiguration(Path shipped, List<String> nodes, UnaryOperator<String> edit) throws IOException {
@@ -369,14 +296,6 @@ final class RadiusServer implements AutoCloseable {
                 .until(() -> !process.isAlive() || log().contains("Ready to process requests"));
         if (!process.isAlive()) {
             throw new IOException("FreeRADIUS does not start: " + log());
-        }
-    }
-
-    private static int freePort() {
-        try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 

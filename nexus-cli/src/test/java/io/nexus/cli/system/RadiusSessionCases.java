@@ -28,7 +28,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Lines, sessions, BNGs and names: the cases that must hold with the current and the released FreeRADIUS configuration. */
+/** Lines, sessions, BNGs and names: the cases that must hold over UDP and with every release of conf/freeradius. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 abstract class RadiusSessionCases {
@@ -41,6 +41,14 @@ abstract class RadiusSessionCases {
     @interface WithAndWithoutClass {}
 
     abstract RadiusLab lab();
+
+    RadiusLine withSecondPool(RadiusLine line, String pool) {
+        return line.with(POOLS, line.get(POOLS) + "," + pool);
+    }
+
+    RadiusLine withPoolsOfRealm(RadiusLine line) {
+        return line.without(POOLS);
+    }
 
     @WithAndWithoutClass
     void secondLineOfAName_getsAnotherAddress_andItsStopFreesOnlyThat(boolean echoesClass) {
@@ -142,8 +150,7 @@ abstract class RadiusSessionCases {
     @WithAndWithoutClass
     void stopOfOneFamily_keepsTheOther_andTheLastStopFreesBoth(boolean echoesClass) {
         Pool pool = lab().pool();
-        RadiusLine line = pool.line(pool.user("cpe"))
-                .with(POOLS, pool.id() + "," + lab().prefixPool(48))
+        RadiusLine line = withSecondPool(pool.line(pool.user("cpe")), lab().prefixPool(48))
                 .login(echoesClass);
         RadiusLine ipv4 = line.without(PREFIX).start();
 
@@ -236,7 +243,7 @@ abstract class RadiusSessionCases {
     void redialWithTheRealmInAnotherCase_keepsTheAddress() {
         Pool pool = lab().pool();
         lab().isp("case.example", Isp.newBuilder().addPools(pool.id()));
-        RadiusLine line = pool.line("line1@case.example").without(POOLS).up();
+        RadiusLine line = withPoolsOfRealm(pool.line("line1@case.example")).up();
         pool.assertUsedOnlyBy(line);
 
         RadiusLine again = line.redial().with(USER, "line1@CASE.Example").up();

@@ -1,0 +1,115 @@
+package io.nexus.cli.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Runs a third-party program in the background, with its output in a log file. */
+final class Daemon implements AutoCloseable {
+    static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private final Path log;
+    private final Process process;
+
+    Daemon(Path log, String... command) throws IOException {
+        this(log, List.of(command));
+    }
+
+    Daemon(Path log, List<String> command) throws IOException {
+        this.log = log;
+        List<String> resolved = new ArrayList<>(command);
+        resolved.set(0, executable(command.get(0)).orElseThrow());
+        process = new ProcessBuilder(resolved)
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+    }
+
+    static Optional<String> executable(String program) {
+        return Stream.of(System.getenv("PATH").split(":"), new String[] {"/usr/sbin"})
+                .flatMap(Stream::of)
+                .map(path -> Path.of(path, program))
+                .filter(Files::isExecutable)
+                .map(Path::toString)
+                .findFirst();
+    }
+
+    /** Skips the calling test if a program is missing, or fails it if {@code nexus.radius.required} is true. */
+    static void requireInstalled(String... programs) {
+        List<String> missing =
+                Stream.of(programs).filter(name -> executable(name).isEmpty()).toList();
+        if (Boolean.getBoolean("nexus.radius.required")) {
+            assertThat(missing).as("missing programs").isEmpty();
+        }
+        assumeThat(missing).as("SKIPPED: missing programs").isEmpty();
+    }
+
+    long pid() {
+        return process.pid();
+    }
+
+    /** Writes the program's whole standard input. */
+    Daemon input(String text) throws IOException {
+        try (var input = process.getOutputStream()) {
+            input.write(text.getBytes(StandardCharsets.UTF_8));
+        }
+        return this;
+    }
+
+    String log() {
+        try {
+            return new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Waits until the log has the text. If the text does not appear, it stops the program and fails. */
+    Daemon awaitLog(String text) {
+        try {
+            await().pollInterval(Duration.ofMillis(20))
+                    .atMost(TIMEOUT)
+                    .until(() -> !process.isAlive() || log().contains(text));
+            assertThat(log()).as("%s", log).contains(text);
+            return this;
+        } catch (RuntimeException | AssertionError e) {
+            close();
+            throw e;
+        }
+    }
+
+    /** Waits for the program to exit by itself, and returns its output. */
+    String awaitExit() {
+        try {
+            process.onExit().orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+            return log();
+        } finally {
+            close();
+        }
+    }
+
+    /** Sends SIGKILL. */
+    void kill() {
+        process.destroyForcibly().onExit().join();
+    }
+
+    /** Sends SIGTERM, and SIGKILL if the program still runs ten seconds later. */
+    @Override
+    public void close() {
+        process.destroy();
+        process.onExit().completeOnTimeout(process, 10, TimeUnit.SECONDS).join();
+        kill();
+    }
+}

@@ -1,0 +1,359 @@
+package io.nexus.cli.system;
+
+import static io.nexus.cli.system.RadiusLine.ADDRESS;
+import static io.nexus.cli.system.RadiusLine.POOLS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.entry;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.nexus.api.v1.Allocation;
+import io.nexus.api.v1.PoolSpec;
+import io.nexus.cli.system.RadiusLab.Pool;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Tests one node's RADIUS endpoint between real clients and FreeRADIUS, with the session cases of {@code rlm_rest} too. The
+ * loopback address from which a case sends selects its entry of the clients file.
+ */
+class RadiusEndpointSystemTest extends RadiusSessionCases {
+    private static final String BNG = "127.0.0.1";
+    private static final String VPN_GATEWAY = "127.0.0.2";
+    private static final String BNG_OF_SLOW_SERVER = "127.0.0.3";
+    private static final String OLD_ALLOCATOR = "127.0.0.4";
+    private static final String MIGRATING_BNG = "127.0.0.5";
+    private static final String BNG_WITHOUT_POOLS = "127.0.0.6";
+    private static final String DUAL_STACK_BNG = "127.0.0.7";
+    private static final int PENDING_LOGINS = 1_000;
+    private static final String USERS = """
+            hidden
+            \tTunnel-Password:1 = "tunnel secret",
+            \tERX-LI-Action = on
+            squatter
+            \tFramed-IP-Address = 10.7.0.2
+            """;
+
+    private Path dir;
+    private SelfSignedCertificate certificate;
+    private AaaServer aaa;
+    private UdpRelay slowServer;
+    private RadiusNodes nodes;
+    private Radclient bng;
+    private Radclient dualStackBng;
+    private Radclient bngWithoutPools;
+    private RadiusLab lab;
+
+    @BeforeAll
+    void start(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path dir) throws IOException {
+        Daemon.requireInstalled("freeradius", "radclient", "openssl");
+        this.dir = dir;
+        certificate = SelfSignedCertificate.create(dir);
+        aaa = new AaaServer(dir.resolve("aaa"), certificate, USERS);
+        slowServer = new UdpRelay("127.0.0.1", "127.0.0.1", aaa.authPort(), PENDING_LOGINS);
+        nodes = new RadiusNodes(dir, 1, clients("shadow"));
+        nodes.start();
+        bng = nodes.client(0, BNG);
+        dualStackBng = nodes.client(0, DUAL_STACK_BNG);
+        bngWithoutPools = nodes.client(0, BNG_WITHOUT_POOLS);
+        lab = new RadiusLab(nodes.cluster(), bng);
+    }
+
+    private String clients(String modeOfMigration) {
+        return """
+                - name: bngs
+                  networks: [%3$s/32]
+                  secret_file: secret
+                  mode: proxy
+                  upstreams: ["%1$s"]
+                  pools: ["{Called-Station-Id}"]
+                  unsigned: [upstreams]
+                - name: vpn
+                  networks: [%4$s/32]
+                  secret_file: secret
+                  mode: proxy
+                  upstreams: ["%1$s"]
+                  pools: [vpn]
+                  unsigned: [clients, upstreams]
+                - name: slow
+                  networks: [%5$s/32]
+                  secret_file: secret
+                  mode: proxy
+                  upstreams: ["127.0.0.1:%2$d:%2$d"]
+                  pools: [slow]
+                  unsigned: [upstreams]
+                - name: migration
+                  networks: [%6$s/32, %7$s/32]
+                  secret_file: secret
+                  mode: %8$s
+                  upstreams: ["%1$s"]
+                  pools: [homes]
+                  unsigned: [upstreams]
+                - name: dual-stack
+                  networks: [%10$s/32]
+                  secret_file: secret
+                  mode: proxy
+                  upstreams: ["%1$s"]
+                  pools: ["{Called-Station-Id}", "{Filter-Id}"]
+                  unsigned: [upstreams]
+                - name: realms
+                  networks: [%9$s/32]
+                  secret_file: secret
+                  mode: proxy
+                  upstreams: ["%1$s"]
+                  unsigned: [upstreams]
+                """.formatted(
+                        aaa.address(),
+                        slowServer.port(),
+                        BNG,
+                        VPN_GATEWAY,
+                        BNG_OF_SLOW_SERVER,
+                        OLD_ALLOCATOR,
+                        MIGRATING_BNG,
+                        modeOfMigration,
+                        BNG_WITHOUT_POOLS,
+                        DUAL_STACK_BNG);
+    }
+
+    @AfterAll
+    void stop() throws Exception {
+        for (AutoCloseable part : new AutoCloseable[] {lab, nodes, slowServer, aaa}) {
+            if (part != null) {
+                part.close();
+            }
+        }
+    }
+
+    @Override
+    RadiusLab lab() {
+        return lab;
+    }
+
+    @Override
+    RadiusLine withSecondPool(RadiusLine line, String pool) {
+        return line.with("Filter-Id", pool).via(dualStackBng);
+    }
+
+    @Override
+    RadiusLine withPoolsOfRealm(RadiusLine line) {
+        return line.via(bngWithoutPools);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"User-Password", "CHAP-Password", "MS-CHAP-Password"})
+    void onlyTheRightPassword_getsAnAddress(String attribute) {
+        Pool pool = lab.pool();
+        RadiusLine line = pool.line(pool.user("ann"));
+
+        assertThat(line.with(attribute, "wrong").request().code()).isEqualTo("Access-Reject");
+        assertThat(lab.leasesOf(pool.user("ann"))).isEmpty();
+
+        RadiusLine accepted = line.with(attribute, Radclient.PASSWORD).login();
+        assertThat(lab.lease(accepted.address()).getSubscriberId()).isEqualTo(pool.user("ann"));
+    }
+
+    @Test
+    void hiddenAttributesAndProxyState_arriveIntact() {
+        RadiusAnswer answer =
+                lab.pool().line("hidden").with("Proxy-State", "0x00ff7a").request();
+
+        assertThat(answer.attributes())
+                .containsKey(ADDRESS)
+                .contains(
+                        entry("Tunnel-Password:1", "tunnel secret"),
+                        entry("ERX-LI-Action", "on"),
+                        entry("Proxy-State", "0x00ff7a"));
+    }
+
+    @Test
+    void peap_deliversTheKeysAndOneLease_orEapFailureIfThePoolIsFull() throws IOException {
+        Daemon.requireInstalled("eapol_test");
+        Pool pool = lab.pool();
+
+        assertThat(peap(pool.user("ann"), pool))
+                .contains("MPPE keys OK: 1  mismatch: 0")
+                .endsWith("SUCCESS\n");
+
+        List<Allocation> leases = lab.leasesOf(pool.user("ann"));
+        assertThat(leases).hasSize(1);
+        pool.assertUsedOnlyBy(
+                pool.line(pool.user("ann")).with(ADDRESS, leases.get(0).getIp()));
+        assertThat(peap(pool.user("bob"), pool))
+                .contains("(Access-Reject)", "from RADIUS server: EAP Failure")
+                .endsWith("FAILURE\n");
+    }
+
+    private String peap(String user, Pool pool) throws IOException {
+        Path network = Files.writeString(
+                dir.resolve("peap.conf"), """
+                network={
+                  key_mgmt=WPA-EAP
+                  eap=PEAP
+                  identity="%s"
+                  password="%s"
+                  ca_cert="%s"
+                  phase2="auth=MSCHAPV2"
+                }
+                """.formatted(user, Radclient.PASSWORD, certificate.file()));
+        String calledStationId = "30:s:" + pool.id();
+        return new Daemon(
+                        dir.resolve("peap.log"),
+                        "eapol_test",
+                        "-c",
+                        network.toString(),
+                        "-a",
+                        "127.0.0.1",
+                        "-p",
+                        Integer.toString(nodes.ports(0).auth()),
+                        "-s",
+                        AaaServer.SECRET,
+                        "-N",
+                        calledStationId)
+                .awaitExit();
+    }
+
+    @Test
+    void vpnSession_leavesOneHistoryEntry() throws IOException {
+        String address;
+        try (VpnGateway gateway = new VpnGateway(dir.resolve("vpn"), certificate)) {
+            lab.create(PoolSpec.newBuilder().setId("vpn").setCidr("10.3.0.0/24"));
+            gateway.start(nodes.ports(0), VPN_GATEWAY);
+            try (Daemon client = gateway.connect("roamer")) {
+                address = lab.leasesOf("roamer").get(0).getIp();
+                assertThat(client.log()).contains("Configured as " + address + ",");
+            }
+            // ocserv sends an Interim-Update with the final counters before its Stop.
+            await().atMost(Daemon.TIMEOUT).untilAsserted(() -> {
+                assertThat(aaa.accountingOf("roamer"))
+                        .containsSubsequence("Start none", "Interim-Update " + address, "Stop " + address);
+                assertThat(lab.leasesOf("roamer")).isEmpty();
+            });
+        }
+
+        JsonNode history =
+                json("whohad", address, "--from", "2000-01-01T00:00Z").required("tenures");
+        assertThat(history).hasSize(1);
+        assertThat(Stream.of("subscriber_id", "gateway_id", "reason")
+                        .map(field -> history.get(0).required(field).asText()))
+                .containsExactly("roamer", "vpn-1", "RELEASED");
+    }
+
+    /** radsecproxy answers a report without User-Name itself, so the cases with Accounting-On cannot run here. */
+    @Test
+    void sessionCases_holdBehindRadSec() throws IOException {
+        Daemon.requireInstalled("radsecproxy");
+        try (RadSecTunnel tunnel = new RadSecTunnel(dir.resolve("radsec"), certificate, nodes.ports(0))) {
+            lab.sendWith(tunnel.client());
+
+            onlyTheRightPassword_getsAnAddress("CHAP-Password");
+            secondLineOfAName_getsAnotherAddress_andItsStopFreesOnlyThat(false);
+            redialWithoutAStop_keepsTheAddress(true);
+            stopOfAService_keepsTheAddress_untilTheParentStops(true);
+            lateReportsOfTheOldSession_keepTheAddressForTheNewOne(false);
+            linksOfABundle_keepTheAddress_untilTheLastStops(true);
+        } finally {
+            lab.sendWith(bng);
+        }
+    }
+
+    /** The server responds only when it has all requests, which need four times the identifiers of one socket. */
+    @Test
+    void thousandLoginsPendingAtASlowServer_allGetTheirOwnAddress() throws IOException {
+        lab.create(PoolSpec.newBuilder().setId("slow").setCidr("10.5.0.0/21"));
+        Radclient client = nodes.client(0, BNG_OF_SLOW_SERVER);
+        List<RadiusLine> lines = IntStream.range(0, PENDING_LOGINS)
+                .mapToObj(i -> lab.line("slow-" + i))
+                .toList();
+
+        List<Daemon> processes = new ArrayList<>();
+        for (int first = 0; first < PENDING_LOGINS; first += PENDING_LOGINS / 4) {
+            processes.add(client.startLogins(lines.subList(first, first + PENDING_LOGINS / 4), 250, 20));
+        }
+        List<RadiusAnswer> answers = processes.stream()
+                .flatMap(process -> RadiusAnswer.parseAll(process.awaitExit()).stream())
+                .toList();
+
+        assertThat(answers).hasSize(PENDING_LOGINS);
+        lab.assertEachHasItsOwnLease(answers);
+    }
+
+    @Test
+    void shadowMode_reportsTheFaultsOfTheOldAllocator_andTheCutOverRenumbersNobody() throws IOException {
+        lab.create(PoolSpec.newBuilder().setId("homes").setCidr("10.7.0.0/29"));
+        Path home = dir.resolve("old");
+        Map<String, List<String>> oldPools =
+                Map.of("homes", List.of("10.7.0.2", "10.7.0.6", "10.7.0.4"), "forgotten", List.of("10.8.0.9"));
+        List<RadiusLine> online = new ArrayList<>();
+        try (AaaServer old = new AaaServer(
+                home,
+                certificate,
+                USERS,
+                SqlIpPool.replicatingTo(
+                        home, oldPools, OLD_ALLOCATOR, nodes.ports(0).accounting()))) {
+            online.add(migratingLine("home-1", old.client()).up());
+            online.add(migratingLine("home-2", old.client()).up());
+            online.add(migratingLine("home-3", old.client())
+                    .with("ADSL-Agent-Circuit-Id", "olt1 eth 1/3")
+                    .up());
+            await().untilAsserted(() -> assertThat(online).allSatisfy(line -> lab.lease(line.address())));
+            migratingLine("outsider", old.client()).with(POOLS, "forgotten").up();
+            RadiusLine squatter = migratingLine("squatter", old.client()).up();
+
+            // The conflict is lasting, not a lost Stop, once the holder has reported again.
+            await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
+                online.get(0).interim();
+                squatter.interim();
+                assertThat(nodes.operator().succeed("radius", "report"))
+                        .containsPattern("10\\.7\\.0\\.2\\S* +homes +lasting conflict +home-1 .* squatter ")
+                        .containsPattern("pool create .*10\\.8\\.0\\.")
+                        .contains("Not safe to cut over")
+                        .doesNotContain("home-2", "home-3");
+            });
+            squatter.stop();
+        }
+
+        nodes.setClients(clients("proxy"));
+        Radclient repointed = nodes.client(0, MIGRATING_BNG);
+        RadiusLine newcomer = migratingLine("newcomer", repointed);
+        await().atMost(Daemon.TIMEOUT)
+                .until(() -> repointed.login(newcomer.attributes(), 1).isPresent());
+
+        assertThat(List.of(
+                        newcomer.up().address(),
+                        migratingLine("second", repointed).up().address()))
+                .containsExactlyInAnyOrder("10.7.0.3", "10.7.0.5");
+        assertThat(migratingLine("third", repointed).request().code()).isEqualTo("Access-Reject");
+        // The BNG's packets now have another source. A redial proves its line by an earlier report from there, or by
+        // its
+        // circuit id.
+        online.get(0).via(repointed).interim();
+        online.get(1).via(repointed).stop();
+        assertThat(online.stream().map(line -> line.via(repointed).redial().up().address()))
+                .containsExactly("10.7.0.2", "10.7.0.6", "10.7.0.4");
+    }
+
+    private RadiusLine migratingLine(String user, Radclient client) {
+        return lab.line(user).with(POOLS, "homes").via(client);
+    }
+
+    private JsonNode json(String... command) throws IOException {
+        String[] words =
+                Stream.concat(Stream.of(command), Stream.of("-o", "json")).toArray(String[]::new);
+        return new ObjectMapper().readTree(nodes.operator().succeed(words));
+    }
+}
