@@ -118,20 +118,20 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
     }
 
     /**
-     * True if only reports have shown the session, and they had the login's NAS address. Their source does not count,
-     * because in shadow mode it is the AAA server that copies them. Unconfigured BNGs all send a loopback address.
+     * True if no login of the session is known, and its reports had the NAS address from which this login was sent. Their
+     * source does not count, because in shadow mode it is the AAA server that copies them. A NAS address that is not the
+     * login's source proves nothing: two BNGs behind NAT may both report 192.168.88.1, and unconfigured ones 127.0.0.1.
      */
     private boolean isLearnedFromLoginBng(AccountingSession session) {
         Bng bng = session.bng();
-        boolean hasSameAddress = bng.ipv4().isEmpty()
-                ? !bng.ipv6().isEmpty()
-                        && !bng.ipv6().equals("::1")
-                        && bng.ipv6().equals(login.bng().ipv6())
-                : !bng.ipv4().startsWith("127.")
-                        && bng.ipv4().equals(login.bng().ipv4());
+        String source = login.bng().source();
+        boolean isSentFromNasAddress = !source.isEmpty()
+                && !source.startsWith("127.")
+                && !source.equals("::1")
+                && (source.equals(bng.ipv4()) || source.equals(bng.ipv6()));
         return session.state() == AccountingSession.State.OPEN
                 && session.loginAtMillis() == 0
-                && hasSameAddress
+                && isSentFromNasAddress
                 && bng.mayBe(login.bng());
     }
 

@@ -94,6 +94,19 @@ final class RadiusShadowHttpTest extends RadiusSessionTestBase {
         assertThat(first.prefix()).isEqualTo(PREFIX);
     }
 
+    /** Both devices have a factory MAC address and user name, and only the source tells their BNGs apart. */
+    @ParameterizedTest
+    @ValueSource(strings = {"192.168.88.1", "0.0.0.0", "127.0.0.1"})
+    void learnedAddress_isNotGivenToALookAlikeAtABngWithTheSameNasAddress(String nasAddress) {
+        RadiusLine online = copied("cpe", 1).with("NAS-IP-Address", nasAddress).report(UPDATE);
+        pass(1, INTERVAL_SECONDS, online);
+
+        RadiusLine lookAlike = redial(online).with(SOURCE, "198.51.100.7").login();
+
+        assertThat(lookAlike.ip()).isNotEqualTo(ADDRESS);
+        assertThat(lookAlike.prefix()).isNotEqualTo(PREFIX);
+    }
+
     @Test
     void cutOver_givesNoLearnedAddressToAnotherSubscriber() {
         copied("jane", 1).report(UPDATE);
