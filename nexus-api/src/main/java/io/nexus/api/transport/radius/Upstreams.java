@@ -127,8 +127,11 @@ final class Upstreams {
         };
     }
 
+    /** A Proxy-State that the request lacked was added on the way, which is how CVE-2024-3596 forges a response. */
     private static boolean mayBeUnsigned(RadiusMessage response, ClientPacket request) {
-        return request.client().unsignedUpstreams() && !response.has(Attribute.EAP_MESSAGE);
+        return request.client().unsignedUpstreams()
+                && !response.has(Attribute.EAP_MESSAGE)
+                && request.message().all(Attribute.PROXY_STATE).containsAll(response.all(Attribute.PROXY_STATE));
     }
 
     void closeIdlePorts() {
