@@ -38,7 +38,7 @@ final class RequestDispatcher {
     static final int PENDING_MAX = 16_384;
     static final int DECISIONS_MAX = 512;
     private static final long LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(30);
-    /** At the limit, a request of this age makes room for a new one, unless it awaits a decision. */
+    /** At the limit, a request of this age stops waiting for a live AAA server, to make room for a new one. */
     private static final long EVICTABLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long LOGIN_QUEUE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
@@ -109,9 +109,8 @@ final class RequestDispatcher {
     private void admit(PendingRequest request) {
         RadiusMessage message = request.packet.message();
         boolean isFollowUp = request.packet.isAccounting() || message.has(Attribute.STATE);
-        PendingRequest oldest = queue.peekFirst();
-        long queueNanos = oldest == null ? 0 : network.nanos() - oldest.queuedNanos;
-        if (queueNanos > (isFollowUp ? FOLLOW_UP_QUEUE_NANOS_MAX : LOGIN_QUEUE_NANOS_MAX) || !makeRoom()) {
+        boolean isLate = queueNanos() > (isFollowUp ? FOLLOW_UP_QUEUE_NANOS_MAX : LOGIN_QUEUE_NANOS_MAX);
+        if ((isLate && !isOnlyForUpstream(request)) || !makeRoom()) {
             drop(DropCause.OVERLOADED, request, pending.size() + " requests are pending");
         } else if (!isFollowUp && message.has(Attribute.EAP_MESSAGE) && !canServe.getAsBoolean()) {
             // The BNG must fail over now, because it will send the rest of the exchange to the node that responds.
@@ -123,10 +122,27 @@ final class RequestDispatcher {
         }
     }
 
+    private long queueNanos() {
+        PendingRequest oldest = queue.peekFirst();
+        return oldest == null ? 0 : network.nanos() - oldest.queuedNanos;
+    }
+
+    /** Without a majority, decisions back up until they time out. Billing must get its records all the same. */
+    private boolean isOnlyForUpstream(PendingRequest request) {
+        return request.packet.isAccounting()
+                && request.packet.client().mode() == RadiusClient.Mode.PROXY
+                && queueNanos() > FOLLOW_UP_QUEUE_NANOS_MAX
+                && !canServe.getAsBoolean();
+    }
+
+    /** A request that waits for a retransmission or a silent AAA server gives way, so that an outage blocks no others. */
     private boolean makeRoom() {
         if (pending.size() >= PENDING_MAX) {
             PendingRequest oldest = pending.values().iterator().next();
-            if (!oldest.isDeciding && network.nanos() - oldest.admittedNanos >= EVICTABLE_NANOS) {
+            boolean isStalled = oldest.slot == null
+                    || !oldest.slot.port().isLive()
+                    || network.nanos() - oldest.admittedNanos >= EVICTABLE_NANOS;
+            if (!oldest.isDeciding && isStalled) {
                 giveUp(oldest);
             }
         }
@@ -139,7 +155,12 @@ final class RequestDispatcher {
             upstreams.send(request);
         }
         boolean needsDecision = request.packet.isAccounting() ? !request.isCommitted : request.upstreamResponse != null;
-        if (needsDecision && !request.isDeciding) {
+        if (!needsDecision || request.isDeciding) {
+            return;
+        }
+        if (isOnlyForUpstream(request)) {
+            drop(DropCause.UNAVAILABLE, request, "this node sees no majority");
+        } else {
             request.isDeciding = true;
             request.queuedNanos = network.nanos();
             queue.addLast(request);

@@ -219,6 +219,7 @@ final class RequestDispatcherTest {
         clients = clients(RadiusClient.Mode.PROXY, true);
         forwarded = only(send(login(2, 2)));
         forwarded.answer(unsignedAccept(forwarded, EAP));
+        forwarded.answer(unsignedAccept(forwarded, Attribute.text(Attribute.PROXY_STATE, "never sent")));
         assertThat(decisions).isEmpty();
         forwarded.answer(unsignedAccept(forwarded));
         assertThat(decisions).hasSize(1);
@@ -292,6 +293,41 @@ final class RequestDispatcherTest {
             assertThat(only(decide(i)).message().code()).isEqualTo(ACCESS_ACCEPT);
         }
         assertThat(send(login(1, 1))).hasSize(1);
+    }
+
+    @Test
+    void backlogWithoutAMajority_keepsNoReportFromBilling() {
+        int backlog = RequestDispatcher.DECISIONS_MAX + 1;
+        sendMany(backlog).forEach(forwarded -> answer(forwarded, ACCESS_ACCEPT));
+        pass(2);
+        assertThat(send(report(1))).isEmpty();
+
+        canServe = false;
+        assertThat(answer(only(send(report(1))), ACCOUNTING_RESPONSE)).isEmpty();
+        assertThat(drops).containsExactly(DropCause.OVERLOADED, DropCause.UNAVAILABLE);
+
+        canServe = true;
+        for (int i = 0; i < backlog; i++) {
+            decide(i);
+        }
+        assertThat(decisions).hasSize(backlog);
+        assertThat(send(report(1))).isEmpty();
+        assertThat(only(decide(backlog)).message().code()).isEqualTo(ACCOUNTING_RESPONSE);
+    }
+
+    @Test
+    void reportsForASilentBillingServer_giveWayToLoginsAndRenewals() {
+        for (int i = 0; i < RequestDispatcher.PENDING_MAX; i++) {
+            accounting.deliver(
+                    new InetSocketAddress(BNG.getAddress(), 10_000 + i / 256), signer.signRequest(report(i)));
+            decide(i);
+        }
+        pass(5);
+
+        assertThat(only(send(login(1, 1))).to()).isEqualTo(FIRST);
+        send(report(1));
+        assertThat(decisions).hasSize(RequestDispatcher.PENDING_MAX + 1);
+        assertThat(drops).containsOnly(DropCause.UPSTREAM_TIMEOUT);
     }
 
     private List<Datagram> sendMany(int logins) {
