@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.system.RadiusLab.Pool;
+import io.nexus.cli.system.lab.Operator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +41,7 @@ class RadiusEndpointSystemTest extends RadiusSessionCases {
     private static final String MIGRATING_BNG = "127.0.0.5";
     private static final String BNG_WITHOUT_POOLS = "127.0.0.6";
     private static final String DUAL_STACK_BNG = "127.0.0.7";
+    private static final String DISCONNECTING_BNG = "127.0.0.10";
     private static final int PENDING_LOGINS = 1_000;
     private static final String USERS = """
             hidden
@@ -49,6 +51,7 @@ class RadiusEndpointSystemTest extends RadiusSessionCases {
             \tFramed-IP-Address = 10.7.0.2
             """;
 
+    private final int disconnectPort = FreePorts.udp();
     private Path dir;
     private SelfSignedCertificate certificate;
     private AaaServer aaa;
@@ -75,7 +78,15 @@ class RadiusEndpointSystemTest extends RadiusSessionCases {
     }
 
     private String clients(String modeOfMigration) {
-        return """
+        String disconnects = """
+                - name: disconnects
+                  networks: [%s/32]
+                  secret_file: secret
+                  mode: shadow
+                  disconnect_port: %d
+                """.formatted(DISCONNECTING_BNG, disconnectPort);
+        return disconnects
+                + """
                 - name: bngs
                   networks: [%3$s/32]
                   secret_file: secret
@@ -118,16 +129,16 @@ class RadiusEndpointSystemTest extends RadiusSessionCases {
                   upstreams: ["%1$s"]
                   unsigned: [upstreams]
                 """.formatted(
-                        aaa.address(),
-                        slowServer.port(),
-                        BNG,
-                        VPN_GATEWAY,
-                        BNG_OF_SLOW_SERVER,
-                        OLD_ALLOCATOR,
-                        MIGRATING_BNG,
-                        modeOfMigration,
-                        BNG_WITHOUT_POOLS,
-                        DUAL_STACK_BNG);
+                                aaa.address(),
+                                slowServer.port(),
+                                BNG,
+                                VPN_GATEWAY,
+                                BNG_OF_SLOW_SERVER,
+                                OLD_ALLOCATOR,
+                                MIGRATING_BNG,
+                                modeOfMigration,
+                                BNG_WITHOUT_POOLS,
+                                DUAL_STACK_BNG);
     }
 
     @AfterAll
@@ -345,6 +356,62 @@ class RadiusEndpointSystemTest extends RadiusSessionCases {
         online.get(1).via(repointed).stop();
         assertThat(online.stream().map(line -> line.via(repointed).redial().up().address()))
                 .containsExactly("10.7.0.2", "10.7.0.6", "10.7.0.4");
+    }
+
+    /** FreeRADIUS stands in for a BNG that has only one session. */
+    @Test
+    void disconnect_reportsTheAnswerOfTheBng_andLeavesTheLeaseToTheStop() throws IOException {
+        Operator operator = nodes.operator();
+        operator.succeed("pool", "create", "retired", "--cidr", "10.9.0.0/24", "--ttl", "3600");
+        Radclient reports = nodes.client(0, DISCONNECTING_BNG);
+        for (int i : new int[] {5, 6}) {
+            reports.accounting(
+                    "Start",
+                    Map.of(
+                            "User-Name",
+                            "leaver-" + i,
+                            "Acct-Session-Id",
+                            "s" + i,
+                            "NAS-IP-Address",
+                            DISCONNECTING_BNG,
+                            "Framed-IP-Address",
+                            "10.9.0." + i));
+        }
+        String listener = """
+                server bng {
+                  listen {
+                    type = coa
+                    ipaddr = %1$s
+                    port = %2$d
+                  }
+                  recv-coa {
+                    if (&User-Name == "leaver-5" && &Acct-Session-Id == "s5" && &Framed-IP-Address == 10.9.0.5 \\
+                        && &NAS-IP-Address == %1$s && &Event-Timestamp) {
+                      ok
+                    } else {
+                      update reply {
+                        &Error-Cause := Session-Context-Not-Found
+                      }
+                      reject
+                    }
+                  }
+                }
+                """.formatted(DISCONNECTING_BNG, disconnectPort);
+        String modules = "always ok {\nrcode = ok\n}\nalways reject {\nrcode = reject\n}";
+        AaaServer fakeBng =
+                new AaaServer(dir.resolve("coa"), certificate, "", new AaaServer.Extension(listener, modules, "", ""));
+        try (fakeBng) {
+            assertThat(operator.succeed("disconnect", "10.9.0.5")).contains("leaver-5", ": ACK");
+
+            operator.succeed("pool", "update", "retired", "--drain");
+            assertThat(operator.succeed("disconnect", "--pool", "retired"))
+                    .contains("dry run for 2 sessions", DISCONNECTING_BNG + ":" + disconnectPort)
+                    .doesNotContain("ACK");
+            Operator.Typed applied = operator.type("disconnect", "--pool", "retired", "--apply");
+            assertThat(applied.text()).contains("NAK: Session-Context-Not-Found", "1 of 2 sessions");
+            assertThat(applied.exit()).isEqualTo(4);
+        }
+        assertThat(lab.leasesOf("leaver-5")).hasSize(1);
     }
 
     private RadiusLine migratingLine(String user, Radclient client) {
