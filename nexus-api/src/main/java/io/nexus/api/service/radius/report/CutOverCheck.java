@@ -29,14 +29,16 @@ final class CutOverCheck {
     /** The names are part of the API. */
     private enum Obstacle {
         NODE_UNREACHABLE("The counts lack the nodes that did not answer"),
-        NODE_RESTARTED("The counts lack the time before a node started. Wait, or shorten the period"),
+        NODE_RESTARTED("The counts lack the time before a node started", " Wait, or shorten the period."),
         TABLE_OVERFLOWED("The counts are incomplete, because a table exceeded " + BoundedTable.ROWS_MAX + " rows"),
         REPLICA_STALE("The responding node could not confirm that its leases are current"),
         NO_ACCOUNTING("No accounting arrived in the period"),
         BNG_NOT_REPORTING("Some BNGs are silent or send no Interim-Updates, so their sessions may be unknown"),
-        PERIOD_TOO_SHORT("Not every session had to report in the period. Wait, or lengthen it to the interim interval"),
-        UNKNOWN_SESSIONS("Nexus still meets new sessions in Interim-Updates. If that persists, Starts are lost or"
-                + " lack the address, or a pool's ttl is too short"),
+        PERIOD_TOO_SHORT(
+                "Not every session had to report in the period", " Wait, or lengthen it to the interim interval."),
+        UNKNOWN_SESSIONS(
+                "Nexus still meets new sessions in Interim-Updates",
+                " If that persists, Starts are lost or" + " lack the address, or a pool's ttl is too short."),
         UNRECORDED_REPORTS("Some reports were not recorded"),
         UNCOVERED_ADDRESSES("Some reported addresses are outside every pool"),
         UNLEASED_ADDRESSES(
@@ -46,9 +48,15 @@ final class CutOverCheck {
         DROPS("Dropped packets may have reported sessions");
 
         final String message;
+        final String advice;
 
         Obstacle(String message) {
+            this(message, "");
+        }
+
+        Obstacle(String message, String advice) {
             this.message = message;
+            this.advice = advice;
         }
     }
 
@@ -157,7 +165,7 @@ final class CutOverCheck {
             add(
                     obstacle,
                     obstacle.message + ": " + String.join(", ", all.subList(0, Math.min(all.size(), NAMES_MAX))) + more
-                            + ".");
+                            + "." + obstacle.advice);
         }
     }
 
