@@ -142,7 +142,8 @@ final class RadiusReportHttpTest {
 
     @Test
     void limitedCredential_andBadPeriods_areRefused() {
-        assertThat(http.get("/api/v1/radius/report?since=31d", "Accept", "*/*").body()).contains("30 days");
+        assertThat(http.get("/api/v1/radius/report?since=31d", "Accept", "*/*").body())
+                .contains("30 days");
         assertThat(http.get("/api/v1/radius/report?since=soon").status()).isEqualTo(400);
 
         String key = http.cluster.access.key("tenant", Role.READER, new Limits(List.of("homes"), List.of(), List.of()));
