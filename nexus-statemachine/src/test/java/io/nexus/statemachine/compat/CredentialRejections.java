@@ -11,6 +11,7 @@ import io.nexus.statemachine.model.Credential.Kind;
 import io.nexus.statemachine.model.Credential.Limits;
 import io.nexus.statemachine.model.CredentialRules;
 import io.nexus.statemachine.model.Expiry;
+import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Role;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -89,6 +90,12 @@ final class CredentialRejections {
                 new Limits(List.of(), List.of("x".repeat(65)), List.of()),
                 new Limits(List.of(), List.of(), List.of("i", "i")))) {
             script.reject(create(key(Role.BNG, limits, 0)));
+        }
+        Grants singleReplica = new Grants(List.of(), List.of(), true);
+        script.reject(create(key(Role.BNG, new Limits(List.of("p"), List.of(), List.of(), singleReplica), 0)));
+        for (Grants grants : List.of(
+                new Grants(List.of("host"), List.of(), false), new Grants(List.of(), List.of("no spaces"), false))) {
+            script.reject(create(key(Role.PROVISIONER, new Limits(List.of("p"), List.of(), List.of(), grants), 0)));
         }
     }
 
