@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
 final class UdpLoop implements Network {
     private static final Logger LOG = LoggerFactory.getLogger(UdpLoop.class);
     private static final long TICK_MILLIS = 100;
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
     /** The system may grant less; Linux caps it at {@code net.core.rmem_max}. */
     private static final int RECEIVE_BUFFER_BYTES = 4 << 20;
     /** A flood on one socket must not keep the loop from the responses that complete admitted requests. */
@@ -29,6 +30,7 @@ final class UdpLoop implements Network {
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final ByteBuffer buffer = ByteBuffer.allocate(RadiusMessage.BYTES_MAX);
     private volatile boolean isStopping;
+    private long nextLogNanos = System.nanoTime();
 
     UdpLoop() throws IOException {}
 
@@ -108,11 +110,14 @@ final class UdpLoop implements Network {
     }
 
     /** A defect that one packet reaches must not end the service of all others. */
-    private static void guarded(Runnable task) {
+    private void guarded(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException e) {
-            LOG.atError().setCause(e).log("Failed to handle a RADIUS packet");
+            if (nanos() - nextLogNanos >= 0) {
+                nextLogNanos = nanos() + LOG_INTERVAL_NANOS;
+                LOG.atError().setCause(e).log("Failed to handle a RADIUS packet");
+            }
         }
     }
 
