@@ -17,15 +17,18 @@ import io.nexus.statemachine.command.Outcome.Reported;
 import io.nexus.statemachine.command.SessionCommand.Report;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.LeaseMatch;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
+import io.nexus.statemachine.model.UnitRange;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.LineKeys;
 import java.util.ArrayList;
@@ -43,6 +46,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +63,9 @@ final class ReportDelivery {
 
     /** A session this new may have leases that the replica lacks, even if it names only a static address outside all pools. */
     private static final long NEW_SESSION_SECONDS = 60;
+
+    /** A /48 in a pool of /56 prefixes names this many. */
+    private static final int NAMED_UNITS_MAX = 256;
 
     private final LineLeaseService leases;
     private final LookupService lookups;
@@ -157,17 +164,31 @@ final class ReportDelivery {
                 .forEachOrdered(unit ->
                         known.putIfAbsent(unit.prefix(), unit.pool().spec().id()));
         for (ReportedAddresses.Entry entry : packet.addresses.entries()) {
-            Optional<String> poolId = Optional.ofNullable(known.get(entry.prefix()))
-                    .filter(id -> context.directory().byId(id) != null)
-                    .or(() -> pools.containing(space, entry.prefix(), context)
-                            .map(pool -> pool.spec().id()));
-            poolId.ifPresentOrElse(
-                    id -> namedByPool
-                            .computeIfAbsent(id, key -> new ArrayList<>())
-                            .add(entry.prefix()),
-                    () -> observer.uncovered(space, entry));
+            Optional.ofNullable(known.get(entry.prefix()))
+                    .map(id -> context.directory().byId(id))
+                    .or(() -> pools.containing(space, entry.prefix(), context))
+                    .ifPresentOrElse(pool -> name(pool.spec(), entry.prefix()), () -> observer.uncovered(space, entry));
         }
         return classPoolIds;
+    }
+
+    /**
+     * Names each unit that shares an address with the reported prefix, so that no other line gets it. In a pool of /56
+     * prefixes, a /60 names the /56 around it, and a /52 names sixteen.
+     */
+    private void name(PoolSpec pool, Prefix reported) {
+        List<Prefix> named = namedByPool.computeIfAbsent(pool.id(), key -> new ArrayList<>());
+        int extraBits = pool.unitLength() - reported.length();
+        if (extraBits <= 0) {
+            named.add(Prefix.masked(reported.family(), reported.hi(), reported.lo(), pool.unitLength()));
+        } else if (extraBits < Integer.SIZE && named.size() + (1L << extraBits) <= NAMED_UNITS_MAX) {
+            AddressPlan plan = AddressPlan.of(pool);
+            for (UnitRange units : plan.units(AddressRange.of(reported))) {
+                LongStream.rangeClosed(units.first(), units.last()).forEach(unit -> named.add(plan.prefix(unit)));
+            }
+        } else {
+            named.add(reported); // It gets no lease, so the observer counts it as unrecorded.
+        }
     }
 
     /**

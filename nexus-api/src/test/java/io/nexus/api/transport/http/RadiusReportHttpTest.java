@@ -117,9 +117,36 @@ final class RadiusReportHttpTest {
     }
 
     @Test
-    void addressOfAPoolWithoutALease_isUnrecorded() {
+    void prefixOfAnotherLength_leasesEachPrefixOfThePoolThatItOverlaps_untilItsStop() {
         http.pool("wide", "2001:db8::/48", "\"prefix_length\":56");
-        send("", "ann", START, "'Delegated-IPv6-Prefix':'2001:db8:0:110::/60'");
+        String part = "'Delegated-IPv6-Prefix':'2001:db8:0:110::/60'";
+        String several = "'Delegated-IPv6-Prefix':'2001:db8:0:400::/54'";
+        send("", "ann", START, part);
+        send("", "bob", START, several);
+        send("", "bob", INTERIM, several);
+
+        assertThat(leasedPrefixes("wide"))
+                .containsExactlyInAnyOrder(
+                        "2001:db8:0:100::",
+                        "2001:db8:0:400::",
+                        "2001:db8:0:500::",
+                        "2001:db8:0:600::",
+                        "2001:db8:0:700::");
+        assertThat(obstacles("1h")).doesNotContain("UNRECORDED_REPORTS");
+
+        send("", "ann", "Stop", part);
+        send("", "bob", "Stop", several);
+        assertThat(leasedPrefixes("wide")).isEmpty();
+    }
+
+    private List<String> leasedPrefixes(String pool) {
+        return http.get("/api/v1/allocations?pool_id=" + pool).json().findValuesAsText("ip");
+    }
+
+    @Test
+    void addressOfAPoolWithoutALease_isUnrecorded() {
+        http.pool("wide", "2001:db8::/32", "\"prefix_length\":56");
+        send("", "ann", START, "'Delegated-IPv6-Prefix':'2001:db8:100::/40'");
         assertThat(report("1h").findValue("last_failure").asText()).contains("pool wide allocates /56");
 
         http.pool("old", "10.9.0.0/24", "\"draining\":true");
