@@ -212,7 +212,8 @@ final class ElasticClusterIntegrationTest {
                     .pollInterval(Duration.ofMillis(200))
                     .until(() -> {
                         last[0] = status(nodes, via);
-                        return condition.test(last[0]);
+                        // A node lists no nodes until it has joined.
+                        return last[0].getNodesCount() > 0 && condition.test(last[0]);
                     });
         } catch (org.awaitility.core.ConditionTimeoutException e) {
             throw new AssertionError(what + " but: " + last[0], e);
