@@ -30,4 +30,18 @@ public interface RowSink {
 
     /** Receives a sentence for the report, such as the names of further files that the reader has read. */
     void note(String sentence);
+
+    /** Receives a sentence about something that may leave an address in use free. It must quote no password. */
+    void warning(String sentence);
+
+    /**
+     * Receives a part of the input that the reader does not import, which is no row. The report names the place if the
+     * text contains an address of a pool, and never quotes the text.
+     *
+     * @param place such as {@code table customers}, {@code column router} or {@code menu /ip arp}
+     */
+    void unused(RowPosition position, String place, String text);
+
+    /** Receives a subnet, range or default gateway that the file states, which is no row. */
+    void network(NetworkFact fact);
 }

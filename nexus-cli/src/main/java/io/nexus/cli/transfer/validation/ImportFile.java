@@ -173,9 +173,9 @@ public final class ImportFile {
         return byPool;
     }
 
-    /** Returns a sentence for each way in which leases get another end than the file may intend. */
+    /** Returns the reader's warnings, and a sentence for each way in which leases get another end than intended. */
     public List<String> warnings() {
-        List<String> warnings = new ArrayList<>();
+        List<String> warnings = new ArrayList<>(summary.warnings());
         if (valid.aboveLimit() > 0) {
             warnings.add(
                     "Leases of more than ten years, the maximum lease time, are imported as permanent allocations: "

@@ -1,5 +1,6 @@
 package io.nexus.cli.transfer.validation;
 
+import io.nexus.cli.transfer.source.NetworkFact;
 import static io.nexus.cli.transfer.validation.RowParser.SUBSCRIBER;
 import static io.nexus.cli.transfer.validation.RowParser.cell;
 
@@ -167,6 +168,17 @@ final class RowValidator implements RowSink {
     public void note(String sentence) {
         summary.note(sentence);
     }
+
+    @Override
+    public void warning(String sentence) {
+        summary.warn(sentence);
+    }
+
+    @Override
+    public void unused(RowPosition position, String place, String text) {}
+
+    @Override
+    public void network(NetworkFact fact) {}
 
     /** Passes on the last row of each address of a journal. Call this after the last row. */
     void finish() {

@@ -19,6 +19,7 @@ public final class SourceSummary {
     private final Map<String, Set<String>> fieldsByColumn = new LinkedHashMap<>();
     private final Set<String> ignoredColumns = new LinkedHashSet<>();
     private final Set<String> notes = new LinkedHashSet<>();
+    private final Set<String> warnings = new LinkedHashSet<>();
 
     void add(SourceLayout layout) {
         add(descriptions, layout.description(), TEXT_CHARS_MAX);
@@ -34,6 +35,14 @@ public final class SourceSummary {
 
     void note(String sentence) {
         add(notes, sentence, TEXT_CHARS_MAX);
+    }
+
+    void warn(String sentence) {
+        add(warnings, sentence, TEXT_CHARS_MAX);
+    }
+
+    Collection<String> warnings() {
+        return warnings;
     }
 
     private static void add(Set<String> texts, String text, int charsMax) {

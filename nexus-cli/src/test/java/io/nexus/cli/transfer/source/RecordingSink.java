@@ -15,6 +15,9 @@ public final class RecordingSink implements RowSink {
     public final List<String> skipped = new ArrayList<>();
     public final List<String> invalid = new ArrayList<>();
     public final List<String> notes = new ArrayList<>();
+    public final List<String> warnings = new ArrayList<>();
+    public final List<String> unused = new ArrayList<>();
+    public final List<NetworkFact> networks = new ArrayList<>();
 
     public static RecordingSink read(SourceReader reader, String text) throws IOException {
         return read(reader, text, ReadOptions.DEFAULTS);
@@ -60,5 +63,20 @@ public final class RecordingSink implements RowSink {
     @Override
     public void note(String sentence) {
         notes.add(sentence);
+    }
+
+    @Override
+    public void warning(String sentence) {
+        warnings.add(sentence);
+    }
+
+    @Override
+    public void unused(RowPosition position, String place, String text) {
+        unused.add(position + ", " + place + ": " + text);
+    }
+
+    @Override
+    public void network(NetworkFact fact) {
+        networks.add(fact);
     }
 }
