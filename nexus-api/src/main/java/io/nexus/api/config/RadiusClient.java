@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * One entry of the RADIUS clients file: the BNGs in some networks, and what Nexus does with their packets.
  *
- * @param upstreams the AAA servers in order of preference; not empty in proxy mode
+ * @param upstreams the AAA servers in order of preference; in proxy mode, empty only while no name resolves
  * @param pools ids of pools and pool groups, which may name attributes as in {@code homes-{NAS-Identifier}}; empty for
  *     those of the realm's ISP
  * @param space the address space of static and reported addresses; empty for the default
@@ -35,6 +35,23 @@ public record RadiusClient(
         networks = List.copyOf(networks);
         upstreams = List.copyOf(upstreams);
         pools = List.copyOf(pools);
+    }
+
+    /** Returns this entry with other AAA servers. */
+    public RadiusClient withUpstreams(List<Upstream> servers) {
+        return new RadiusClient(
+                name,
+                networks,
+                secret,
+                mode,
+                servers,
+                pools,
+                space,
+                subscriberId,
+                credential,
+                unsignedClients,
+                unsignedUpstreams,
+                disconnectPort);
     }
 
     /** The role that Nexus plays for the entry's BNGs. */

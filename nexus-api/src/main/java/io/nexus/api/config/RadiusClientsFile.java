@@ -6,6 +6,7 @@ import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.Prefix;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,6 +34,7 @@ public final class RadiusClientsFile {
     private static final int UPSTREAMS_MAX = 8;
     private static final int POOLS_MAX = 16;
     private static final int TEXT_MAX = 253;
+    private static final int UNRESOLVED_SHOWN_MAX = 100;
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{([^{}]*)}");
     private static final List<String> REQUIRED = List.of("name", "networks", "secret_file", "mode");
     private static final Set<String> KEYS = new LinkedHashSet<>(List.of(
@@ -57,12 +59,13 @@ public final class RadiusClientsFile {
     private final Map<String, Parsed<SharedSecret>> secrets = new HashMap<>();
     private final Map<String, Parsed<Upstream>> upstreams = new HashMap<>();
 
-    private RadiusClientsFile(RadiusConfig config, List<String> attributes, YamlDocument yaml) {
+    private RadiusClientsFile(
+            RadiusConfig config, List<String> attributes, YamlDocument yaml, UpstreamResolver resolver) {
         this.attributes = attributes;
         this.yaml = yaml;
         // Symbolic links stay unresolved, because Kubernetes updates a volume by replacing one.
         this.directory = config.clientsFile().toAbsolutePath().resolveSibling("");
-        this.resolver = new UpstreamResolver(config);
+        this.resolver = resolver;
     }
 
     /**
@@ -72,6 +75,10 @@ public final class RadiusClientsFile {
      * @throws RadiusFileException with up to 100 errors
      */
     public static RadiusClients read(RadiusConfig config, List<String> attributes) {
+        return read(config, attributes, InetAddress::getAllByName);
+    }
+
+    static RadiusClients read(RadiusConfig config, List<String> attributes, UpstreamResolver.NameService names) {
         Path file = config.clientsFile();
         List<String> errors = new ArrayList<>();
         List<RadiusClient> clients = List.of();
@@ -81,7 +88,8 @@ public final class RadiusClientsFile {
                 YamlDocument yaml = new YamlDocument(file.toString(), text.get(), errors);
                 Node root = yaml.compose().orElse(null);
                 if (root != null) {
-                    clients = new RadiusClientsFile(config, attributes, yaml).entries(root);
+                    clients = new RadiusClientsFile(config, attributes, yaml, new UpstreamResolver(config, names))
+                            .entries(root);
                 } else if (errors.isEmpty()) {
                     errors.add(file + ": is empty; add an entry, or write [] to serve no client");
                 }
@@ -92,8 +100,18 @@ public final class RadiusClientsFile {
             errors.add(file + ": cannot be read: " + e + "; check " + ConfigKey.RADIUS_CLIENTS_FILE.path());
         }
         if (!errors.isEmpty()) {
-            throw new RadiusFileException(
-                    errors, errors.stream().allMatch(error -> error.contains(UpstreamResolver.UNRESOLVED)));
+            throw new RadiusFileException(errors, null);
+        }
+        List<String> unresolved = clients.stream()
+                .flatMap(client -> client.upstreams().stream())
+                .filter(upstream -> upstream.auth().isUnresolved())
+                .map(upstream -> file + ": upstreams: cannot resolve the host name "
+                        + ValueKind.quoted(upstream.auth().getHostString()) + "; correct it, or give the IP address")
+                .distinct()
+                .limit(UNRESOLVED_SHOWN_MAX)
+                .toList();
+        if (!unresolved.isEmpty()) {
+            throw new RadiusFileException(unresolved, clients);
         }
         return new RadiusClients(clients);
     }

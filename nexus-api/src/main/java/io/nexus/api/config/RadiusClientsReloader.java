@@ -1,11 +1,15 @@
 package io.nexus.api.config;
 
 import io.nexus.api.common.concurrent.Threads;
+import io.nexus.api.config.RadiusClient.Upstream;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,7 +17,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Supplies the current entries of the RADIUS clients file, without blocking. Its own thread reads the file, the secret files
  * and the upstreams' addresses every two seconds. A result counts once two polls in a row agree, so a file that is being
- * written has no effect. An invalid file leaves the previous entries in use.
+ * written has no effect. An invalid file leaves the previous entries in use. A name that does not
+ * resolve affects only its upstream, so an outage of DNS delays neither the start nor the removal of a client.
  */
 public final class RadiusClientsReloader implements Supplier<RadiusClients>, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RadiusClientsReloader.class);
@@ -22,27 +27,22 @@ public final class RadiusClientsReloader implements Supplier<RadiusClients>, Aut
     private final ScheduledExecutorService poller =
             Threads.daemons("radius-reload").scheduler();
     private final Supplier<RadiusClients> file;
-    private volatile RadiusClients clients;
-    private volatile @Nullable String failure;
-    /** The entries or the error that the last poll found. */
-    private Object polled = List.of();
+    private volatile RadiusClients clients = new RadiusClients(List.of());
+    private volatile @Nullable String warning;
+    /** The result of the last poll. */
+    private @Nullable Reading polled;
+
+    /**
+     * The result of reading the file once.
+     *
+     * @param effect what the errors mean for this node
+     * @param errors empty if there are none
+     */
+    private record Reading(List<RadiusClient> entries, String effect, String errors) {}
 
     RadiusClientsReloader(Supplier<RadiusClients> file) {
         this.file = file;
-        this.clients = firstEntries(file);
-    }
-
-    /** An outage of DNS must not keep a node from serving its other clients and from voting. */
-    private static RadiusClients firstEntries(Supplier<RadiusClients> file) {
-        try {
-            return file.get();
-        } catch (RadiusFileException e) {
-            if (!e.isTemporary()) {
-                throw e;
-            }
-            LOG.atWarn().log("This node serves no RADIUS client until a name resolves:\n  {}", e.getMessage());
-            return new RadiusClients(List.of());
-        }
+        apply(read());
     }
 
     /**
@@ -68,37 +68,76 @@ public final class RadiusClientsReloader implements Supplier<RadiusClients>, Aut
         return clients;
     }
 
-    /** Returns the warning for the node's status while the file is invalid. */
+    /** Returns the warning for the node's status while the file is invalid or a name does not resolve. */
     public Optional<String> warning() {
-        return Optional.ofNullable(failure)
-                .map(error -> "the RADIUS clients file is invalid, so this node keeps its previous entries: " + error);
+        return Optional.ofNullable(warning);
     }
 
     synchronized void poll() {
+        Reading reading;
         try {
-            RadiusClients read = file.get();
-            if (repeats(read.all()) && (failure != null || !read.all().equals(clients.all()))) {
-                clients = read;
-                failure = null;
-                LOG.atInfo().addKeyValue("entries", read.all().size()).log("Reloaded the RADIUS clients file");
-            }
+            reading = read();
         } catch (RuntimeException e) { // An exception that escaped would end the polling.
             String errors = e instanceof RadiusFileException
                     ? String.valueOf(e.getMessage())
                     : e.getClass().getName();
-            String first = errors.lines().findFirst().orElse("");
-            if (repeats(first) && !first.equals(failure)) {
-                failure = first;
-                LOG.atWarn()
-                        .log("The RADIUS clients file is invalid, so its previous entries stay in use:\n  {}", errors);
+            reading = new Reading(
+                    clients.all(),
+                    "the RADIUS clients file is invalid, so this node keeps its previous entries",
+                    errors);
+        }
+        if (reading.equals(polled)) {
+            boolean isChanged = !reading.entries.equals(clients.all()) || (warning != null && reading.errors.isEmpty());
+            apply(reading);
+            if (isChanged) {
+                LOG.atInfo().addKeyValue("entries", reading.entries.size()).log("Reloaded the RADIUS clients file");
             }
+        }
+        polled = reading;
+    }
+
+    /** Throws if the file is invalid. */
+    private Reading read() {
+        try {
+            return new Reading(file.get().all(), "", "");
+        } catch (RadiusFileException e) {
+            List<RadiusClient> entries = e.entries();
+            if (entries == null) {
+                throw e;
+            }
+            return new Reading(
+                    withKnownAddresses(entries),
+                    "a RADIUS upstream keeps its last address, or is skipped if it had none",
+                    String.valueOf(e.getMessage()));
         }
     }
 
-    private boolean repeats(Object result) {
-        boolean isSame = result.equals(polled);
-        polled = result;
-        return isSame;
+    /** An entry stays even without an upstream, or its BNGs would fall to an entry with a wider network. */
+    private List<RadiusClient> withKnownAddresses(List<RadiusClient> entries) {
+        Map<String, Upstream> known = new HashMap<>();
+        clients.all()
+                .forEach(client -> client.upstreams().forEach(upstream -> known.put(upstream.toString(), upstream)));
+        return entries.stream()
+                .map(client -> client.withUpstreams(client.upstreams().stream()
+                        .flatMap(upstream -> Stream.ofNullable(
+                                upstream.auth().isUnresolved() ? known.get(upstream.toString()) : upstream))
+                        .toList()))
+                .toList();
+    }
+
+    private void apply(Reading reading) {
+        if (!reading.entries.equals(clients.all())) {
+            clients = new RadiusClients(reading.entries);
+        }
+        String next = reading.errors
+                .lines()
+                .findFirst()
+                .map(first -> reading.effect + ": " + first)
+                .orElse(null);
+        if (next != null && !next.equals(warning)) {
+            LOG.atWarn().log("Check the RADIUS clients file; {}:\n  {}", reading.effect, reading.errors);
+        }
+        warning = next;
     }
 
     @Override

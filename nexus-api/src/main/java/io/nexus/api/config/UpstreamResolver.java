@@ -17,8 +17,6 @@ import java.util.stream.Stream;
 
 /** Parses and resolves the address of an AAA server: {@code HOST} or {@code HOST:AUTH:ACCT}. It may block on DNS. */
 final class UpstreamResolver {
-    static final String UNRESOLVED = "cannot resolve the host name";
-
     private static final Pattern SYNTAX =
             Pattern.compile("(?:\\[([^\\]]+)\\]|([^:\\[\\]]+))(?::([0-9]{1,5}):([0-9]{1,5}))?");
     /** For example, {@code ::1:1812:1813} is a valid IPv6 address, but its writer probably meant two ports. */
@@ -30,14 +28,23 @@ final class UpstreamResolver {
     private static final int PORT_MAX = 65_535;
 
     private final List<InetSocketAddress> ownAddresses;
+    private final NameService names;
 
-    UpstreamResolver(RadiusConfig config) {
+    /** Finds the addresses of a host, as {@link InetAddress#getAllByName} does. */
+    @FunctionalInterface
+    interface NameService {
+        InetAddress[] addresses(String host) throws UnknownHostException;
+    }
+
+    UpstreamResolver(RadiusConfig config, NameService names) {
+        this.names = names;
         ownAddresses = Stream.of(config.authAddr(), config.acctAddr())
                 .filter(Objects::nonNull)
                 .map(address -> new InetSocketAddress(address.host(), address.port()))
                 .toList();
     }
 
+    /** Returns unresolved socket addresses if the name service does not know the host. */
     Parsed<Upstream> resolve(String text) {
         boolean isBareIpv6 = text.contains(":")
                 && AddressText.parseAddress(text).isOk()
@@ -58,14 +65,16 @@ final class UpstreamResolver {
             return Parsed.bad("%s", String.valueOf(literal.problem())); // The JDK would read 10.5.1 as 10.5.0.1.
         }
         try {
-            InetAddress address = Stream.of(InetAddress.getAllByName(host))
+            InetAddress address = Stream.of(names.addresses(host))
                     .min(Comparator.comparing(InetAddress::getAddress, IPV4_THEN_LOWEST))
                     .orElseThrow();
             return check(
                     text,
                     new Upstream(new InetSocketAddress(address, auth), new InetSocketAddress(address, accounting)));
         } catch (UnknownHostException e) {
-            return Parsed.bad("%s %s; correct it, or give the IP address", UNRESOLVED, ValueKind.quoted(host));
+            return Parsed.ok(new Upstream(
+                    InetSocketAddress.createUnresolved(host, auth),
+                    InetSocketAddress.createUnresolved(host, accounting)));
         }
     }
 

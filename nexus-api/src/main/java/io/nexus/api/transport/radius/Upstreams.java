@@ -9,6 +9,7 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -77,7 +78,7 @@ final class Upstreams {
      * Returns the first live port, which keeps an EAP exchange on one server. If none is live, it returns the one that was
      * tried longest ago, so that whichever server returns is found.
      */
-    private UpstreamPort choose(ClientPacket packet) {
+    private UpstreamPort choose(ClientPacket packet) throws UnknownHostException {
         List<UpstreamPort> silent = new ArrayList<>();
         for (RadiusClient.Upstream upstream : packet.client().upstreams()) {
             UpstreamPort port = ports.computeIfAbsent(
@@ -90,7 +91,7 @@ final class Upstreams {
         }
         return silent.stream()
                 .max(Comparator.comparingLong(UpstreamPort::idleNanos))
-                .orElseThrow();
+                .orElseThrow(() -> new UnknownHostException("no name of the entry's upstreams has resolved"));
     }
 
     private void receive(UpstreamPort.Slot slot, byte[] buffer, int size) {

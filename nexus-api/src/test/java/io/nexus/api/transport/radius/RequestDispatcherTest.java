@@ -99,6 +99,17 @@ final class RequestDispatcherTest {
     }
 
     @Test
+    void entryWithoutAResolvedUpstream_dropsLogins_andAcknowledgesNoReport() {
+        clients = new RadiusClients(List.of(clients.all().get(0).withUpstreams(List.of())));
+
+        assertThat(send(login(1, 1))).isEmpty();
+        assertThat(send(new RadiusMessage(ACCOUNTING_REQUEST, 2, List.of(USER))))
+                .isEmpty();
+        assertThat(decide(0)).isEmpty();
+        assertThat(drops).containsExactly(DropCause.SEND_FAILED, DropCause.SEND_FAILED);
+    }
+
+    @Test
     void rejectAndChallenge_needNoDecision() {
         for (int code : List.of(ACCESS_REJECT, ACCESS_CHALLENGE)) {
             assertThat(only(answer(only(send(login(code, 1))), code)).message().code())
