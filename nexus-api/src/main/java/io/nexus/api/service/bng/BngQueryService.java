@@ -56,8 +56,18 @@ public final class BngQueryService {
 
     /** Lists the BNGs with this name or address, or all of them if it is empty. */
     public CompletableFuture<Listing> list(String nameOrAddress, Requests.Freshness freshness, CallContext context) {
+        return list(nameOrAddress, nameOrAddress.isEmpty() ? LIST_MAX : MATCHES_MAX, freshness, context);
+    }
+
+    /** Lists every BNG, for a caller that judges them and does not send the list. */
+    public CompletableFuture<Listing> listAll(Requests.Freshness freshness, CallContext context) {
+        return list("", Integer.MAX_VALUE, freshness, context);
+    }
+
+    private CompletableFuture<Listing> list(
+            String nameOrAddress, int limit, Requests.Freshness freshness, CallContext context) {
         return guarded(() -> replicas.await(freshness, true, () -> segments(context), context.deadlineNanos())
-                .thenApplyAsync(caughtUp -> list(nameOrAddress, caughtUp.positions(), context), executor));
+                .thenApplyAsync(caughtUp -> listing(nameOrAddress, limit, caughtUp.positions(), context), executor));
     }
 
     private Set<Integer> segments(CallContext context) {
@@ -67,7 +77,8 @@ public final class BngQueryService {
                 .collect(Collectors.toSet());
     }
 
-    private Listing list(String nameOrAddress, Map<Integer, ReadPosition> positions, CallContext context) {
+    private Listing listing(
+            String nameOrAddress, int limit, Map<Integer, ReadPosition> positions, CallContext context) {
         int level = featureLevel.getAsInt();
         if (level < FeatureLevel.LEVEL_2) {
             throw Problem.upgradeRequired("The list of BNGs", FeatureLevel.LEVEL_2, level)
@@ -79,7 +90,7 @@ public final class BngQueryService {
                 .filter(bng -> !isSearch || bng.isKnownAs(nameOrAddress))
                 .toList();
         return new Listing(
-                matches.stream().limit(isSearch ? MATCHES_MAX : LIST_MAX).toList(),
+                matches.stream().limit(limit).toList(),
                 matches.size(),
                 isSearch,
                 ReplicaFreshness.select(positions, pools.stream()),

@@ -363,7 +363,7 @@ final class ReportDelivery {
                             Heartbeat heartbeat = reported.heartbeat();
                             PoolEntry pool = context.directory().byId(poolId);
                             if (pool != null) {
-                                observer.applied(pool.spec(), named, reported);
+                                observer.applied(pool.spec(), named, isOutdated(pool), reported);
                             }
                             if (heartbeat != null && pool != null) {
                                 records.heartbeats()
@@ -388,8 +388,12 @@ final class ReportDelivery {
                 named,
                 classUnitByInstance.getOrDefault(pool.instance(), Report.NO_UNIT),
                 named.isEmpty() && packet.addresses.namesKindOf(pool.spec()),
-                packet.delaySeconds > leaseSeconds,
+                isOutdated(pool),
                 leaseSeconds);
+    }
+
+    private boolean isOutdated(PoolEntry pool) {
+        return packet.delaySeconds > RadiusLease.seconds(pool.spec());
     }
 
     /** The leases that the report has reached, once every pool has answered or failed. */

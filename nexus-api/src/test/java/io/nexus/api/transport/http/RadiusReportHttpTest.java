@@ -137,6 +137,12 @@ final class RadiusReportHttpTest {
         send("", "ann", "Stop", part);
         send("", "bob", "Stop", several);
         assertThat(leasedPrefixes("wide")).isEmpty();
+
+        send("", "cat", START, "'Delegated-IPv6-Prefix':'2001:db8::/48'");
+        assertThat(http.get("/api/v1/allocations?pool_id=wide&page_size=1000")
+                        .json()
+                        .findValuesAsText("ip"))
+                .hasSize(256);
     }
 
     private List<String> leasedPrefixes(String pool) {
@@ -154,6 +160,52 @@ final class RadiusReportHttpTest {
         assertThat(report("1h").findValue("last_failure").asText()).contains("draining");
         assertThat(report("1h").findValue("unrecorded").asInt()).isEqualTo(2);
         assertThat(obstacles("1h")).contains("UNRECORDED_REPORTS");
+    }
+
+    @Test
+    void prefixThatIsTooLargeToLease_isUnrecordedBesideALeaseOfThePool() {
+        http.pool("wide", "2001:db8::/32", "\"prefix_length\":56");
+        send("", "ann", START, "'Delegated-IPv6-Prefix':'2001:db8:100::/40','Framed-IPv6-Prefix':'2001:db8::/56'");
+
+        assertThat(obstacles("1h")).contains("UNRECORDED_REPORTS");
+    }
+
+    @Test
+    void reportThatIsOlderThanALease_isUnrecordedUnlessItsSessionIsKnown() {
+        String delayed = "'Acct-Delay-Time':'600','Framed-IP-Address':";
+        account("ann", START, "10.0.0.5");
+        send("", "ann", INTERIM, delayed + "'10.0.0.5'");
+        assertThat(obstacles("1h")).doesNotContain("UNRECORDED_REPORTS");
+
+        send("", "bob", INTERIM, delayed + "'10.0.0.6'");
+        assertThat(leasedPrefixes("homes")).containsExactly("10.0.0.5");
+        assertThat(obstacles("1h")).contains("UNRECORDED_REPORTS");
+    }
+
+    @Test
+    void bngThatReportsNoAddress_isAnObstacle() {
+        send("", "ann", START, "'NAS-Port':'1'");
+        assertThat(obstacles("1h")).containsExactly("BNG_WITHOUT_LEASES");
+
+        send("", "ann", INTERIM, "'NAS-Port':'1'");
+        assertThat(obstacles("1h")).containsExactly("BNG_WITHOUT_LEASES");
+    }
+
+    @Test
+    void verdict_coversMoreBngsThanTheirListShows() {
+        http.pool("many", "10.1.0.0/21", "\"ttl\":180");
+        for (int i = 1; i <= 1_001; i++) {
+            String packet = "{'User-Name':'u%1$d','Acct-Session-Id':'1','NAS-Identifier':'b%1$d',"
+                    + "'Acct-Status-Type':'Start','Framed-IP-Address':'10.1.%2$d.%3$d'}";
+            http.post(
+                    "/api/v1/radius/accounting",
+                    packet.formatted(i, i / 200, 1 + i % 200).replace('\'', '"'));
+        }
+
+        assertThat(report("1h").get("obstacles").findValuesAsText("message"))
+                .singleElement()
+                .asString()
+                .contains("Not every session had to report", "and 996 more");
     }
 
     @Test

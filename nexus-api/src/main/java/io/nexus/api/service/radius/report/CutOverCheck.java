@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -34,6 +35,8 @@ final class CutOverCheck {
         REPLICA_STALE("The responding node could not confirm that its leases are current"),
         NO_ACCOUNTING("No accounting arrived in the period"),
         BNG_NOT_REPORTING("Some BNGs are silent or send no Interim-Updates, so their sessions may be unknown"),
+        BNG_WITHOUT_LEASES(
+                "Some BNGs report sessions but have no lease", " Check that their accounting has the addresses."),
         PERIOD_TOO_SHORT(
                 "Not every session had to report in the period", " Wait, or lengthen it to the interim interval."),
         UNKNOWN_SESSIONS(
@@ -128,7 +131,17 @@ final class CutOverCheck {
             }
         }
         add(Obstacle.BNG_NOT_REPORTING, silent.stream());
+        add(Obstacle.BNG_WITHOUT_LEASES, withoutLeases(report, withLeases));
         add(Obstacle.PERIOD_TOO_SHORT, early.stream());
+    }
+
+    /** A lease may know more attributes of a BNG than one packet has, so one of them suffices. */
+    private static Stream<String> withoutLeases(RadiusReport report, List<BngStatus> withLeases) {
+        Set<String> known = withLeases.stream()
+                .flatMap(bng -> bng.identities().stream())
+                .flatMap(bng -> Stream.of(RadiusCounters.name(bng), bng.name(), bng.ipv4(), bng.ipv6()))
+                .collect(Collectors.toSet());
+        return report.getBngsList().stream().map(RadiusBngCounts::getBng).filter(name -> !known.contains(name));
     }
 
     private void findings(RadiusReport report, Set<String> lateOrForeignPools) {

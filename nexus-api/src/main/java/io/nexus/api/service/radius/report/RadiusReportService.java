@@ -69,9 +69,9 @@ public final class RadiusReportService {
     private CompletableFuture<CutOverCheck.Leases> leases(CallContext context) {
         CallContext hurried = context.withDeadline(Futures.partialDeadline(context.deadlineNanos(), 2));
         return Futures.either(
-                bngs.list("", Requests.Freshness.LINEARIZABLE, hurried),
+                bngs.listAll(Requests.Freshness.LINEARIZABLE, hurried),
                 listing -> CompletableFuture.completedFuture(new CutOverCheck.Leases(listing.bngs(), "")),
-                problem -> bngs.list("", Requests.Freshness.ANY, context)
+                problem -> bngs.listAll(Requests.Freshness.ANY, context)
                         .thenApply(listing -> new CutOverCheck.Leases(
                                 listing.bngs(), problem.reason().name())));
     }

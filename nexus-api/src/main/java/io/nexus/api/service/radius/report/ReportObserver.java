@@ -12,6 +12,8 @@ import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /** Tells the {@link RadiusCounters} what became of one Start, Interim-Update or Stop. Thread-safe; never blocks. */
 public final class ReportObserver {
@@ -45,20 +47,23 @@ public final class ReportObserver {
      * Notes the outcome in one pool.
      *
      * @param named the packet's addresses that the pool contains
+     * @param isOutdated the packet is older than a lease time, so it gets no new lease
      */
-    public void applied(PoolSpec pool, List<Prefix> named, Outcome.Reported outcome) {
+    public void applied(PoolSpec pool, List<Prefix> named, boolean isOutdated, Outcome.Reported outcome) {
         outcome.conflicts().forEach(conflict -> counters.conflict(pool.id(), conflict));
-        if (!isStop
-                && !outcome.isLate()
-                && outcome.refusal() == null
-                && outcome.matches().isEmpty()) {
-            named.stream()
-                    .filter(prefix -> prefix.length() != pool.unitLength())
-                    .findFirst()
-                    .ifPresent(prefix -> counters.unrecorded(
-                            bng,
-                            "The BNG reports " + prefix + ", but pool " + pool.id() + " allocates /" + pool.unitLength()
-                                    + "."));
+        if (isStop || outcome.isLate()) {
+            return;
+        }
+        Optional<Prefix> tooLarge = named.stream()
+                .filter(prefix -> prefix.length() != pool.unitLength())
+                .findFirst();
+        if (tooLarge.isPresent()) {
+            counters.unrecorded(
+                    bng,
+                    "The BNG reports " + tooLarge.get() + ", but pool " + pool.id() + " allocates /" + pool.unitLength()
+                            + ".");
+        } else if (isOutdated && outcome.matches().size() < Set.copyOf(named).size()) {
+            counters.unrecorded(bng, "The Acct-Delay-Time exceeds the ttl of pool " + pool.id() + ".");
         }
     }
 
