@@ -2,9 +2,9 @@ package io.nexus.api.config;
 
 import io.nexus.api.config.RadiusClient.Mode;
 import io.nexus.api.config.RadiusClient.Upstream;
-import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.TypedAddresses;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -222,7 +222,7 @@ public final class RadiusClientsFile {
         }
 
         private Parsed<Prefix> network(String text) {
-            Parsed<Prefix> network = AddressText.parseAddressOrPrefix(text);
+            Parsed<Prefix> network = TypedAddresses.addressOrSubnet(text);
             String other = network.isOk() ? entryByNetwork.putIfAbsent(network.get(), label) : null;
             return other == null
                     ? network

@@ -4,7 +4,6 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.v1.CreateCredentialRequest;
 import io.nexus.api.v1.CredentialInfo;
 import io.nexus.api.v1.ExpireCredentialRequest;
-import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Credential.Kind;
 import io.nexus.statemachine.model.Expiry;
@@ -12,6 +11,7 @@ import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Role;
+import io.nexus.statemachine.model.TypedAddresses;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -110,12 +110,14 @@ public final class CredentialMapper {
 
     /** Returns the canonical form of a range. An invalid one stays as it is, and {@code CredentialRules} reports it. */
     private static String range(String text) {
-        Parsed<Grants.Range> range = Grants.Range.parse(text);
+        int start = text.lastIndexOf('=') + 1;
+        Parsed<Grants.Range> range = Grants.Range.parse(
+                text.substring(0, start).stripLeading() + TypedAddresses.normalize(text.substring(start)));
         return range.isOk() ? range.get().toString() : text;
     }
 
     private static String network(String text) {
-        Parsed<Prefix> network = AddressText.parseAddressOrPrefix(text);
+        Parsed<Prefix> network = TypedAddresses.addressOrSubnet(text);
         String problem = network.problem();
         if (problem != null) {
             throw Problem.field("networks", "%s", problem).exception();

@@ -33,9 +33,9 @@ public record PoolRange(
         return new PoolRange(addresses, subnet, addresses, null);
     }
 
-    /** True if the value of a {@code cidr} field is written as {@code first-last}. */
+    /** True if the value of a {@code cidr} field is a range, in any spelling that {@link TypedAddresses} reads. */
     public static boolean isRange(String text) {
-        return text.indexOf('-') >= 0;
+        return TypedAddresses.normalize(text).indexOf('-') >= 0;
     }
 
     /**
@@ -45,7 +45,7 @@ public record PoolRange(
      * @param prefixLength as in {@link #unitLength}
      */
     public static Parsed<AddressRange> parse(String text, int prefixLength) {
-        Parsed<AddressRange> parsed = AddressRange.parse(text.replace(" - ", "-"));
+        Parsed<AddressRange> parsed = TypedAddresses.range(text);
         if (!parsed.isOk()) {
             return parsed;
         }

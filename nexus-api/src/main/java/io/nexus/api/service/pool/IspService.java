@@ -26,7 +26,6 @@ import io.nexus.statemachine.command.CatalogueCommand.PutIsp;
 import io.nexus.statemachine.command.CatalogueCommand.RemoveIsp;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
-import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.FieldProblem;
 import io.nexus.statemachine.model.GroupEntry;
@@ -37,6 +36,7 @@ import io.nexus.statemachine.model.LoginPolicy;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.TypedAddresses;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -271,7 +271,7 @@ public final class IspService {
     private static IspSpec spec(Request request) {
         List<Prefix> dns = new ArrayList<>();
         for (String server : request.dns) {
-            Parsed<Prefix> parsed = AddressText.parseAddress(server);
+            Parsed<Prefix> parsed = TypedAddresses.address(server);
             String problem = parsed.problem();
             if (problem != null) {
                 throw Problem.field("dns", "%s", problem).exception();

@@ -3,11 +3,11 @@ package io.nexus.api.service.pool;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
 import io.nexus.statemachine.model.AddressRange;
-import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.PoolRange;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.TypedAddresses;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +43,7 @@ final class PoolAddressParser {
         if (range == null) {
             return new Addresses(prefix(pool.cidr()), null, null);
         }
-        Parsed<Prefix> gateway = AddressText.parseAddress(pool.gateway());
+        Parsed<Prefix> gateway = TypedAddresses.address(pool.gateway());
         Prefix subnet = namedSubnet(pool.cidr(), range);
         return Addresses.of(PoolRange.of(
                 range,
@@ -127,6 +127,6 @@ final class PoolAddressParser {
     }
 
     private static Prefix prefix(String cidr) {
-        return RequestValidator.value("cidr", AddressText.parseSubnet(cidr));
+        return RequestValidator.value("cidr", TypedAddresses.subnet(cidr));
     }
 }

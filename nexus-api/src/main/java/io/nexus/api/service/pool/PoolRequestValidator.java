@@ -3,8 +3,6 @@ package io.nexus.api.service.pool;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
-import io.nexus.statemachine.model.AddressRange;
-import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.FieldProblem;
 import io.nexus.statemachine.model.Ids;
@@ -17,6 +15,7 @@ import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.Thresholds;
+import io.nexus.statemachine.model.TypedAddresses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -45,12 +44,12 @@ public final class PoolRequestValidator {
                         addresses.range() == null ? unitLength : PoolRange.unitLength(cidr.family(), unitLength),
                         pool.gateway().isEmpty()
                                 ? null
-                                : RequestValidator.value("gateway", AddressText.parseAddress(pool.gateway())),
+                                : RequestValidator.value("gateway", TypedAddresses.address(pool.gateway())),
                         pool.exclusions().stream()
-                                .map(text -> RequestValidator.value("exclusions", AddressRange.parse(text)))
+                                .map(text -> RequestValidator.value("exclusions", TypedAddresses.range(text)))
                                 .toList(),
                         pool.dns().stream()
-                                .map(text -> RequestValidator.value("dns", AddressText.parseAddress(text)))
+                                .map(text -> RequestValidator.value("dns", TypedAddresses.address(text)))
                                 .toList(),
                         pool.defaultTtlSeconds(),
                         pool.metadata(),

@@ -5,12 +5,12 @@ import static io.nexus.cli.transfer.validation.InvalidCellException.require;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressRange;
-import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.PoolOptions;
 import io.nexus.statemachine.model.PoolRange;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;
+import io.nexus.statemachine.model.TypedAddresses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,7 @@ public record KnownPool(PoolSpec spec, AddressRange addresses, int unitLength, A
                 : require("range", PoolRange.parse(pool.getRange(), pool.getPrefixLength()));
         Prefix cidr = range != null && pool.getCidr().isEmpty()
                 ? range.coveringPrefix()
-                : require("cidr", AddressText.parseSubnet(pool.getCidr()));
+                : require("cidr", TypedAddresses.subnet(pool.getCidr()));
         if (range != null && !range.isInside(cidr)) {
             throw new InvalidCellException("cidr", cidr + " does not contain the range " + pool.getRange() + ".");
         }
@@ -42,9 +42,9 @@ public record KnownPool(PoolSpec spec, AddressRange addresses, int unitLength, A
                 ? null
                 : require("radius_attribute", RadiusAttribute.parse(pool.getRadiusAttribute()));
         List<AddressRange> exclusions = new ArrayList<>();
-        pool.getExclusionsList().forEach(text -> exclusions.add(require("exclusions", AddressRange.parse(text))));
+        pool.getExclusionsList().forEach(text -> exclusions.add(require("exclusions", TypedAddresses.range(text))));
         Prefix gateway =
-                pool.getGateway().isEmpty() ? null : require("gateway", AddressText.parseAddress(pool.getGateway()));
+                pool.getGateway().isEmpty() ? null : require("gateway", TypedAddresses.address(pool.getGateway()));
         try {
             var spec = new io.nexus.statemachine.model.PoolSpec(
                             pool.getId(), DEFAULT_SPACE, cidr, length, gateway, exclusions, List.of(), 0, Map.of())

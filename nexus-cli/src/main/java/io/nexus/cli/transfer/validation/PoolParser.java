@@ -6,10 +6,9 @@ import static io.nexus.cli.transfer.validation.InvalidCellException.require;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.common.TerminalText;
-import io.nexus.statemachine.model.AddressRange;
-import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.PoolRange;
+import io.nexus.statemachine.model.TypedAddresses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,14 +34,21 @@ final class PoolParser {
                     .firstToLast());
         }
         if (!pool.getCidr().isEmpty()) {
-            pool.setCidr(
-                    require("cidr", AddressText.parseSubnet(pool.getCidr())).toString());
+            pool.setCidr(require("cidr", TypedAddresses.subnet(pool.getCidr())).toString());
         }
         for (int i = 0; i < pool.getExclusionsCount(); i++) {
             pool.setExclusions(
                     i,
-                    require("exclusions", AddressRange.parse(pool.getExclusions(i)))
+                    require("exclusions", TypedAddresses.range(pool.getExclusions(i)))
                             .toString());
+        }
+        if (!pool.getGateway().isEmpty()) {
+            pool.setGateway(require("gateway", TypedAddresses.address(pool.getGateway()))
+                    .address());
+        }
+        for (int i = 0; i < pool.getDnsCount(); i++) {
+            pool.setDns(
+                    i, require("dns", TypedAddresses.address(pool.getDns(i))).address());
         }
         reject("id", Ids.poolProblem(pool.getId()));
         return KnownPool.of(pool.build());
