@@ -92,13 +92,13 @@ public record ValueKind(String description, boolean list, boolean number, Functi
         return description.equals(FILE);
     }
 
+    /** One of the lower-case words, written in any case, such as {@code FALSE}. */
     static ValueKind choice(String... words) {
         String description = "choice of " + String.join(", ", words);
-        return new ValueKind(
-                description,
-                false,
-                false,
-                text -> List.of(words).contains(text) ? Parsed.ok(text) : expected("a " + description, text));
+        return new ValueKind(description, false, false, text -> {
+            String word = text.toLowerCase(Locale.ROOT);
+            return List.of(words).contains(word) ? Parsed.ok(word) : expected("a " + description, text);
+        });
     }
 
     /** A list of SHA-256 hashes. An invalid value is not repeated in the error, because it may be the key itself. */
