@@ -2,6 +2,7 @@ package io.nexus.cli.transfer.source;
 
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,13 @@ final class FileSignature {
     private static final Pattern MARKUP = Pattern.compile(
             "\\s*+(<(\\?xml|\\?mso|!doctype|!--|html|head|meta|body|style|div|table|workbook)|MIME-Version:)",
             Pattern.CASE_INSENSITIVE);
+
+    private static final Pattern FIREWALL_XML = Pattern.compile("\\s*+(?:<\\?xml[^>]*+>\\s*+)?<(pfsense|opnsense)>");
+
+    /** A lease's end, hardware address or IAID, address, host name and client identifier, after an optional DUID line. */
+    private static final Pattern DNSMASQ_LEASE = Pattern.compile(
+            "(?:duid [\\p{XDigit}:]++\\R)?\\d++ "
+                    + "(?:[\\p{XDigit}-]++:[\\p{XDigit}:]++ [\\d.]{7,15}|T?\\d++ \\p{XDigit}*+:[\\p{XDigit}:]++) \\S++ [\\p{XDigit}:*]++(?:\\R|$)");
 
     private FileSignature() {}
 
@@ -46,8 +54,22 @@ final class FileSignature {
         }
     }
 
-    /** Refuses markup, and binary data that resembled UTF-16 or UTF-32. */
+    /** Refuses the files of systems that have no reader, markup, and binary data that resembled UTF-16 or UTF-32. */
     static void checkText(String head) {
+        Matcher firewall = FIREWALL_XML.matcher(head);
+        if (firewall.lookingAt()) {
+            throw new InvalidFileException("The file is the configuration of "
+                    + (firewall.group(1).equals("pfsense") ? "pfSense" : "OPNsense")
+                    + ", which Nexus does not read. Import the files of its DHCP server instead: dhcpd.conf and"
+                    + " dhcpd.leases, or kea-dhcp4.conf and Kea's lease file. Or list the static mappings as CSV with"
+                    + " the header mac,ip, and import that with --reservations.");
+        }
+        if (DNSMASQ_LEASE.matcher(head).lookingAt()) {
+            throw new InvalidFileException("The file is a dnsmasq lease file, which Nexus does not read. Convert its"
+                    + " IPv4 leases to CSV and import that: awk 'BEGIN {print \"subscriber_id,mac,ip,expires_at\"}"
+                    + " $3 ~ /[.]/ {print $2 \",\" $2 \",\" $3 \",\" ($1 ? $1 : \"never\")}' FILE. List IPv6 leases and"
+                    + " the dhcp-host lines of dnsmasq.conf as CSV too, and import the latter with --reservations.");
+        }
         if (MARKUP.matcher(head).lookingAt()) {
             throw new InvalidFileException("The file is HTML or XML, such as a workbook or a web page." + SAVE_AS_CSV);
         }

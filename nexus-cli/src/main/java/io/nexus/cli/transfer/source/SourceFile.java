@@ -12,6 +12,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,8 @@ public final class SourceFile implements Closeable {
     private final TextDecoder decoder;
     private final BufferedReader text;
     private final String head;
+    private Reader scannedText;
+    private @Nullable Function<String, AddressScanner.Listener> listeners;
 
     private SourceFile(@Nullable Path path, InputStream raw, @Nullable Charset encoding) throws IOException {
         this.path = path;
@@ -37,6 +40,7 @@ public final class SourceFile implements Closeable {
         FileSignature.checkBytes(start);
         this.decoder = new TextDecoder(bytes, FileSignature.encoding(start, encoding));
         this.text = new BufferedReader(decoder);
+        this.scannedText = text;
         text.mark(1);
         if (text.read() != '\ufeff') {
             text.reset();
@@ -102,7 +106,30 @@ public final class SourceFile implements Closeable {
 
     /** Returns the whole text from its start. */
     public Reader text() {
-        return text;
+        return scannedText;
+    }
+
+    /**
+     * Reports the addresses in the text as it is read, also those of each {@linkplain #openRelated related file}.
+     *
+     * @param byFile returns the listener for a file name, which is empty for this file
+     */
+    public void scan(Function<String, AddressScanner.Listener> byFile) {
+        scan(byFile, "");
+    }
+
+    private void scan(Function<String, AddressScanner.Listener> byFile, String name) {
+        listeners = byFile;
+        scannedText = new ScanningReader(text, new AddressScanner(byFile.apply(name)));
+    }
+
+    /** Opens a further file of the same import, such as an included or rotated file. */
+    public SourceFile openRelated(Path other) throws IOException {
+        SourceFile related = open(other);
+        if (listeners != null) {
+            related.scan(listeners, String.valueOf(other.getFileName()));
+        }
+        return related;
     }
 
     /** Returns the encoding. It is final only after the whole text was read, because any byte can rule out UTF-8. */

@@ -40,11 +40,24 @@ public final class DelimitedTable {
         if (names == null) {
             throw new InvalidFileException("The file is empty.");
         }
+        requireKnownColumn(names.stripped(), dialect, options);
         String description = format + ", " + header.separatorDescription();
         TableMapper mapper = new TableMapper(description, names.position(), names.cells(), dialect, options, sink);
         reportTitles(file.head(), header, mapper.addressIndex(), dialect, sink);
         new DelimitedTable(mapper, header.separator())
                 .readRows(text, names.cells().size());
+    }
+
+    /** Refuses a row that may be data, and so may hold a password, before any message lists its cells as columns. */
+    private static void requireKnownColumn(List<String> names, TableDialect dialect, ReadOptions options) {
+        ColumnBinding.checkMappedFields(dialect, options);
+        ColumnBinding binding = new ColumnBinding(names, dialect.kind(names, options), dialect, options);
+        boolean isData = !binding.missingFields().isEmpty() && names.stream().anyMatch(AddressShape::matches);
+        if (binding.usedColumns().isEmpty() || isData) {
+            throw new InvalidFileException("The file has no known format, and no header with a known column. A table"
+                    + " needs a header such as subscriber_id,ip. Name other columns with --map"
+                    + " subscriber_id=NAME,ip=NAME, or another format with --format.");
+        }
     }
 
     /** Returns the first row with all required columns, or else the row that a refusal should describe. */

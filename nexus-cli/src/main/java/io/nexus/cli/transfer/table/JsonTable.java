@@ -212,8 +212,8 @@ public final class JsonTable {
         if (failure instanceof JsonEOFException || message.startsWith("Unexpected end-of-input")) {
             return invalid("The text is not valid JSON: the file ends inside a value, so it may be cut off.");
         }
-        // Jackson appends advice for programmers after a colon or in parentheses.
-        String cause = message.replaceFirst("(?s)(: (enable|maybe|was expecting \\(JSON)| \\(for ).*", "");
+        // Jackson quotes an unknown token, which may be a password, and appends advice for programmers.
+        String cause = message.replaceFirst("(?s)((?<=token) '|: (enable|maybe|was expecting \\(JSON)| \\(for ).*", "");
         return invalid(
                 "The text is not valid JSON at line " + parser.currentLocation().getLineNr() + ", column "
                         + parser.currentLocation().getColumnNr() + ": "

@@ -13,6 +13,7 @@ import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.SourceFile;
 import io.nexus.statemachine.model.Prefix;
 import java.io.IOException;
+import java.io.Writer;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -109,7 +110,9 @@ public final class ImportFile {
         boolean isGeneric = actual == ImportFormat.CSV || actual == ImportFormat.JSON;
         RowValidator validator =
                 new RowValidator(settings, isGeneric, Instant.now().getEpochSecond(), directory, valid, summary);
+        file.scan(valid.mentions()::listener);
         actual.newReader().read(file, new ReadOptions(settings.columns, settings.isReservations), validator);
+        file.text().transferTo(Writer.nullWriter()); // The scan must also see what the reader has left.
         validator.finish();
     }
 
@@ -173,20 +176,23 @@ public final class ImportFile {
         return byPool;
     }
 
-    /** Returns the reader's warnings, and a sentence for each way in which leases get another end than intended. */
+    /** Returns the reader's warnings, and those about addresses that were not imported and about the ends of leases. */
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>(summary.warnings());
+        warnings.addAll(UnimportedAddresses.warnings(valid.mentions(), directory, settings.space, valid));
         if (valid.aboveLimit() > 0) {
             warnings.add(
                     "Leases of more than ten years, the maximum lease time, are imported as permanent allocations: "
                             + Plurals.count(valid.aboveLimit(), "row") + ".");
         }
         boolean hasEndColumn = summary.hasColumnFor(LeaseEnd.EXPIRY) || summary.hasColumnFor(LeaseEnd.TTL);
-        long withoutEnd = hasEndColumn || !summary.ignoredColumns().isEmpty() ? countLeasesWithoutEnd() : 0;
+        long withoutEnd = countLeasesWithoutEnd();
         if (withoutEnd > 0) {
             warnings.add("The pool's default lease time applies to " + Plurals.count(withoutEnd, "row")
-                    + " without an end."
-                    + (hasEndColumn ? "" : " If an ignored column has the end, name it with --map expires_at=COLUMN."));
+                    + " without an end. Import fixed addresses with --reservations."
+                    + (hasEndColumn || summary.ignoredColumns().isEmpty()
+                            ? ""
+                            : " If an ignored column has the end, name it with --map expires_at=COLUMN."));
         }
         return warnings;
     }

@@ -1,10 +1,10 @@
 package io.nexus.cli.transfer.validation;
 
-import io.nexus.cli.transfer.source.NetworkFact;
 import static io.nexus.cli.transfer.validation.RowParser.SUBSCRIBER;
 import static io.nexus.cli.transfer.validation.RowParser.cell;
 
 import io.nexus.cli.transfer.ImportRow;
+import io.nexus.cli.transfer.source.NetworkFact;
 import io.nexus.cli.transfer.source.RowKind;
 import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.RowSink;
@@ -35,6 +35,7 @@ final class RowValidator implements RowSink {
     private final RowPoolChooser resolver;
     private final ValidRows valid;
     private final SourceSummary summary;
+    private final AddressMentions mentions;
     private Map<Prefix, RowOutcome> journal = new LinkedHashMap<>();
     private SourceLayout layout = new SourceLayout("", Map.of(), List.of(), Set.of());
     private int pendingProblems;
@@ -57,6 +58,7 @@ final class RowValidator implements RowSink {
         this.resolver = new RowPoolChooser(pools, settings);
         this.valid = valid;
         this.summary = summary;
+        this.mentions = valid.mentions();
     }
 
     @Override
@@ -70,6 +72,7 @@ final class RowValidator implements RowSink {
 
     @Override
     public void row(SourceRow row) {
+        mentions.row(row.position(), row.cells().values());
         valid.counts().countRead();
         try {
             if (row.kind() == RowKind.POOL) {
@@ -128,6 +131,7 @@ final class RowValidator implements RowSink {
 
     @Override
     public void vacant(RowPosition position, String address, Vacancy vacancy) {
+        mentions.row(position, List.of(address));
         valid.counts().countRead();
         try {
             accept(
@@ -175,10 +179,14 @@ final class RowValidator implements RowSink {
     }
 
     @Override
-    public void unused(RowPosition position, String place, String text) {}
+    public void unused(RowPosition position, String place, String text) {
+        mentions.unused(position, place, text);
+    }
 
     @Override
-    public void network(NetworkFact fact) {}
+    public void network(NetworkFact fact) {
+        mentions.network(fact);
+    }
 
     /** Passes on the last row of each address of a journal. Call this after the last row. */
     void finish() {

@@ -25,11 +25,13 @@ final class ValidRows {
     private final List<Prefix> withheld = new ArrayList<>();
     private final RowCounts counts = new RowCounts();
     private final InvalidRows problems = new InvalidRows();
+    private final AddressMentions mentions;
     private boolean allowsSeveralPerSubscriber;
     private long aboveLimit;
 
     ValidRows(ImportPoolIndex directory) {
         this.directory = directory;
+        this.mentions = new AddressMentions(directory);
     }
 
     void allowSeveralPerSubscriber() {
@@ -126,6 +128,10 @@ final class ValidRows {
 
     List<Prefix> withheld() {
         return withheld;
+    }
+
+    AddressMentions mentions() {
+        return mentions;
     }
 
     RowCounts counts() {

@@ -143,7 +143,7 @@ final class CsvReaderTest {
         assertRefused(HEADER, Map.of("expiry", "ip"), "--map names the field expiry, which does not exist");
         assertRefused(
                 "Title;\nKunde;Adresse\nann;10.0.0.1\n",
-                Map.of(),
+                Map.of("ip", "Adresse"),
                 "Name it with --map subscriber_id=NAME. The file has these columns: Kunde, Adresse.");
     }
 

@@ -225,7 +225,7 @@ final class RowValidationTest {
     }
 
     @Test
-    void leasesWithoutAnEndAreReportedIfAColumnWasIgnored() throws IOException {
+    void leasesWithoutAnEndAreReported() throws IOException {
         Map<String, PoolSpec> pools = Map.of("net", POOLS.get(0));
         ImportFile.Settings settings = settings("", "", false);
 
@@ -236,7 +236,10 @@ final class RowValidationTest {
                 .contains("1 row", "--map expires_at=");
         assertThat(ImportFiles.read(settings, pools, "subscriber,ip\na,10.0.0.2\n")
                         .warnings())
-                .isEmpty();
+                .singleElement()
+                .asString()
+                .contains("1 row", "--reservations")
+                .doesNotContain("--map");
     }
 
     @ParameterizedTest

@@ -32,7 +32,7 @@ public final class KeaReader implements SourceReader {
     public boolean recognizesRotatedFiles(SourceFile file) throws IOException {
         Path path = file.path();
         for (String suffix : List.of(COMPLETED, PREVIOUS, INPUT)) {
-            try (SourceFile rotated = path == null ? null : openRotated(path, suffix)) {
+            try (SourceFile rotated = path == null ? null : openRotated(file, path, suffix)) {
                 if (rotated != null && recognizes(rotated.head())) {
                     return true;
                 }
@@ -63,9 +63,9 @@ public final class KeaReader implements SourceReader {
     /** Returns a sentence that names the files. All are opened first, because a running cleanup deletes them. */
     private static String readWithRotatedFiles(SourceFile file, Path path, KeaJournal journal) throws IOException {
         String name = String.valueOf(path.getFileName());
-        try (SourceFile input = openRotated(path, INPUT);
-                SourceFile previous = openRotated(path, PREVIOUS);
-                SourceFile completed = openRotated(path, COMPLETED)) {
+        try (SourceFile input = openRotated(file, path, INPUT);
+                SourceFile previous = openRotated(file, path, PREVIOUS);
+                SourceFile completed = openRotated(file, path, COMPLETED)) {
             List<String> names = new ArrayList<>();
             if (completed != null) {
                 readRotated(completed, name + COMPLETED, journal, names);
@@ -89,8 +89,8 @@ public final class KeaReader implements SourceReader {
         }
     }
 
-    private static @Nullable SourceFile openRotated(Path path, String suffix) throws IOException {
+    private static @Nullable SourceFile openRotated(SourceFile file, Path path, String suffix) throws IOException {
         Path rotated = path.resolveSibling(path.getFileName() + suffix);
-        return Files.notExists(rotated) ? null : SourceFile.open(rotated);
+        return Files.notExists(rotated) ? null : file.openRelated(rotated);
     }
 }
