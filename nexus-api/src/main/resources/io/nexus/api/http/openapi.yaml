@@ -127,7 +127,8 @@ paths:
       tags: [allocations]
       summary: Look up a subscriber's allocations
       description: >-
-        Results are ordered IPv4 before IPv6, then newest first. If the subscriber's realm belongs to an ISP, allocations
+        Results are ordered IPv4 before IPv6, then newest first, but a pool's lease with IAID 0 precedes those that an
+        import has numbered. If the subscriber's realm belongs to an ISP, allocations
         in pools that only other ISPs use come last. `GET /api/v1/allocations/expiring?within=1h` lists
         expiring allocations instead, and accepts the filter, paging and format parameters.
       parameters:

@@ -12,12 +12,11 @@ import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -35,9 +34,6 @@ final class ImportPlan {
      */
     record Blocker(String subscriber, String duid, int iaid, Prefix prefix, long generation, boolean isReplaceable) {}
 
-    /** The part of a holder's identity that tells the allocations of one subscriber apart. */
-    private record Client(String duid, int iaid) {}
-
     private final TargetPool pool;
     private final long nowSeconds;
     private final Predicate<Allocation> isUntouched;
@@ -45,12 +41,14 @@ final class ImportPlan {
     private final RowIndex index;
     private final Map<ImportRow, Blocker> addressHolders = new HashMap<>();
     private final Map<ImportRow, Blocker> formerAddresses = new HashMap<>();
-    /** Only for subscribers with rows that allow any IAID. */
-    private final Map<String, Set<Client>> clientsInUse = new HashMap<>();
+    private final SharedHolders sharedHolders;
+    /** The allocations that the cluster already has for rows that allow any IAID. */
+    private final Map<ImportRow, Blocker> ownAllocations = new HashMap<>();
     /** Only in a pool with a subscriber limit. */
     private final Map<String, Integer> allocationCounts = new HashMap<>();
 
     private long replaceableCount;
+    private long outdatedCount;
 
     /**
      * Indexes the rows, and marks those that have ended.
@@ -68,11 +66,9 @@ final class ImportPlan {
             }
             row.setState(State.NEW);
             rows.add(row);
-            if (row.allowsAnyIaid()) {
-                clientsInUse.computeIfAbsent(row.subscriberId(), id -> new HashSet<>());
-            }
         }
         this.index = new RowIndex(rows);
+        this.sharedHolders = new SharedHolders(rows, nowSeconds);
     }
 
     static Prefix prefixOf(Allocation held) {
@@ -92,10 +88,7 @@ final class ImportPlan {
         if (!subscriberRows.isEmpty() && pool.spec().terms().subscriberLimit() > 0) {
             allocationCounts.merge(subscriber, 1, Integer::sum);
         }
-        Set<Client> clients = clientsInUse.get(subscriber);
-        if (clients != null) {
-            clients.add(new Client(held.getDuid(), held.getIaid()));
-        }
+        sharedHolders.markInUse(subscriber, held.getDuid(), held.getIaid());
         ImportRow sameAddress = index.atAddress(prefix);
         ImportRow match = sameAddress != null && isSameHolder(sameAddress, held) ? sameAddress : null;
         if (match != null) {
@@ -138,6 +131,9 @@ final class ImportPlan {
 
     private void compareOwn(ImportRow row, Allocation held) {
         row.setHolder(held.getSubscriberId(), held.getIaid());
+        if (row.allowsAnyIaid()) {
+            ownAllocations.put(row, blocker(held, row.prefix(), isReplaceable(held)));
+        }
         if (!changes(row, held)) {
             row.setState(State.UNCHANGED);
         } else if (!refuse(row, leaseRefusal(row))) {
@@ -178,20 +174,33 @@ final class ImportPlan {
      * @param replaces whether replaceable allocations give way
      */
     void decide(Function<Prefix, @Nullable Claimant> reservations, boolean replaces) {
-        chooseIaids();
-        for (ImportRow row : rows) {
-            if (row.state() != State.NEW
-                    || refuse(row, leaseRefusal(row))
-                    || refuse(row, pool.allocationRefusal(row.prefix()))) {
-                continue;
+        Predicate<ImportRow> isBlocked = row -> {
+            Blocker holder = addressHolders.get(row);
+            return (holder != null && !(replaces && holder.isReplaceable))
+                    || (row.state() == State.NEW && refusal(row, reservations) != null);
+        };
+        for (SharedHolders.Outdated client : sharedHolders.chooseIaids(isBlocked)) {
+            if (!replaces || !swapIaids(client.primary(), client.older(), reservations)) {
+                outdatedCount++;
             }
-            Claimant claimant = reservations.apply(row.prefix());
-            if (claimant != null && !claimant.is(identity(row), row.macOctets())) {
-                refuse(row, new Refusal(Reason.ADDRESS_RESERVED, "the address is reserved for " + claimant));
-            } else {
+        }
+        for (ImportRow row : rows) {
+            if (row.state() == State.NEW && !refuse(row, refusal(row, reservations))) {
                 decideBlocked(row, replaces);
             }
         }
+    }
+
+    /** Returns why the allocator would refuse the row even if its address were free, or null. */
+    private @Nullable Refusal refusal(ImportRow row, Function<Prefix, @Nullable Claimant> reservations) {
+        Refusal refusal = leaseRefusal(row);
+        if (refusal == null) {
+            refusal = pool.allocationRefusal(row.prefix());
+        }
+        Claimant claimant = refusal == null ? reservations.apply(row.prefix()) : null;
+        return claimant != null && !claimant.is(identity(row), row.macOctets())
+                ? new Refusal(Reason.ADDRESS_RESERVED, "the address is reserved for " + claimant)
+                : refusal;
     }
 
     private static Identity identity(ImportRow row) {
@@ -199,27 +208,33 @@ final class ImportPlan {
     }
 
     /**
-     * Gives each new row that allows any IAID the lowest free one. RADIUS logins recognise such small IAIDs as imported
-     * lines and take their leases over.
+     * Plans to release the allocations of both rows, and to allocate them again with each other's IAID. Returns false, and
+     * changes nothing, if an allocation may be in use or the pool might not grant it again.
      */
-    private void chooseIaids() {
-        clientsInUse.forEach((subscriber, inUse) -> {
-            List<ImportRow> open = new ArrayList<>();
-            for (ImportRow row : index.ofSubscriber(subscriber)) {
-                if (row.allowsAnyIaid() && row.state() == State.NEW) {
-                    open.add(row);
-                } else {
-                    inUse.add(new Client(row.duid(), row.iaid()));
-                }
+    private boolean swapIaids(ImportRow primary, ImportRow older, Function<Prefix, @Nullable Claimant> reservations) {
+        if (pool.spec().terms().quarantineSeconds() > 0 || pool.spec().terms().subscriberLimit() > 0) {
+            return false;
+        }
+        for (ImportRow row : List.of(primary, older)) {
+            Blocker held = ownAllocations.getOrDefault(row, addressHolders.get(row));
+            Claimant claimant = reservations.apply(row.prefix());
+            boolean isReservedForIaid = claimant != null && claimant.kind() == Claimant.Kind.DUID;
+            if ((held != null && !held.isReplaceable) || isReservedForIaid || refusal(row, reservations) != null) {
+                return false;
             }
-            int iaid = 0;
-            for (ImportRow row : open) {
-                while (!inUse.add(new Client(row.duid(), iaid))) {
-                    iaid++;
-                }
-                row.setHolder(subscriber, iaid);
-            }
-        });
+        }
+        swapIn(primary, older);
+        swapIn(older, primary);
+        int olderIaid = older.iaid();
+        older.setHolder(older.subscriberId(), primary.iaid());
+        primary.setHolder(primary.subscriberId(), olderIaid);
+        return true;
+    }
+
+    private void swapIn(ImportRow row, ImportRow other) {
+        row.setState(State.NEW);
+        addressHolders.compute(row, (key, holder) -> ownAllocations.getOrDefault(row, holder));
+        formerAddresses.compute(row, (key, former) -> ownAllocations.get(other));
     }
 
     private void decideBlocked(ImportRow row, boolean replaces) {
@@ -246,10 +261,15 @@ final class ImportPlan {
         refuse(row, new Refusal(Reason.ADDRESS_TAKEN, detail));
     }
 
-    /** Refuses the last rows of each subscriber that would exceed the pool's limit. Call this after all other checks. */
+    /** Refuses the secondary and then the last rows of each subscriber that would exceed the pool's limit. Call this after all other checks. */
     void applySubscriberLimit() {
         int limit = pool.spec().terms().subscriberLimit();
-        for (ImportRow row : limit == 0 ? List.<ImportRow>of() : rows) {
+        if (limit == 0) {
+            return;
+        }
+        for (ImportRow row : rows.stream()
+                .sorted(Comparator.comparing(ImportRow::isSecondary))
+                .toList()) {
             if (row.state() == State.NEW || row.state() == State.REPLACED) {
                 int others = allocationCounts.getOrDefault(row.subscriberId(), 0) - (isMoving(row) ? 1 : 0);
                 if (others < limit) {
@@ -286,6 +306,11 @@ final class ImportPlan {
     /** Returns whether the row's holder has another address. */
     boolean isMoving(ImportRow row) {
         return formerAddresses.containsKey(row);
+    }
+
+    /** Returns the number of clients whose requests will find an older address than their primary row's. */
+    long outdatedCount() {
+        return outdatedCount;
     }
 
     /** Returns the number of conflicting rows whose blockers {@code --replace} could release. */

@@ -56,6 +56,8 @@ public final class ImportRow {
     private final byte @Nullable [] circuitIdUtf8;
     private int iaid;
     private boolean allowsAnyIaid;
+    private boolean isSecondary;
+    private final long grantedAt;
     private AllocType type;
     private long expiresAt;
     private int ttlSeconds;
@@ -81,6 +83,7 @@ public final class ImportRow {
                 ? null
                 : allocation.getCircuitId().getBytes(StandardCharsets.UTF_8);
         this.iaid = allocation.getIaid();
+        this.grantedAt = allocation.getAllocatedAt();
         this.type = allocation.getAllocType();
         this.expiresAt = allocation.getExpiresAt();
         this.ttlSeconds = Math.toIntExact(ttlSeconds);
@@ -155,6 +158,20 @@ public final class ImportRow {
 
     public AllocType type() {
         return type;
+    }
+
+    /** Returns when the old server granted or last renewed the lease in Unix seconds, or 0 if the file does not say. */
+    long grantedAt() {
+        return grantedAt;
+    }
+
+    /** Returns whether the row's client has another row that it uses first; see {@link SharedHolders}. */
+    boolean isSecondary() {
+        return isSecondary;
+    }
+
+    void markSecondary() {
+        isSecondary = true;
     }
 
     /** Returns the end of the lease in Unix seconds, or 0 if the file gives none. */

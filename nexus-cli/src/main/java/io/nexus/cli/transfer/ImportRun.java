@@ -71,10 +71,16 @@ public final class ImportRun {
      */
     public void run(List<ImportRow> rows, LongConsumer progress) {
         try (NexusStream stream = client.stream()) {
-            sendAll(
-                    rows.stream().filter(ImportRun::isPending).toList(),
-                    row -> row.state() == State.EXTENDED ? extend(stream, row) : create(stream, row),
-                    progress);
+            // A lookup returns the newest allocation first, so a client's secondary rows must be older than its primary
+            // one.
+            for (boolean isSecondary : List.of(true, false)) {
+                sendAll(
+                        rows.stream()
+                                .filter(row -> isPending(row) && row.isSecondary() == isSecondary)
+                                .toList(),
+                        row -> row.state() == State.EXTENDED ? extend(stream, row) : create(stream, row),
+                        progress);
+            }
         }
     }
 

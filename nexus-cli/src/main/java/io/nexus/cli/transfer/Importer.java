@@ -46,6 +46,7 @@ public final class Importer {
     private long allocationsToRead;
     private long allocationsRead;
     private long replaceableCount;
+    private long outdatedCount;
 
     /**
      * The options of an import.
@@ -182,6 +183,7 @@ public final class Importer {
         plan.decide(address -> reserved.claimantOf(new ImportRow.Unit(id, address)), settings.replaces);
         replaceableCount += plan.replaceableCount()
                 + new HoldCheck(client, pool, plan, reserved, nowSeconds, settings.replaces).run(settings.maxInFlight);
+        outdatedCount += plan.outdatedCount();
         plan.applySubscriberLimit();
         if (pool.spec().terms().quarantineSeconds() > 0) {
             rows.stream()
@@ -247,6 +249,13 @@ public final class Importer {
         } else if (rows.stream().anyMatch(row -> row.reason().equals(Reason.ADDRESS_TAKEN.name()))) {
             notes.add("--replace cannot resolve these conflicts. If the file is right, end the allocations in the way"
                     + " with `nexus release` and import again.");
+        }
+        if (outdatedCount > 0) {
+            notes.add("Nexus keeps answering with the older of two leases for " + Plurals.count(outdatedCount, "client")
+                    + ", because it had that lease first. Both addresses are held."
+                    + (settings.replaces
+                            ? ""
+                            : " Add --replace to prefer the newer lease where no session has used either."));
         }
         if (clock.leadSeconds() >= CLOCK_WARNING_SECONDS) {
             notes.add("This machine's clock is about " + clock.leadSeconds() + " seconds ahead of the cluster's. The"

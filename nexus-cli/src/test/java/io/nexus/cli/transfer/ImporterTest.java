@@ -10,8 +10,10 @@ import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.HoldPolicy;
 import io.nexus.api.v1.ListAllocationsRequest;
+import io.nexus.api.v1.LookupRequest;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.ReleaseRequest;
+import io.nexus.api.v1.RenewRequest;
 import io.nexus.api.v1.ReserveRequest;
 import io.nexus.api.v1.UpdatePoolRequest;
 import io.nexus.cli.local.EmbeddedNode;
@@ -279,6 +281,95 @@ class ImporterTest {
                 .containsExactly(State.IMPORTED, State.UNCHANGED, State.UNCHANGED);
         assertThat(List.of(5, 6, 7)).map(host -> held("lines", host).getIaid()).containsExactly(0, 1, 2);
         assertThat(apply(false, row(lease("lines", "a", NOW + HOUR), 6))).containsExactly(State.UNCHANGED);
+    }
+
+    @Test
+    void requestsOfAClientFindItsPrimaryRow() {
+        create(spec("newer"));
+        apply(false, clientLease("newer", 5, 1, 9), clientLease("newer", 6, 2, 1), clientLease("newer", 7, 1, 2));
+        assertClientUses("newer", 6);
+
+        create(spec("fixed"));
+        ImportRow fixed = row(lease("fixed", "a", 0).setAllocType(AllocType.ALLOC_TYPE_PERMANENT), 6);
+        fixed.allowAnyIaid();
+        apply(false, clientLease("fixed", 5, 1, 1), fixed);
+        assertClientUses("fixed", 6);
+
+        create(spec("one-each").setSubscriberLimit(1));
+        apply(false, clientLease("one-each", 5, 0, 1), clientLease("one-each", 6, 0, 2));
+        assertClientUses("one-each", 6);
+    }
+
+    @Test
+    void newerLeaseKeepsTheIaidOfTheFile() {
+        create(spec("iaid"));
+        List<ImportRow> rows = List.of(5, 6).stream()
+                .map(host -> row(
+                        lease("iaid", "a", NOW + host * HOUR)
+                                .setDuid("0003000102000000000a")
+                                .setIaid(7),
+                        host))
+                .toList();
+        rows.forEach(ImportRow::allowAnyIaid);
+        apply(false, rows.toArray(ImportRow[]::new));
+        assertThat(List.of(5, 6)).map(host -> held("iaid", host).getIaid()).containsExactly(0, 7);
+    }
+
+    @Test
+    void secondImportPrefersTheNewerLeaseOnlyWithReplace_andOnlyIfTheOlderIsUnused() {
+        for (String pool : List.of("later", "rerun", "used")) {
+            create(spec(pool).setHoldPolicy(HoldPolicy.HOLD_POLICY_STRICT));
+            apply(false, clientLease(pool, 5, 1, 1));
+        }
+        assertThat(apply(true, clientLease("later", 5, 1, 1), clientLease("later", 6, 2, 2)))
+                .containsOnly(State.REPLACED);
+        assertThat(apply(true, clientLease("later", 5, 1, 1), clientLease("later", 6, 2, 2)))
+                .containsOnly(State.UNCHANGED);
+        assertThat(held("later", 5).getIaid()).isEqualTo(1);
+        assertClientUses("later", 6);
+
+        ImportResult result = importer(true, false)
+                .run(
+                        List.of(),
+                        noReservations(),
+                        List.of(clientLease("rerun", 5, 1, 1), clientLease("rerun", 6, 2, 2)));
+        assertThat(result.notes()).singleElement().asString().contains("older of two leases", "--replace");
+        apply(true, clientLease("rerun", 5, 1, 1), clientLease("rerun", 6, 2, 2));
+        assertThat(held("rerun", 5).getIaid()).isEqualTo(1);
+        assertClientUses("rerun", 6);
+
+        client.renew(RenewRequest.newBuilder()
+                        .setPoolId("used")
+                        .setSubscriberId("a")
+                        .setTtlSeconds(9 * HOUR)
+                        .build())
+                .join();
+        assertThat(apply(true, clientLease("used", 5, 1, 1), clientLease("used", 6, 2, 2)))
+                .containsExactly(State.UNCHANGED, State.IMPORTED);
+        assertClientUses("used", 5);
+    }
+
+    private static ImportRow clientLease(String pool, int host, long grantedAt, int hours) {
+        ImportRow row = row(lease(pool, "a", NOW + hours * HOUR).setAllocatedAt(grantedAt), host);
+        row.allowAnyIaid();
+        return row;
+    }
+
+    private static void assertClientUses(String pool, int host) {
+        LookupRequest lookup =
+                LookupRequest.newBuilder().setPoolId(pool).setSubscriberId("a").build();
+        AllocateRequest allocate = AllocateRequest.newBuilder()
+                .setPoolId(pool)
+                .setSubscriberId("a")
+                .build();
+        RenewRequest renew =
+                RenewRequest.newBuilder().setPoolId(pool).setSubscriberId("a").build();
+        assertThat(List.of(
+                        client.lookupBySubscriber(lookup).join().getAllocations(0),
+                        client.allocate(allocate).join().getAllocation(),
+                        client.renew(renew).join().getAllocation()))
+                .map(ImportPlan::prefixOf)
+                .containsOnly(address(host));
     }
 
     private static ImportRow line(int host) {

@@ -33,8 +33,12 @@ public final class ImportedLeases {
      * cannot derive such an identity, so it finds the address only while the lease exists.
      */
     public static boolean hasImportedIdentity(AllocationRow lease) {
-        Identity owner = lease.holder();
-        return owner.duid().length > 0 || (owner.iaid() > 0 && owner.iaid() <= LoginHandler.LINES_MAX);
+        return lease.holder().duid().length > 0 || isNumberedLine(lease.holder());
+    }
+
+    /** True if the identity has no DUID, and an IAID with which an import numbers a subscriber's further leases. */
+    public static boolean isNumberedLine(Identity holder) {
+        return holder.duid().length == 0 && holder.iaid() > 0 && holder.iaid() <= LoginHandler.LINES_MAX;
     }
 
     /** True if the lease records the login's device or circuit. It does not show whether the lease is in use. */

@@ -95,7 +95,10 @@ public final class LookupService {
                         poolId == null ? null : RequestValidator.pool("pool_id", poolId),
                         RequestValidator.consistency(freshness),
                         context))
-                .thenApply(result -> toResponse(otherIspsLast(result, subscriber, context), isRestoring, context)
+                .thenApply(result -> toResponse(
+                                otherIspsLast(result.withPrimaryLeaseFirst(), subscriber, context),
+                                isRestoring,
+                                context)
                         .requestedAs(subscriber));
         return duration.recordWhenDone(startNanos, lookup);
     }

@@ -13,5 +13,11 @@ import java.util.Map;
  * <p>Only generic CSV and JSON rows may lack {@code subscriber_id}, which {@code --skip-free} then covers. Every other
  * reader names a holder or reports the address as vacant. The cell {@code space} names the address space, and
  * {@code network} the CIDR of the address's subnet, for the pools that a refused import proposes.
+ *
+ * @param grantedAt when the server granted or last renewed the lease, in Unix seconds; 0 if the file does not say
  */
-public record SourceRow(RowPosition position, RowKind kind, Map<String, String> cells) {}
+public record SourceRow(RowPosition position, RowKind kind, Map<String, String> cells, long grantedAt) {
+    public SourceRow(RowPosition position, RowKind kind, Map<String, String> cells) {
+        this(position, kind, cells, 0);
+    }
+}

@@ -41,6 +41,7 @@ final class RowParser {
                 .setPoolId(pool.id())
                 .setSubscriberId(Ids.subscriber(subscriber))
                 .setAllocType(end.type())
+                .setAllocatedAt(row.grantedAt())
                 .setExpiresAt(end.expiresAt())
                 .setMac(CellText.mac(cell(row, "mac")))
                 .setDuid(CellText.duid(cell(row, "duid")))

@@ -131,7 +131,10 @@ final class DhcpdBinding {
     }
 
     private LeaseCells lease(String address) {
-        LeaseCells lease = new LeaseCells(address).circuit(text(CIRCUIT_ID));
+        Instant granted = instant(values.getOrDefault("cltt", values.getOrDefault("starts", "")));
+        LeaseCells lease = new LeaseCells(address)
+                .circuit(text(CIRCUIT_ID))
+                .grantedAt(granted == null ? 0 : granted.getEpochSecond());
         String hardware = values.getOrDefault(HARDWARE, "");
         return has(DUID) && address.indexOf(':') >= 0
                 ? lease.client(hardware, text(DUID), text(IAID))

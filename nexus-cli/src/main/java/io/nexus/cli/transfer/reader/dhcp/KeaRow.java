@@ -64,7 +64,10 @@ record KeaRow(RowPosition position, KeaHeader header, List<String> cells) {
             return;
         } else {
             lease.expiresAt(
-                    seconds < 0 ? expire : Instant.ofEpochSecond(seconds).toString());
+                            seconds < 0
+                                    ? expire
+                                    : Instant.ofEpochSecond(seconds).toString())
+                    .grantedAt(lifetime > 0 ? Math.max(0, seconds - lifetime) : 0);
         }
         if (header.has(KeaHeader.DUID)) {
             lease.client(value(KeaHeader.HWADDR), value(KeaHeader.DUID), iaid());

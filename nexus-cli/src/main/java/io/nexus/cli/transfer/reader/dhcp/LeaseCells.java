@@ -15,6 +15,8 @@ final class LeaseCells {
 
     private final Map<String, String> cells = new HashMap<>();
 
+    private long grantedAt;
+
     LeaseCells(String address) {
         cells.put("ip", address);
     }
@@ -52,6 +54,16 @@ final class LeaseCells {
 
     LeaseCells expiresAfter(long seconds) {
         return put(TTL, Long.toString(seconds));
+    }
+
+    /** Sets when the server granted or last renewed the lease, in Unix seconds. */
+    LeaseCells grantedAt(long seconds) {
+        grantedAt = seconds;
+        return this;
+    }
+
+    long grantedAt() {
+        return grantedAt;
     }
 
     LeaseCells permanent() {

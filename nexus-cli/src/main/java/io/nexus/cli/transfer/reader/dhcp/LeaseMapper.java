@@ -109,7 +109,11 @@ final class LeaseMapper {
         if (!lease.hasHolder()) {
             lease.name("unknown-" + cells.get("ip"));
         }
-        sink.row(new SourceRow(position, options.isReservations() ? RowKind.RESERVATION : RowKind.ALLOCATION, cells));
+        sink.row(new SourceRow(
+                position,
+                options.isReservations() ? RowKind.RESERVATION : RowKind.ALLOCATION,
+                cells,
+                lease.grantedAt()));
     }
 
     private static void override(Map<String, String> cells, String field, String value) {
