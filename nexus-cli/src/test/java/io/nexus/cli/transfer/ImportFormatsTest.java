@@ -6,9 +6,12 @@ import io.nexus.api.client.NexusClient;
 import io.nexus.api.v1.ListAllocationsRequest;
 import io.nexus.cli.NexusCommand;
 import io.nexus.cli.local.EmbeddedNode;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -259,6 +262,41 @@ final class ImportFormatsTest {
                         "north-side --range 10.40.0.10-10.40.0.90 --ttl 3600",
                         "south --range 10.40.0.100-10.40.0.100 --ttl 3600",
                         "west --cidr 10.40.1.0/24");
+    }
+
+    @Test
+    void createPoolsCreatesThePrintedPoolsOnce() throws IOException {
+        String text = """
+                subscriber_id,ip,expires_at,status
+                anna,10.60.0.9,{late-unix},
+                ,10.60.0.10,,declined
+                ben,10.61.0.9,never,
+                """;
+        List<String> printed = importText(text, "").commands();
+        assertThat(printed).hasSize(2).first().asString().contains("--exclude 10.60.0.10");
+
+        Run invalid = importText(text + "cleo,10.61.0.9,never,\n", "--create-pools --apply");
+        assertThat(invalid.text()).contains("line 5", "nothing was imported");
+        Run dry = importText(text, "--create-pools");
+        assertThat(dry.code()).isZero();
+        assertThat(dry.text()).contains("Read 3 rows: 2 new, 1 withheld.");
+        assertThat(dry.commands()).isEqualTo(printed);
+
+        InputStream before = System.in;
+        System.setIn(new ByteArrayInputStream(withDates(text).getBytes(StandardCharsets.UTF_8)));
+        try {
+            Run applied = execute("nexus import - --server " + node.grpc() + " --create-pools --apply");
+            assertThat(applied.commands()).isEqualTo(printed);
+        } finally {
+            System.setIn(before);
+        }
+        assertThat(held("pool-10-60-0-0")).containsExactly("9 anna late");
+        assertThat(client.getPool("pool-10-60-0-0").join().getSpec().getExclusionsList())
+                .containsExactly("10.60.0.10");
+
+        Run again = importText(text, "--create-pools --apply");
+        assertThat(again.text()).contains("2 unchanged").doesNotContain("Warning");
+        assertThat(again.commands()).isEmpty();
     }
 
     @Test

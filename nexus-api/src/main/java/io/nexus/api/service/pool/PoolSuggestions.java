@@ -1,19 +1,16 @@
 package io.nexus.api.service.pool;
 
+import io.nexus.api.v1.PoolSpec;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Family;
-import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -26,21 +23,22 @@ import org.jspecify.annotations.Nullable;
  * would overlap another pool or run, the run becomes a range pool.
  */
 public final class PoolSuggestions {
+    /** The default lease time of a proposed pool that has leases. */
+    public static final long LEASE_SECONDS = 3600;
+
     private static final int BLOCK_BITS = 8;
     private static final int UNIT_BITS_MAX = 32;
     private static final int IPV4_NEIGHBOUR_BITS = 12;
     private static final int IPV6_NEIGHBOUR_BITS = 16;
     private static final int IPV6_ADDRESS_BLOCK_BITS = 16;
-    private static final String LEASE_SECONDS = "3600";
+    private static final String DEFAULT_SPACE = io.nexus.statemachine.model.PoolSpec.DEFAULT_SPACE;
 
     /** Pool names stop separating runs if they are so interleaved that each name would get more pools than this. */
     private static final int POOLS_PER_NAME_MAX = 8;
 
     private final List<ExistingPool> existing;
-    private final Predicate<String> isIdTaken;
-    private final Set<String> usedIds = new HashSet<>();
-    private final Map<String, Integer> suffixes = new HashMap<>();
-    private final List<List<String>> commands = new ArrayList<>();
+    private final NewPoolIds ids;
+    private final List<PoolSpec> pools = new ArrayList<>();
     private int guessedLength;
 
     /** An address that no pool contains, or the first address of such a prefix. */
@@ -62,7 +60,7 @@ public final class PoolSuggestions {
             @Nullable Prefix network,
             @Nullable RadiusAttribute attribute) {
         public String targetSpace() {
-            return space.isEmpty() ? PoolSpec.DEFAULT_SPACE : space;
+            return space.isEmpty() ? DEFAULT_SPACE : space;
         }
     }
 
@@ -85,7 +83,7 @@ public final class PoolSuggestions {
 
     public PoolSuggestions(List<Address> uncovered, List<ExistingPool> existing, Predicate<String> isIdTaken) {
         this.existing = existing;
-        this.isIdTaken = isIdTaken;
+        this.ids = new NewPoolIds(isIdTaken);
         Map<String, List<Address>> bySpace = new TreeMap<>();
         for (Address address : uncovered) {
             bySpace.computeIfAbsent(address.hints().targetSpace(), unused -> new ArrayList<>())
@@ -101,7 +99,40 @@ public final class PoolSuggestions {
 
     /** Returns the arguments of one {@code nexus pool create} for each pool. */
     public List<List<String>> commands() {
-        return commands;
+        return pools.stream().map(PoolSuggestions::command).toList();
+    }
+
+    public List<PoolSpec> pools() {
+        return pools;
+    }
+
+    /** Returns the arguments of the {@code nexus pool create} that creates a proposed pool. */
+    public static List<String> command(PoolSpec pool) {
+        List<String> words = new ArrayList<>(List.of("pool", "create", pool.getId()));
+        addOption(words, "--cidr", pool.getCidr());
+        addOption(words, "--range", pool.getRange());
+        if (pool.getAllAddresses()) {
+            words.add("--all-addresses");
+        }
+        addOption(words, "--gateway", pool.getGateway());
+        addOption(words, "--exclude", String.join(",", pool.getExclusionsList()));
+        if (pool.getPrefixLength() > 0) {
+            addOption(words, "--prefix-length", Integer.toString(pool.getPrefixLength()));
+        }
+        addOption(words, "--radius-attribute", pool.getRadiusAttribute());
+        if (!pool.getSpace().isEmpty()) {
+            words.add("--space=" + pool.getSpace());
+        }
+        if (pool.getDefaultTtlSeconds() > 0) {
+            addOption(words, "--ttl", Long.toString(pool.getDefaultTtlSeconds()));
+        }
+        return words;
+    }
+
+    private static void addOption(List<String> words, String option, String value) {
+        if (!value.isEmpty()) {
+            words.addAll(List.of(option, value));
+        }
     }
 
     /** Returns whether a prefix length is a guess, because the source does not state it. */
@@ -127,7 +158,7 @@ public final class PoolSuggestions {
             runs = merged.size() * POOLS_PER_NAME_MAX < runs.size() ? merged : runs;
         }
         for (int i = 0; i < runs.size(); i++) {
-            commands.add(command(runs.get(i), i + 1 < runs.size() ? runs.get(i + 1).first : null, taken));
+            pools.add(pool(runs.get(i), i + 1 < runs.size() ? runs.get(i + 1).first : null, taken));
         }
     }
 
@@ -209,11 +240,11 @@ public final class PoolSuggestions {
     }
 
     /**
-     * Returns the command for a run, and marks the pool's addresses as taken.
+     * Returns the pool for a run, and marks its addresses as taken.
      *
      * @param next the first address of the following run, or null
      */
-    private List<String> command(Run run, @Nullable Prefix next, NavigableMap<Prefix, AddressRange> taken) {
+    private PoolSpec pool(Run run, @Nullable Prefix next, NavigableMap<Prefix, AddressRange> taken) {
         boolean isIpv4 = run.first.family() == Family.IPV4;
         int blockBits = !isIpv4 && run.first.isAddress() ? IPV6_ADDRESS_BLOCK_BITS : BLOCK_BITS;
         AddressRange blocks = new AddressRange(
@@ -228,67 +259,42 @@ public final class PoolSuggestions {
         AddressRange owned = AddressRange.of(cidr);
         boolean isMostlyUnused =
                 isIpv4 && network == null && size(owned) > Math.max(1L << IPV4_NEIGHBOUR_BITS, 2 * size(blocks));
-        List<String> words = new ArrayList<>(List.of("pool", "create", id(run)));
+        PoolSpec.Builder pool = PoolSpec.newBuilder().setId(ids.next(run.hints.poolName(), run.first));
         if (isMostlyUnused || !isFree(owned, taken) || (next != null && cidr.overlaps(next))) {
             owned = new AddressRange(run.first.firstAddress(), run.last.lastAddress());
-            words.addAll(List.of("--range", owned.firstToLast()));
-            if (network != null) {
-                words.addAll(List.of("--cidr", network.toString()));
-            }
+            pool.setRange(owned.firstToLast()).setCidr(network == null ? "" : network.toString());
         } else {
-            words.addAll(List.of("--cidr", cidr.toString()));
-            words.addAll(optionsForSpecialAddresses(run, cidr));
+            allowSpecialAddresses(pool.setCidr(cidr.toString()), run, cidr);
         }
         taken.put(owned.first(), owned);
         if (!isIpv4) {
-            words.addAll(List.of("--prefix-length", Integer.toString(run.first.length())));
+            pool.setPrefixLength(run.first.length());
         }
         RadiusAttribute attribute = run.hints.attribute();
         if (attribute != null && attribute != RadiusAttribute.defaultFor(run.first.family(), run.first.length())) {
-            words.addAll(List.of("--radius-attribute", attribute.text()));
+            pool.setRadiusAttribute(attribute.text());
         }
-        if (!run.hints.targetSpace().equals(PoolSpec.DEFAULT_SPACE)) {
-            words.add("--space=" + run.hints.targetSpace());
+        if (!run.hints.targetSpace().equals(DEFAULT_SPACE)) {
+            pool.setSpace(run.hints.targetSpace());
         }
-        if (run.hasLeases) {
-            words.addAll(List.of("--ttl", LEASE_SECONDS));
-        }
-        return words;
+        return pool.setDefaultTtlSeconds(run.hasLeases ? LEASE_SECONDS : 0).build();
     }
 
     private static long size(AddressRange ipv4) {
         return ipv4.last().lo() - ipv4.first().lo() + 1;
     }
 
-    /** Returns the options that make a pool allocate the network, broadcast or gateway addresses that the run uses. */
-    private static List<String> optionsForSpecialAddresses(Run run, Prefix cidr) {
+    /** Makes a pool allocate the network, broadcast or gateway addresses that the run uses. */
+    private static void allowSpecialAddresses(PoolSpec.Builder pool, Run run, Prefix cidr) {
         if (!run.first.isAddress()) {
-            return List.of();
+            return;
         }
         boolean isIpv4 = cidr.family() == Family.IPV4;
         if (run.first.equals(cidr.firstAddress()) || (isIpv4 && run.last.equals(cidr.lastAddress()))) {
-            return List.of("--all-addresses");
-        }
-        if (isIpv4 && run.first.lo() == cidr.lo() + 1) { // A range pool assumes no default gateway.
+            pool.setAllAddresses(true);
+        } else if (isIpv4 && run.first.lo() == cidr.lo() + 1) { // A range pool assumes no default gateway.
             Prefix lastHost = new Prefix(Family.IPV4, 0, cidr.lastAddress().lo() - 1, Family.IPV4.bits());
-            return List.of("--range", new AddressRange(run.first, lastHost).firstToLast());
+            pool.setRange(new AddressRange(run.first, lastHost).firstToLast());
         }
-        return List.of();
-    }
-
-    private String id(Run run) {
-        String name = run.hints.poolName();
-        String base = !name.isEmpty() && Character.isLetterOrDigit(name.charAt(0))
-                ? name
-                : "pool-"
-                        + widened(run.first, BLOCK_BITS)
-                                .address()
-                                .replaceAll("[.:]+", "-")
-                                .replaceAll("-$", "");
-        String id = base;
-        while (isIdTaken.test(id) || !usedIds.add(id)) {
-            id = base + "-" + (suffixes.merge(base, 1, Integer::sum) + 1);
-        }
-        return id;
     }
 }

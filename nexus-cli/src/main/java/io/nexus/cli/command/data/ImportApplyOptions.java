@@ -11,6 +11,12 @@ final class ImportApplyOptions {
     @Option(names = "--apply", description = "Apply the changes. Without it, the import is a dry run.")
     boolean apply;
 
+    @Option(
+            names = "--create-pools",
+            description =
+                    "Create the pools that the file needs, as the dry run prints them. Needs --apply to take effect.")
+    boolean createPools;
+
     @Option(names = "--drain", description = "Also drain existing pools that the file marks as draining.")
     boolean drain;
 

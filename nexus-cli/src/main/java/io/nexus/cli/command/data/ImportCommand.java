@@ -3,6 +3,7 @@ package io.nexus.cli.command.data;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.mapping.CsvLine;
 import io.nexus.api.v1.Group;
+import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.command.option.ClusterOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
@@ -14,12 +15,12 @@ import io.nexus.cli.transfer.ImportResult;
 import io.nexus.cli.transfer.ImportRow;
 import io.nexus.cli.transfer.ImportRow.State;
 import io.nexus.cli.transfer.Importer;
+import io.nexus.cli.transfer.PoolPlan;
+import io.nexus.cli.transfer.proposal.PoolProposal;
 import io.nexus.cli.transfer.report.ImportReport;
 import io.nexus.cli.transfer.report.PoolAdvice;
-import io.nexus.cli.transfer.source.SourceFile;
 import io.nexus.cli.transfer.validation.ImportFile;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +46,7 @@ import picocli.CommandLine.Parameters;
         footerHeading = "%nExamples:%n",
         footer = {
             "  nexus import nexus.jsonl",
-            "  nexus import /var/lib/kea/kea-leases4.csv --apply",
+            "  nexus import /var/lib/kea/kea-leases4.csv --create-pools --apply",
             "  nexus import leases.csv --pool homes --zone UTC --apply"
         })
 public final class ImportCommand implements Callable<Integer> {
@@ -73,15 +74,39 @@ public final class ImportCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         ImportFile.Settings settings = reading.settings();
-        try (NexusClient client = cluster.client()) {
+        try (NexusClient client = cluster.client();
+                ImportSource source = new ImportSource(file, reading, applying.createPools)) {
             Importer importer = new Importer(client, applying.settings(), cluster.rawErr());
-            ImportFile input = new ImportFile(settings, importer.existingPools(), poolGroups(client));
-            ImportReport report = new ImportReport(input, read(input));
-            PoolAdvice advice = new PoolAdvice(input, cluster.connectionArguments());
-            refuseIfInvalid(input, report, advice);
-            ImportResult result = importer.run(input.pools().values(), input.reservations(), input.rows());
-            printResult(input, report, advice, result);
+            Map<String, PoolSpec> existing = importer.existingPools();
+            Map<String, List<String>> groups = poolGroups(client);
+            ImportFile input = new ImportFile(settings, existing, groups);
+            String encoding = source.readInto(input);
+            // An invalid line may be the definition of a missing pool.
+            PoolProposal proposal = input.problemCount() == 0 ? PoolProposal.of(input) : PoolProposal.NONE;
+            if (applying.createPools && !proposal.pools().isEmpty()) {
+                // Rows are validated against their pool, and no cells are retained, so the file is read again.
+                input = new ImportFile(settings, existing, groups);
+                input.addProposedPools(proposal.pools());
+                requireCreatable(proposal, existing);
+                encoding = source.readInto(input);
+            }
+            ImportReport report = new ImportReport(input, encoding);
+            refuseIfInvalid(input, report, proposal);
+            List<PoolSpec> pools = new ArrayList<>(input.pools().values());
+            pools.addAll(input.proposedPools());
+            ImportResult result = importer.run(pools, input.reservations(), input.rows());
+            printResult(input, report, proposal, result);
             return result.hasConflicts() ? ExitCode.REFUSED.code() : ExitCode.OK.code();
+        }
+    }
+
+    private static void requireCreatable(PoolProposal proposal, Map<String, PoolSpec> existing) {
+        List<String> conflicts = new PoolPlan(proposal.pools(), existing, false).conflicts();
+        if (!conflicts.isEmpty()) {
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    TerminalText.escape(conflicts.get(0))
+                            + " Nothing was imported. Create a pool for these addresses with `nexus pool create`.");
         }
     }
 
@@ -90,26 +115,18 @@ public final class ImportCommand implements Callable<Integer> {
                 .collect(Collectors.toMap(Group::getId, Group::getPoolsList));
     }
 
-    /** Reads the file and returns the name of its encoding. */
-    private String read(ImportFile input) throws IOException {
-        try (SourceFile source = file.equals("-")
-                ? SourceFile.of(System.in, reading.encoding)
-                : SourceFile.open(Path.of(file), reading.encoding)) {
-            input.read(source, reading.format);
-            return source.encoding().name();
-        } catch (NoSuchFileException e) {
-            throw new CommandException(ExitCode.USAGE, "The file " + file + " does not exist.");
-        }
-    }
-
-    private void refuseIfInvalid(ImportFile input, ImportReport report, PoolAdvice advice) {
+    private void refuseIfInvalid(ImportFile input, ImportReport report, PoolProposal proposal) {
         if (input.problemCount() == 0 && input.uncovered().isEmpty()) {
             return;
         }
         List<String> lines = new ArrayList<>(report.source());
         input.problems().stream().limit(MAX_PROBLEMS_SHOWN).forEach(problem -> lines.add(problem.toString()));
-        if (input.problemCount() == 0) { // An invalid line may be the definition of the missing pool.
-            lines.addAll(advice.missingPools());
+        if (input.proposedPools().isEmpty()) {
+            lines.addAll(advice(input).missingPools(proposal));
+        } else if (input.problemCount() == 0) {
+            lines.add("No proposed pool contains "
+                    + input.uncovered().get(0).first().address() + " ("
+                    + input.uncovered().get(0).position() + "). If the file changed while it was read, import a copy.");
         }
         lines.forEach(line -> cluster.err().println(TerminalText.escape(line)));
         throw new CommandException(
@@ -121,12 +138,15 @@ public final class ImportCommand implements Callable<Integer> {
                         + ", so nothing was imported.");
     }
 
-    private void printResult(ImportFile input, ImportReport report, PoolAdvice advice, ImportResult result)
+    private void printResult(ImportFile input, ImportReport report, PoolProposal proposal, ImportResult result)
             throws IOException {
         cluster.show(report.table(result, applying.apply));
         report.source().forEach(this::print);
         report.rows(result, applying.apply).forEach(this::print);
-        advice.withheldAddresses().forEach(this::print);
+        PoolAdvice advice = advice(input);
+        (applying.createPools ? advice.createdPools(proposal, applying.apply) : advice.missingPools(proposal))
+                .forEach(this::print);
+        advice.unprotectedAddresses().forEach(this::print);
         result.poolConflicts().forEach(this::print);
         result.reservationConflicts().stream().limit(MAX_PROBLEMS_SHOWN).forEach(this::print);
         if (result.allocations().conflicting() > 0) {
@@ -136,6 +156,10 @@ public final class ImportCommand implements Callable<Integer> {
         if (!applying.apply) {
             print("Nothing was changed. Add --apply to import the new rows.");
         }
+    }
+
+    private PoolAdvice advice(ImportFile input) {
+        return new PoolAdvice(input, cluster.connectionArguments());
     }
 
     private void print(String line) {

@@ -73,7 +73,9 @@ public final class ImportReport {
     public List<String> rows(ImportResult result, boolean isApplied) {
         RowCounts counts = file.counts();
         Map<String, Long> parts = new LinkedHashMap<>();
-        parts.put(isApplied ? "imported" : "new", sum(result, Counts::added));
+        parts.put(
+                isApplied ? "imported" : "new",
+                Math.max(0, sum(result, Counts::added) - file.proposedPools().size()));
         parts.put("extended", sum(result, Counts::extended));
         parts.put("replaced", sum(result, Counts::replaced));
         parts.put("unchanged", sum(result, Counts::unchanged));

@@ -3,6 +3,8 @@ package io.nexus.cli.transfer.report;
 import io.nexus.api.common.ShellWords;
 import io.nexus.api.service.pool.PoolSuggestions;
 import io.nexus.cli.common.Plurals;
+import io.nexus.cli.transfer.proposal.AddressSet;
+import io.nexus.cli.transfer.proposal.PoolProposal;
 import io.nexus.cli.transfer.validation.ImportFile;
 import io.nexus.cli.transfer.validation.KnownPool;
 import io.nexus.cli.transfer.validation.UncoveredAddress;
@@ -10,9 +12,12 @@ import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.PoolRules;
 import io.nexus.statemachine.model.Prefix;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** Writes the commands that fit the cluster's pools to a file. The caller escapes the lines for the terminal. */
 public final class PoolAdvice {
@@ -32,95 +37,121 @@ public final class PoolAdvice {
     }
 
     /** Returns the lines that say how to create the missing pools, or none. */
-    public List<String> missingPools() {
-        List<UncoveredAddress> uncovered = file.uncovered();
-        if (uncovered.isEmpty()) {
+    public List<String> missingPools(PoolProposal proposal) {
+        if (proposal.pools().isEmpty()) {
             return List.of();
         }
-        PoolSuggestions suggestions = new PoolSuggestions(
-                uncovered.stream()
-                        .map(row -> new PoolSuggestions.Address(row.first(), row.hints(), row.isLease()))
-                        .toList(),
-                file.directory().all().stream()
-                        .map(pool -> new PoolSuggestions.ExistingPool(pool.space(), pool.addresses()))
-                        .toList(),
-                file.directory()::has);
+        List<UncoveredAddress> uncovered = file.uncovered();
         List<String> lines = new ArrayList<>();
-        lines.add("No pool contains " + uncovered.get(0).first().address() + " ("
-                + uncovered.get(0).position() + ")"
-                + (uncovered.size() > 1
-                        ? " or the addresses of " + Plurals.count(uncovered.size() - 1, "other row")
-                        : "")
-                + ". These commands create pools that cover the file:");
-        addCommands(lines, suggestions.commands());
         lines.add(
-                "Nexus may allocate every address of a pool. Check the sizes, and add --gateway and --exclude as needed.");
-        if (suggestions.hasGuessedLength()) {
-            lines.add("The file does not state the length of its IPv6 prefixes. Check --prefix-length.");
-        }
-        if (uncovered.stream()
-                .anyMatch(address -> !file.directory().hasSpace(address.hints().targetSpace())
-                        && !address.hints().targetSpace().equals(KnownPool.DEFAULT_SPACE))) {
-            lines.add("To use the pools of an existing address space instead, name it with --space.");
-        }
+                uncovered.isEmpty()
+                        ? "The file has dynamic ranges that no pool contains. These commands create pools for them:"
+                        : "No pool contains " + uncovered.get(0).first().address() + " ("
+                                + uncovered.get(0).position() + ")"
+                                + (uncovered.size() > 1
+                                        ? " or the addresses of " + Plurals.count(uncovered.size() - 1, "other row")
+                                        : "")
+                                + ". These commands create pools that cover the file:");
+        addCommands(
+                lines, proposal.pools().stream().map(PoolSuggestions::command).toList());
+        lines.addAll(proposal.notes());
+        lines.add("Add --create-pools to let the import create the pools. Without --apply, it lists them all.");
         return lines;
     }
 
-    /** Returns the lines that say how to exclude the addresses that the other system withholds, or none. */
-    public List<String> withheldAddresses() {
-        Map<String, NavigableSet<Prefix>> byPool = file.allocatableWithheld();
-        if (byPool.isEmpty()) {
+    /** Returns the lines that list every pool of {@code --create-pools}, or none. */
+    public List<String> createdPools(PoolProposal proposal, boolean isApplied) {
+        if (proposal.pools().isEmpty()) {
             return List.of();
+        }
+        List<String> lines = new ArrayList<>();
+        lines.add((isApplied ? "The import created " : "With --apply, the import creates ")
+                + Plurals.count(proposal.pools().size(), "pool") + ", equivalent to:");
+        proposal.pools().forEach(pool -> lines.add(line(PoolSuggestions.command(pool))));
+        lines.addAll(proposal.notes());
+        return lines;
+    }
+
+    /** Returns warnings about the gateways and withheld addresses of the file that Nexus may allocate, with the remedy. */
+    public List<String> unprotectedAddresses() {
+        Map<String, NavigableSet<Prefix>> withheld = file.allocatableWithheld();
+        Map<String, List<Prefix>> gateways = file.allocatableGateways();
+        List<String> lines = new ArrayList<>();
+        gateways.entrySet().stream()
+                .limit(COMMANDS_MAX)
+                .forEach(entry -> lines.add("Warning: Pool " + entry.getKey() + " may allocate "
+                        + entry.getValue().get(0).address()
+                        + (entry.getValue().size() > 1
+                                ? " and "
+                                        + Plurals.count(entry.getValue().size() - 1, "other address", "other addresses")
+                                : "")
+                        + ", which the file states as a default gateway."));
+        if (!withheld.isEmpty()) {
+            long count =
+                    withheld.values().stream().mapToLong(NavigableSet::size).sum();
+            lines.add("Warning: Nexus may allocate " + Plurals.count(count, "address", "addresses")
+                    + " that the file marks as declined, abandoned or disabled.");
         }
         List<List<String>> commands = new ArrayList<>();
         List<String> overfull = new ArrayList<>();
         for (KnownPool pool : file.directory().all()) {
-            NavigableSet<Prefix> units = byPool.get(pool.id());
-            if (units != null) {
-                List<String> exclusions = new ArrayList<>(pool.spec().getExclusionsList());
-                merged(units).forEach(range -> exclusions.add(range.toString()));
-                if (exclusions.size() > PoolRules.EXCLUSIONS_MAX) {
-                    overfull.add("Pool " + pool.id() + " would need " + exclusions.size()
-                            + " exclusions, but the limit is " + PoolRules.EXCLUSIONS_MAX + ".");
-                } else {
-                    commands.add(List.of("pool", "update", pool.id(), "--exclude", String.join(",", exclusions)));
-                }
+            List<String> options = protectingOptions(
+                    pool,
+                    gateways.getOrDefault(pool.id(), List.of()),
+                    withheld.getOrDefault(pool.id(), Collections.emptyNavigableSet()),
+                    overfull);
+            if (!options.isEmpty()) {
+                commands.add(Stream.concat(Stream.of("pool", "update", pool.id()), options.stream())
+                        .toList());
             }
         }
-        long count = byPool.values().stream().mapToLong(NavigableSet::size).sum();
-        List<String> lines = new ArrayList<>();
-        lines.add("Warning: Nexus may allocate " + Plurals.count(count, "address", "addresses")
-                + " that the file marks as declined, abandoned or disabled."
-                + (commands.isEmpty() ? "" : " To prevent that, run:"));
+        if (!commands.isEmpty()) {
+            lines.add(lines.remove(lines.size() - 1) + " To prevent that, run:");
+        }
         addCommands(lines, commands);
         lines.addAll(overfull);
         return lines;
     }
 
-    private static List<AddressRange> merged(NavigableSet<Prefix> units) {
-        List<AddressRange> ranges = new ArrayList<>();
-        for (Prefix unit : units) {
-            AddressRange next = AddressRange.of(unit);
-            int last = ranges.size() - 1;
-            if (last >= 0 && follows(next.first(), ranges.get(last).last())) {
-                ranges.set(last, ranges.get(last).span(next));
+    /**
+     * Returns the options of the {@code pool update} that protects the addresses.
+     *
+     * @param overfull receives a sentence if the pool would need too many exclusions
+     */
+    private static List<String> protectingOptions(
+            KnownPool pool, List<Prefix> gateways, Set<Prefix> withheld, List<String> overfull) {
+        List<String> options = new ArrayList<>();
+        AddressSet excluded = new AddressSet();
+        withheld.forEach(unit -> excluded.add(AddressRange.of(unit)));
+        for (Prefix gateway : gateways) {
+            if (options.isEmpty() && pool.spec().getGateway().isEmpty() && pool.unitLength() == gateway.length()) {
+                options.addAll(List.of("--gateway", gateway.address()));
             } else {
-                ranges.add(next);
+                excluded.add(AddressRange.of(pool.unitContaining(gateway)));
             }
         }
-        return ranges;
+        if (excluded.ranges().isEmpty()) {
+            return options;
+        }
+        List<String> exclusions = new ArrayList<>(pool.spec().getExclusionsList());
+        excluded.ranges().forEach(range -> exclusions.add(range.toString()));
+        if (exclusions.size() > PoolRules.EXCLUSIONS_MAX) {
+            overfull.add("Pool " + pool.id() + " would need " + exclusions.size() + " exclusions, but the limit is "
+                    + PoolRules.EXCLUSIONS_MAX + ".");
+        } else {
+            options.addAll(List.of("--exclude", String.join(",", exclusions)));
+        }
+        return options;
     }
 
-    private static boolean follows(Prefix address, Prefix previous) {
-        return address.lo() == previous.lo() + 1 && address.hi() == previous.hi() + (address.lo() == 0 ? 1 : 0);
+    private String line(List<String> arguments) {
+        List<String> words = new ArrayList<>(arguments);
+        words.addAll(connection);
+        return "  nexus " + ShellWords.join(words);
     }
 
     private void addCommands(List<String> lines, List<List<String>> commands) {
-        for (List<String> arguments : commands.subList(0, Math.min(commands.size(), COMMANDS_MAX))) {
-            List<String> words = new ArrayList<>(arguments);
-            words.addAll(connection);
-            lines.add("  nexus " + ShellWords.join(words));
-        }
+        commands.stream().limit(COMMANDS_MAX).forEach(arguments -> lines.add(line(arguments)));
         if (commands.size() > COMMANDS_MAX) {
             lines.add("Run these, and then the import again for the other "
                     + Plurals.count(commands.size() - COMMANDS_MAX, "command") + ".");

@@ -8,6 +8,7 @@ import io.nexus.cli.transfer.ImportRow;
 import io.nexus.cli.transfer.ReservationPlan;
 import io.nexus.cli.transfer.reader.ImportFormat;
 import io.nexus.cli.transfer.reader.dhcp.KeaReader;
+import io.nexus.cli.transfer.source.NetworkFact;
 import io.nexus.cli.transfer.source.ReadOptions;
 import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.SourceFile;
@@ -35,6 +36,7 @@ public final class ImportFile {
     private final Settings settings;
     private final ImportPoolIndex directory;
     private final ValidRows valid;
+    private final List<PoolSpec> proposed = new ArrayList<>();
     private final SourceSummary summary = new SourceSummary();
 
     /**
@@ -108,12 +110,15 @@ public final class ImportFile {
         }
         ImportFormat actual = format != null ? format : isEmpty ? ImportFormat.KEA : ImportFormat.detect(file.head());
         boolean isGeneric = actual == ImportFormat.CSV || actual == ImportFormat.JSON;
-        RowValidator validator =
-                new RowValidator(settings, isGeneric, Instant.now().getEpochSecond(), directory, valid, summary);
+        RowValidator validator = validator(isGeneric);
         file.scan(valid.mentions()::listener);
         actual.newReader().read(file, new ReadOptions(settings.columns, settings.isReservations), validator);
         file.text().transferTo(Writer.nullWriter()); // The scan must also see what the reader has left.
         validator.finish();
+    }
+
+    RowValidator validator(boolean isGeneric) {
+        return new RowValidator(settings, isGeneric, Instant.now().getEpochSecond(), directory, valid, summary);
     }
 
     /** Returns the pools that the file defines, by id. */
@@ -121,7 +126,55 @@ public final class ImportFile {
         return valid.pools();
     }
 
-    /** Returns the pools of the cluster and of the file. */
+    /** Lets rows go to pools that the import is going to create for them. Call this before {@link #read}. */
+    public void addProposedPools(List<PoolSpec> pools) {
+        proposed.addAll(pools);
+        pools.forEach(pool -> directory.add(KnownPool.of(pool)));
+    }
+
+    public List<PoolSpec> proposedPools() {
+        return proposed;
+    }
+
+    /** Returns the subnets, dynamic ranges and default gateways that the file states. */
+    public Set<StatedNetwork> networks() {
+        return valid.networks();
+    }
+
+    /** Returns the addresses that the file marks as declined, abandoned or disabled. */
+    public List<Prefix> withheld() {
+        return valid.withheld();
+    }
+
+    /** Returns whether {@code --pool} chooses the pool of the rows. */
+    public boolean hasChosenPool() {
+        return !settings.poolId.isEmpty();
+    }
+
+    /** Returns, by pool id, the file's default gateways that Nexus may allocate, in the order of the file. */
+    public Map<String, List<Prefix>> allocatableGateways() {
+        Map<String, List<Prefix>> byPool = new TreeMap<>();
+        for (StatedNetwork network : networks()) {
+            if (network.kind() == NetworkFact.Kind.GATEWAY) {
+                Prefix gateway = network.addresses().first();
+                allocating(gateway, network.space())
+                        .forEach(pool -> byPool.computeIfAbsent(pool.id(), unused -> new ArrayList<>())
+                                .add(gateway));
+            }
+        }
+        return byPool;
+    }
+
+    /** Returns the pools that may allocate an address of the file. */
+    private List<KnownPool> allocating(Prefix address, String space) {
+        KnownPool named = directory.namedContaining(settings.poolId, address);
+        return (named != null ? List.of(named) : directory.containing(address, space))
+                .stream()
+                        .filter(pool -> !pool.withholds(pool.unitContaining(address)))
+                        .toList();
+    }
+
+    /** Returns the pools of the cluster and of the file, and the proposed ones. */
     public ImportPoolIndex directory() {
         return directory;
     }
@@ -161,12 +214,8 @@ public final class ImportFile {
     public Map<String, NavigableSet<Prefix>> allocatableWithheld() {
         Map<String, NavigableSet<Prefix>> byPool = new TreeMap<>();
         for (Prefix address : valid.withheld()) {
-            KnownPool named = directory.namedContaining(settings.poolId, address);
-            for (KnownPool pool : named != null ? List.of(named) : directory.containing(address, settings.space)) {
-                Prefix unit = pool.unitContaining(address);
-                if (!pool.withholds(unit)) {
-                    byPool.computeIfAbsent(pool.id(), unused -> new TreeSet<>()).add(unit);
-                }
+            for (KnownPool pool : allocating(address, settings.space)) {
+                byPool.computeIfAbsent(pool.id(), unused -> new TreeSet<>()).add(pool.unitContaining(address));
             }
         }
         for (ImportRow row : byPool.isEmpty() ? List.<ImportRow>of() : rows()) {

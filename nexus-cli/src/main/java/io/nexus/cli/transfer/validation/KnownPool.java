@@ -69,7 +69,7 @@ public record KnownPool(PoolSpec spec, AddressRange addresses, int unitLength, A
     }
 
     /** Returns the address or prefix of this pool that contains an address of the pool. */
-    Prefix unitContaining(Prefix address) {
+    public Prefix unitContaining(Prefix address) {
         return unitLength == address.length()
                 ? address
                 : Prefix.masked(address.family(), address.hi(), address.lo(), unitLength);
@@ -98,7 +98,7 @@ public record KnownPool(PoolSpec spec, AddressRange addresses, int unitLength, A
     }
 
     /** Returns whether the pool never allocates the unit. */
-    boolean withholds(Prefix unit) {
+    public boolean withholds(Prefix unit) {
         OptionalLong number = plan.unit(unit);
         return number.isEmpty() || plan.isWithheld(number.getAsLong());
     }

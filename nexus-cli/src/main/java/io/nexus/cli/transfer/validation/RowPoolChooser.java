@@ -3,11 +3,13 @@ package io.nexus.cli.transfer.validation;
 import static io.nexus.cli.transfer.validation.RowParser.cell;
 
 import io.nexus.api.service.pool.PoolSuggestions.Hints;
+import io.nexus.cli.transfer.source.SourceLayout;
 import io.nexus.cli.transfer.source.SourceRow;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.Prefix;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -16,10 +18,16 @@ final class RowPoolChooser {
     private final ImportPoolIndex pools;
     private final ImportFile.Settings settings;
     private final Map<Hints, Hints> sharedHints = new HashMap<>();
+    private boolean hasSpaceColumn;
 
     RowPoolChooser(ImportPoolIndex pools, ImportFile.Settings settings) {
         this.pools = pools;
         this.settings = settings;
+    }
+
+    /** Notes the columns of the following rows. With a column for the space, an empty cell prefers the default space. */
+    void setLayout(SourceLayout layout) {
+        hasSpaceColumn = layout.usedColumns().containsKey("space");
     }
 
     /**
@@ -38,14 +46,22 @@ final class RowPoolChooser {
         if (named != null && (space.isEmpty() || space.equals(named.space()))) {
             return named;
         }
-        return settings.poolId().isEmpty()
-                ? pools.onlyContaining(address, space)
-                : pools.named(settings.poolId(), address);
+        if (!settings.poolId().isEmpty()) {
+            return pools.named(settings.poolId(), address);
+        }
+        List<KnownPool> inDefault =
+                space.isEmpty() && hasSpaceColumn ? pools.containing(address, KnownPool.DEFAULT_SPACE) : List.of();
+        return inDefault.size() == 1 ? inDefault.get(0) : pools.onlyContaining(address, space);
     }
 
     /** Returns the row's address space, unless that has no pools and {@code --space} names another. Empty means any. */
     private String space(SourceRow row) {
-        String own = ForeignNames.toId(cell(row, "space"));
+        return space(cell(row, "space"));
+    }
+
+    /** Like {@link #space(SourceRow)}, for the name that a file gives to an address space. */
+    String space(String name) {
+        String own = ForeignNames.toId(name);
         return pools.hasSpace(own) || settings.space().isEmpty() ? own : settings.space();
     }
 

@@ -64,6 +64,7 @@ final class RowValidator implements RowSink {
     @Override
     public void layout(SourceLayout next) {
         layout = next;
+        resolver.setLayout(next);
         summary.add(next);
         if (has(Trait.SEVERAL_PER_SUBSCRIBER)) {
             valid.allowSeveralPerSubscriber();
@@ -186,6 +187,12 @@ final class RowValidator implements RowSink {
     @Override
     public void network(NetworkFact fact) {
         mentions.network(fact);
+        try {
+            valid.addNetwork(StatedNetwork.parse(fact, resolver.space(fact.space())));
+        } catch (InvalidCellException invalid) {
+            summary.warn("Proposed pools ignore the " + invalid.field() + " in " + fact.position() + ": "
+                    + invalid.getMessage());
+        }
     }
 
     /** Passes on the last row of each address of a journal. Call this after the last row. */

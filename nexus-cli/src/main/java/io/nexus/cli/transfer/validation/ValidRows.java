@@ -4,25 +4,31 @@ import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.transfer.ImportRow;
 import io.nexus.cli.transfer.ReservedRow;
+import io.nexus.cli.transfer.source.InvalidFileException;
 import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.validation.ImportFile.Problem;
 import io.nexus.cli.transfer.validation.RowCounts.Omission;
 import io.nexus.statemachine.model.Prefix;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 
 /** Collects the rows that count, and checks them against each other. */
 final class ValidRows {
+    private static final int NETWORKS_MAX = 200_000;
+
     private final ImportPoolIndex directory;
     private final Map<String, PoolSpec> pools = new TreeMap<>();
     private final List<ImportRow> allocations = new ArrayList<>();
     private final List<ReservedRow> reservations = new ArrayList<>();
     private final List<UncoveredAddress> uncovered = new ArrayList<>();
     private final List<Prefix> withheld = new ArrayList<>();
+    private final Set<StatedNetwork> networks = new LinkedHashSet<>();
     private final RowCounts counts = new RowCounts();
     private final InvalidRows problems = new InvalidRows();
     private final AddressMentions mentions;
@@ -43,6 +49,16 @@ final class ValidRows {
             throw new InvalidCellException("id", "Pool " + pool.id() + " is already defined in an earlier line.");
         }
         directory.add(pool);
+    }
+
+    void addNetwork(StatedNetwork network) {
+        if (networks.add(network) && networks.size() > NETWORKS_MAX) {
+            throw new InvalidFileException("The file states more than 200,000 subnets, ranges and gateways. Split it.");
+        }
+    }
+
+    Set<StatedNetwork> networks() {
+        return networks;
     }
 
     void add(Prefix address, RowOutcome outcome) {

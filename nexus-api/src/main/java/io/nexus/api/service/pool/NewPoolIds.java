@@ -1,0 +1,48 @@
+package io.nexus.api.service.pool;
+
+import io.nexus.statemachine.model.Prefix;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Chooses unique ids for proposed pools, such as {@code homes}, {@code homes-2} and {@code pool-10-0-3-0}. */
+public final class NewPoolIds {
+    private static final int BLOCK_BITS = 8;
+
+    private final Predicate<String> exists;
+    private final Set<String> chosen = new HashSet<>();
+    private final Map<String, Integer> suffixes = new HashMap<>();
+
+    public NewPoolIds(Predicate<String> exists) {
+        this.exists = exists;
+    }
+
+    /**
+     * Chooses an id.
+     *
+     * @param name the preferred id, or empty to derive one from the pool's first address or prefix
+     */
+    public String next(String name, Prefix first) {
+        Prefix block = Prefix.masked(first.family(), first.hi(), first.lo(), Math.max(0, first.length() - BLOCK_BITS));
+        String base = !name.isEmpty() && Character.isLetterOrDigit(name.charAt(0))
+                ? name
+                : "pool-" + block.address().replaceAll("[.:]+", "-").replaceAll("-$", "");
+        String id = base;
+        while (exists.test(id) || !chosen.add(id)) {
+            id = base + "-" + (suffixes.merge(base, 1, Integer::sum) + 1);
+        }
+        return id;
+    }
+
+    /** Keeps {@link #next} from choosing an id. */
+    public void reserve(String id) {
+        chosen.add(id);
+    }
+
+    /** Returns whether the id exists or was chosen. */
+    public boolean isTaken(String id) {
+        return exists.test(id) || chosen.contains(id);
+    }
+}

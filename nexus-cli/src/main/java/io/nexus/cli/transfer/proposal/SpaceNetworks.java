@@ -1,0 +1,94 @@
+package io.nexus.cli.transfer.proposal;
+
+import io.nexus.cli.transfer.validation.StatedNetwork;
+import io.nexus.statemachine.model.AddressRange;
+import io.nexus.statemachine.model.Family;
+import io.nexus.statemachine.model.Prefix;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The subnets, dynamic ranges and default gateways that a file states for one address space. */
+final class SpaceNetworks {
+    /** A shorter subnet, such as RouterOS' {@code 0.0.0.0/0}, holds defaults and describes no link. */
+    private static final int SUBNET_LENGTH_MIN = 8;
+
+    private final Map<Prefix, String> subnetNames = new HashMap<>();
+    private final List<StatedNetwork> ranges = new ArrayList<>();
+    private final NavigableMap<Prefix, Integer> gatewayOrder = new TreeMap<>();
+    private final Set<Family> configured = EnumSet.noneOf(Family.class);
+
+    SpaceNetworks(List<StatedNetwork> networks) {
+        for (StatedNetwork network : networks) {
+            Prefix covering = network.addresses().coveringPrefix();
+            switch (network.kind()) {
+                case GATEWAY -> gatewayOrder.putIfAbsent(covering, gatewayOrder.size());
+                case RANGE -> {
+                    ranges.add(network);
+                    configured.add(covering.family());
+                }
+                case SUBNET -> {
+                    if (covering.length() >= SUBNET_LENGTH_MIN) {
+                        subnetNames.putIfAbsent(covering, network.name());
+                        configured.add(covering.family());
+                    }
+                }
+            }
+        }
+    }
+
+    /** Returns whether the file states a subnet or range of the family, and so says which addresses are dynamic. */
+    boolean configures(Family family) {
+        return configured.contains(family);
+    }
+
+    List<StatedNetwork> ranges() {
+        return ranges;
+    }
+
+    Set<Prefix> subnets() {
+        return subnetNames.keySet();
+    }
+
+    Collection<Prefix> gateways() {
+        return gatewayOrder.keySet();
+    }
+
+    /** Returns the longest subnet that contains the addresses, or null. */
+    @Nullable
+    Prefix subnetOf(AddressRange addresses) {
+        for (int length = addresses.coveringPrefix().length(); length >= SUBNET_LENGTH_MIN; length--) {
+            Prefix subnet = AddressSet.widened(addresses.first(), length);
+            if (subnetNames.containsKey(subnet)) {
+                return subnet;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the other system's name for a subnet, or empty. */
+    String nameOf(Prefix subnet) {
+        return subnetNames.getOrDefault(subnet, "");
+    }
+
+    /** Returns the gateway of a subnet that the file states first, or null. A longer subnet keeps its own gateways. */
+    @Nullable
+    Prefix gatewayOf(Prefix subnet) {
+        return gatewayOrder.subMap(subnet.firstAddress(), true, subnet.lastAddress(), true).entrySet().stream()
+                .filter(entry -> {
+                    Prefix own = subnetOf(AddressRange.of(entry.getKey()));
+                    return own == null || own.contains(subnet);
+                })
+                .min(Comparator.comparingInt(Map.Entry::getValue))
+                .map(Map.Entry::getKey)
+                .orElse(null);
+    }
+}

@@ -1,0 +1,279 @@
+package io.nexus.cli.transfer.validation;
+
+import static io.nexus.cli.transfer.source.NetworkFact.Kind.GATEWAY;
+import static io.nexus.cli.transfer.source.NetworkFact.Kind.RANGE;
+import static io.nexus.cli.transfer.source.NetworkFact.Kind.SUBNET;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.api.service.pool.PoolSuggestions;
+import io.nexus.api.v1.PoolSpec;
+import io.nexus.cli.transfer.PoolPlan;
+import io.nexus.cli.transfer.proposal.PoolProposal;
+import io.nexus.cli.transfer.report.PoolAdvice;
+import io.nexus.cli.transfer.source.NetworkFact;
+import io.nexus.cli.transfer.source.RowKind;
+import io.nexus.cli.transfer.source.RowPosition;
+import io.nexus.cli.transfer.source.RowSink;
+import io.nexus.cli.transfer.source.SourceLayout;
+import io.nexus.cli.transfer.source.SourceRow;
+import io.nexus.cli.transfer.source.Vacancy;
+import io.nexus.statemachine.model.AddressText;
+import io.nexus.statemachine.model.Prefix;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+final class PoolProposalTest {
+    private static final RowPosition LINE = RowPosition.ofLine(1);
+
+    private final List<Consumer<RowSink>> content = new ArrayList<>();
+    private final Map<String, PoolSpec> existing = new HashMap<>();
+
+    private void fact(NetworkFact.Kind kind, String addresses) {
+        content.add(sink -> sink.network(NetworkFact.of(LINE, kind, addresses)));
+    }
+
+    private void range(String name, String addresses, int unitLength) {
+        content.add(sink -> sink.network(new NetworkFact(LINE, RANGE, "", name, addresses, unitLength)));
+    }
+
+    private void row(String address) {
+        row(address, "");
+    }
+
+    private void row(String address, String space) {
+        Map<String, String> cells = Map.of("subscriber_id", address, "ip", address, "space", space);
+        content.add(sink -> sink.row(new SourceRow(LINE, RowKind.ALLOCATION, cells)));
+    }
+
+    private void declined(String address) {
+        content.add(sink -> sink.vacant(LINE, address, Vacancy.WITHHELD));
+    }
+
+    private void exists(PoolSpec.Builder pool) {
+        existing.put(pool.getId(), pool.build());
+    }
+
+    private ImportFile read() {
+        ImportFile file =
+                new ImportFile(new ImportFile.Settings(Map.of(), "", false, false, null, null, ""), existing, Map.of());
+        RowValidator sink = file.validator(false);
+        sink.layout(new SourceLayout("test", Map.of("space", "VRF"), List.of(), Set.of()));
+        content.forEach(part -> part.accept(sink));
+        sink.finish();
+        return file;
+    }
+
+    /** Adds the proposed pools to the cluster, and checks that they are valid and leave nothing to propose. */
+    private PoolProposal create() {
+        PoolProposal proposal = PoolProposal.of(read());
+        assertThat(new PoolPlan(proposal.pools(), existing, false).conflicts()).isEmpty();
+        proposal.pools().forEach(pool -> existing.put(pool.getId(), pool));
+        ImportFile again = read();
+        assertThat(again.problems()).isEmpty();
+        assertThat(again.uncovered()).isEmpty();
+        assertThat(PoolProposal.of(again).pools()).isEmpty();
+        return proposal;
+    }
+
+    private List<String> commands() {
+        return create().pools().stream()
+                .map(pool -> String.join(" ", PoolSuggestions.command(pool)).substring("pool create ".length()))
+                .toList();
+    }
+
+    private Set<String> allocatable(int count) {
+        List<KnownPool> pools = existing.values().stream().map(KnownPool::of).toList();
+        Set<String> found = new HashSet<>();
+        for (int i = 0; i < count; i++) {
+            Prefix address = AddressText.parseAddress(address(i)).get();
+            if (pools.stream().anyMatch(pool -> pool.contains(address) && !pool.withholds(address))) {
+                found.add(address(i));
+            }
+        }
+        return found;
+    }
+
+    private static String address(int index) {
+        return "10.0." + index / 256 + "." + index % 256;
+    }
+
+    @Test
+    void poolHasTheStatedRangeSubnetAndGatewayAndTheFixedAddresses() {
+        range("homes", "10.0.0.10-10.0.0.200", 0);
+        row("10.0.0.140");
+        row("10.0.0.5");
+        declined("10.0.0.77");
+        fact(SUBNET, "10.0.0.0/24");
+        fact(GATEWAY, "10.0.0.2");
+
+        assertThat(commands())
+                .containsExactly("homes --cidr 10.0.0.0/24 --range 10.0.0.5-10.0.0.200 --gateway 10.0.0.2"
+                        + " --exclude 10.0.0.6-10.0.0.9,10.0.0.77 --ttl 3600");
+        assertThat(new PoolAdvice(read(), List.of()).unprotectedAddresses()).isEmpty();
+    }
+
+    @Test
+    void namedRangesGetTheirOwnPoolsAlsoWithoutRows() {
+        range("a", "10.0.0.10-10.0.0.19", 0);
+        range("b", "10.0.0.20-10.0.0.29", 0);
+        range("pd", "2001:db8:0:100::-2001:db8:0:f00::", 56);
+        row("2001:db8:0:2000::/56");
+        declined("2001:db8:0:200::");
+
+        assertThat(commands())
+                .containsExactly(
+                        "a --range 10.0.0.10-10.0.0.19 --ttl 3600",
+                        "b --range 10.0.0.20-10.0.0.29 --ttl 3600",
+                        "pd --range 2001:db8:0:100::-2001:db8:0:20ff:ffff:ffff:ffff:ffff --exclude 2001:db8:0:200::/56,"
+                                + "2001:db8:0:1000::/52 --prefix-length 56 --ttl 3600");
+    }
+
+    @Test
+    void rangeAboveThePoolLimitIsCut() {
+        fact(SUBNET, "2001:db8::/64");
+        range("v6", "2001:db8::/80", 0);
+        row("2001:db8::7:0:1");
+
+        assertThat(commands())
+                .containsExactly(
+                        "v6 --cidr 2001:db8::/64 --range 2001:db8::1-2001:db8::ffff:ffff --prefix-length 128 --ttl 3600",
+                        "pool-2001-db8-7-0-0 --cidr 2001:db8::/64 --range 2001:db8::7:0:1-2001:db8::7:0:1"
+                                + " --prefix-length 128");
+    }
+
+    @Test
+    void guessedPoolProtectsGatewaysAndDeclinedAddresses() {
+        row("10.0.0.20");
+        declined("10.0.0.20");
+        declined("10.0.0.30");
+        fact(GATEWAY, "10.0.0.254");
+        fact(GATEWAY, "10.0.0.253");
+
+        assertThat(commands())
+                .singleElement()
+                .asString()
+                .startsWith("pool-10-0-0-0 --cidr 10.0.0.0/24 --gateway 10.0.0.254 --exclude 10.0.0.30,10.0.0.253");
+        assertThat(allocatable(256)).hasSize(251).contains("10.0.0.20");
+    }
+
+    @Test
+    void tooManyExclusionsAroundFixedAddressesSplitThePool() {
+        fact(SUBNET, "10.0.0.0/16");
+        Set<String> fixed = new HashSet<>();
+        for (int i = 1; i <= 1100; i++) {
+            fixed.add(address(2 * i));
+        }
+        fixed.forEach(this::row);
+
+        PoolProposal proposal = create();
+
+        assertThat(proposal.pools()).extracting(PoolSpec::getExclusionsCount).containsExactly(1024, 74);
+        assertThat(proposal.notes()).singleElement().asString().contains("1024 exclusions", address(2052));
+        assertThat(allocatable(2400)).isEqualTo(fixed);
+    }
+
+    @Test
+    void tooManyDeclinedAddressesSplitAGuessedPool() {
+        row(address(3));
+        row(address(4001));
+        Set<String> declined = new HashSet<>();
+        for (int i = 2; i <= 1100; i++) {
+            declined.add(address(2 * i));
+        }
+        declined.forEach(this::declined);
+
+        assertThat(create().pools()).hasSize(2);
+        Set<String> allocatable = allocatable(4096);
+        assertThat(allocatable).hasSize(4093 - declined.size());
+        assertThat(allocatable.removeAll(declined)).isFalse();
+    }
+
+    @Test
+    void rowWithAnEmptySpaceGoesToTheDefaultSpace() {
+        row("10.0.0.5", "");
+        row("10.0.0.5", "red");
+
+        assertThat(create().pools()).extracting(PoolSpec::getSpace).containsExactly("", "red");
+    }
+
+    @Test
+    void rowThatHoldsTheGatewayConflicts() {
+        fact(SUBNET, "10.0.0.0/24");
+        fact(GATEWAY, "10.0.0.1");
+        row("10.0.0.1");
+        row("10.0.0.9");
+
+        create();
+
+        assertThat(allocatable(256)).containsExactly("10.0.0.9");
+        assertThat(read().rows().get(0).reason()).isEqualTo("NOT_ALLOCATABLE");
+    }
+
+    @Test
+    void existingPoolThatMayAllocateAGatewayGetsOneRemedy() {
+        exists(PoolSpec.newBuilder().setId("net").setCidr("10.0.0.0/24").addExclusions("10.0.0.99"));
+        fact(GATEWAY, "10.0.0.2");
+        fact(GATEWAY, "10.0.0.3");
+        declined("10.0.0.50");
+
+        List<String> lines = new PoolAdvice(read(), List.of()).unprotectedAddresses();
+
+        assertThat(lines.get(0)).startsWith("Warning: Pool net may allocate 10.0.0.2 and 1 other address");
+        assertThat(lines).endsWith("  nexus pool update net --gateway 10.0.0.2 --exclude 10.0.0.99,10.0.0.3,10.0.0.50");
+    }
+
+    @Test
+    void unreadableFactCausesAWarning() {
+        fact(GATEWAY, "router.example");
+
+        assertThat(read().warnings()).singleElement().asString().contains("gateway in line 1");
+    }
+
+    @Test
+    void newPoolsAllocateExactlyTheDynamicAndHeldAddresses() {
+        for (int seed = 0; seed < 100; seed++) {
+            Random random = new Random(seed);
+            content.clear();
+            existing.clear();
+            Set<String> expected = new HashSet<>();
+            for (int i = random.nextInt(4); i > 0; i--) {
+                int first = random.nextInt(400);
+                int last = first + random.nextInt(112);
+                range(random.nextBoolean() ? "" : "r" + i, address(first) + "-" + address(last), 0);
+                for (int index = first; index <= last; index++) {
+                    expected.add(address(index));
+                }
+            }
+            Set<String> gateways = new HashSet<>();
+            for (int base : new int[] {0, 256}) {
+                String gateway = address(base + 1 + random.nextInt(254));
+                String declined = address(base + random.nextInt(256));
+                fact(SUBNET, address(base) + "/24");
+                fact(GATEWAY, gateway);
+                declined(declined);
+                gateways.add(gateway);
+                expected.removeAll(List.of(address(base), address(base + 255), gateway, declined));
+            }
+            random.ints(20, 0, 600)
+                    .distinct()
+                    .mapToObj(PoolProposalTest::address)
+                    .forEach(address -> {
+                        if (!gateways.contains(address)) {
+                            row(address);
+                            expected.add(address);
+                        }
+                    });
+
+            create();
+
+            assertThat(allocatable(768)).as("seed %d", seed).isEqualTo(expected);
+        }
+    }
+}
