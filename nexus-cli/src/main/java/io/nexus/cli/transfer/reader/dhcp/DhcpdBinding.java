@@ -47,26 +47,29 @@ final class DhcpdBinding {
     }
 
     private void add(DhcpdStatement statement) {
-        String keyword = statement.word(0);
+        String keyword = statement.keyword(0);
         switch (keyword) {
-            case "binding" -> values.put(STATE, statement.word(2));
+            case "binding" -> values.put(STATE, statement.keyword(2));
             case "next", "rewind" -> values.put(keyword + " " + STATE, statement.word(3));
             case HARDWARE -> values.put(HARDWARE, statement.word(2));
             case "set" ->
                 values.put("set " + statement.word(1), statement.word(3)); // It may be named like a statement.
             case "option" ->
                 values.put(
-                        statement.word(1).equals("dhcp-client-identifier") ? UID : statement.word(1),
+                        statement.keyword(1).equals("dhcp-client-identifier") ? UID : statement.keyword(1),
                         statement.word(2));
-            case "host-identifier" ->
-                values.put(statement.word(2).equals("dhcp6.client-id") ? DUID : statement.word(2), statement.word(3));
+            case "host-identifier" -> {
+                int at =
+                        statement.keyword(1).equals("v6relopt") ? 3 : 2; // The number of the relay precedes the option.
+                String option = switch (statement.keyword(at)) {
+                    case "dhcp6.client-id" -> DUID;
+                    case "dhcp-client-identifier" -> UID;
+                    default -> statement.keyword(at);
+                };
+                values.put(option, statement.word(at + 1));
+            }
             case "" -> {}
-            default ->
-                values.put(
-                        keyword,
-                        String.join(
-                                " ",
-                                statement.words().subList(1, statement.words().size())));
+            default -> values.put(keyword, String.join(" ", statement.operands()));
         }
     }
 

@@ -5,32 +5,50 @@ import io.nexus.cli.transfer.source.LineReader;
 import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.SourceLimits;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Splits a dhcpd lease file into statements, each of which ends with a semicolon or with a block in braces. */
+/**
+ * Splits dhcpd's configuration or lease file into statements, each of which ends with a semicolon or with a block in
+ * braces. A scope, such as a group or a subnet, may have any size: the parser returns its head with an empty block, and
+ * then its statements one by one.
+ */
 final class DhcpdParser {
+    private static final Set<String> SCOPES = Set.of("group", "shared-network", "subnet", "subnet6", "pool", "pool6");
+
     private final LineReader lines;
+    private final boolean allowsMultilineStrings;
+    /** The starts of the open scopes, innermost first. */
+    private final Deque<RowPosition> scopes = new ArrayDeque<>();
+
     private String line = "";
     private int index;
     private int length;
     private @Nullable RowPosition start;
 
-    DhcpdParser(LineReader lines) {
+    DhcpdParser(LineReader lines, boolean allowsMultilineStrings) {
         this.lines = lines;
+        this.allowsMultilineStrings = allowsMultilineStrings;
     }
 
-    /** Returns the next top-level statement, or null at the end of the file. */
+    /** Returns the next statement of the file or of a scope, or null at the end of the file. */
     @Nullable
     DhcpdStatement next() throws IOException {
-        start = null;
         length = 0;
-        if (!skipSpace()) {
-            return null;
+        while (skipSpace()) {
+            if (scopes.isEmpty() || line.charAt(index) != '}') {
+                start = lines.position();
+                return statement(scopes.size());
+            }
+            index++;
+            scopes.pop();
         }
-        start = lines.position();
-        return statement(0);
+        start = scopes.peek();
+        return null;
     }
 
     /** After {@link #next} has returned null, returns the start of the statement in which the file ended, if any. */
@@ -45,7 +63,18 @@ final class DhcpdParser {
         List<String> words = new ArrayList<>(4);
         while (skipSpace()) {
             int from = index;
-            switch (line.charAt(index++)) {
+            char first = line.charAt(index++);
+            if ((first == '{' || first == '}') && isOptionDefinition(words)) {
+                count(1);
+                continue;
+            }
+            if (first == '}'
+                    && !words.isEmpty()
+                    && words.get(words.size() - 1).endsWith(":")) { // The last label of a switch.
+                index--;
+                return new DhcpdStatement(position, words, null);
+            }
+            switch (first) {
                 case ';' -> {
                     count(1);
                     return new DhcpdStatement(position, words, null);
@@ -59,9 +88,12 @@ final class DhcpdParser {
                             lines.position(),
                             words.isEmpty() ? "A brace closes no block." : "A semicolon is missing before the brace.");
                 case '"' -> {
-                    if (!skipString()) {
+                    String string = string();
+                    if (string == null) {
                         return null;
                     }
+                    words.add(string);
+                    continue;
                 }
                 default -> skipWord();
             }
@@ -71,6 +103,13 @@ final class DhcpdParser {
         return null;
     }
 
+    /** Recognises {@code option NAME code N = ...}, in which braces enclose the fields of a record. */
+    private static boolean isOptionDefinition(List<String> words) {
+        return words.size() > 2
+                && words.get(0).equalsIgnoreCase("option")
+                && words.get(2).equalsIgnoreCase("code");
+    }
+
     private @Nullable DhcpdStatement block(DhcpdStatement block, int depth) throws IOException {
         if (depth > SourceLimits.NESTING_MAX) {
             throw new InvalidFileException(
@@ -78,7 +117,13 @@ final class DhcpdParser {
         }
         if (depth > 1 && block.containsLeaseKeyword()) { // Otherwise the rest of the file would pass as truncated.
             throw new InvalidFileException(
-                    lines.position(), "A lease begins inside the block of " + start + ", which is not closed.");
+                    lines.position(),
+                    "A lease begins inside the block of " + (scopes.isEmpty() ? start : scopes.peek())
+                            + ", which is not closed.");
+        }
+        if (depth == scopes.size() + 1 && SCOPES.contains(block.keyword(0))) {
+            scopes.push(block.position());
+            return block;
         }
         while (skipSpace()) {
             if (line.charAt(index) == '}') {
@@ -109,21 +154,38 @@ final class DhcpdParser {
         }
     }
 
-    /** Moves past the closing quote. Returns false if the file ends before it. */
-    private boolean skipString() throws IOException {
-        for (; index < line.length(); index++) {
-            if (line.charAt(index) == '\\') {
-                index++;
-            } else if (line.charAt(index) == '"') {
-                index++;
-                return true;
+    /** Reads a string after its opening quote, and returns it with its quotes. Returns null if the file ends in it. */
+    private @Nullable String string() throws IOException {
+        RowPosition position = lines.position();
+        StringBuilder text = new StringBuilder("\"");
+        while (true) {
+            int from = index;
+            while (index < line.length() && line.charAt(index) != '"') {
+                index += line.charAt(index) == '\\' ? 2 : 1;
+            }
+            if (index < line.length()) {
+                count(++index - from + 2);
+                return text.append(line, from, index).toString();
+            }
+            if (!allowsMultilineStrings) {
+                if (skipSpace()) {
+                    throw new InvalidFileException(position, "A quote is not closed.");
+                }
+                return null;
+            }
+            count(index - from + 1);
+            text.append(line, from, line.length()).append('\n');
+            if (!nextLine()) {
+                return null;
             }
         }
-        RowPosition position = lines.position();
-        if (skipSpace()) {
-            throw new InvalidFileException(position, "A quote is not closed.");
-        }
-        return false;
+    }
+
+    private boolean nextLine() throws IOException {
+        String next = lines.next();
+        line = next == null ? "" : next;
+        index = 0;
+        return next != null;
     }
 
     /** Moves past white space, commas and comments. Returns false at the end of the file. */
@@ -135,10 +197,7 @@ final class DhcpdParser {
             if (index < line.length() && line.charAt(index) != '#') {
                 return true;
             }
-            String next = lines.next();
-            line = next == null ? "" : next;
-            index = 0;
-            if (next == null) {
+            if (!nextLine()) {
                 return false;
             }
         }

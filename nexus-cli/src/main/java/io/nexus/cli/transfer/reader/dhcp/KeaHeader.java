@@ -3,6 +3,7 @@ package io.nexus.cli.transfer.reader.dhcp;
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.SourceLimits;
 import io.nexus.cli.transfer.table.ColumnNames;
 import java.io.IOException;
@@ -105,8 +106,12 @@ final class KeaHeader {
         return cells.size() > names.size() && cells.stream().skip(names.size()).anyMatch(cell -> !cell.isBlank());
     }
 
+    KeaRow row(RowPosition position, List<String> cells) {
+        return new KeaRow(position, has(DUID), column -> value(cells, column));
+    }
+
     /** Returns a cell without padding and escapes, or empty if the row or the file lacks the column. */
-    String value(List<String> cells, String column) {
+    private String value(List<String> cells, String column) {
         Integer index = indexes.get(column);
         return index == null || index >= cells.size()
                 ? ""

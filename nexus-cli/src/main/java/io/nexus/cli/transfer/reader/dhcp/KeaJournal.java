@@ -82,7 +82,7 @@ final class KeaJournal {
             } else if (header.hasSurplus(cells)) {
                 sink.invalid(position, "", "The row has more cells than the header.");
             } else {
-                new KeaRow(position, header, cells).report(leases, sink);
+                header.row(position, cells).report(leases, sink);
             }
         }
         if (truncated != null) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads Kea's memfile journals and the output of {@code kea-admin lease-dump}. Kea's lease file cleanup moves older rows
  * to other files, which are read in the order in which Kea loads them: {@code FILE.2} and {@code FILE.1}, or
- * {@code FILE.completed} in place of both, and then {@code FILE}.
+ * {@code FILE.completed} in place of both, and then {@code FILE}. A file in JSON goes to {@link KeaJson}.
  */
 public final class KeaReader implements SourceReader {
     private static final String PREVIOUS = ".2";
@@ -25,6 +25,10 @@ public final class KeaReader implements SourceReader {
 
     @Override
     public boolean recognizes(String head) {
+        return hasHeader(head) || KeaJson.recognizes(head);
+    }
+
+    private static boolean hasHeader(String head) {
         return head.lines().limit(KeaJournal.HEADER_LINE_MAX).anyMatch(line -> KeaHeader.parse(line) != null);
     }
 
@@ -33,7 +37,7 @@ public final class KeaReader implements SourceReader {
         Path path = file.path();
         for (String suffix : List.of(COMPLETED, PREVIOUS, INPUT)) {
             try (SourceFile rotated = path == null ? null : openRotated(file, path, suffix)) {
-                if (rotated != null && recognizes(rotated.head())) {
+                if (rotated != null && hasHeader(rotated.head())) {
                     return true;
                 }
             }
@@ -43,6 +47,10 @@ public final class KeaReader implements SourceReader {
 
     @Override
     public void read(SourceFile file, ReadOptions options, RowSink sink) throws IOException {
+        if (KeaJson.isJson(file.head()) && !hasHeader(file.head())) {
+            KeaJson.read(file, options, sink);
+            return;
+        }
         KeaJournal journal = new KeaJournal(options, sink);
         Path path = file.path();
         if (path == null || !Files.isRegularFile(path)) {

@@ -7,12 +7,17 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Interprets one row of a Kea lease file. Dumps of older versions have names where the memfile has numbers. */
-record KeaRow(RowPosition position, KeaHeader header, List<String> cells) {
+/**
+ * Interprets one Kea lease. The control API and dumps of older versions have names where the memfile has numbers.
+ *
+ * @param cells returns the value of a column of the lease file, or empty
+ */
+record KeaRow(RowPosition position, boolean isIpv6, UnaryOperator<String> cells) {
     /** The relay agent's ids in {@code user_context}, which {@code --map} can name like columns. */
     static final String CIRCUIT_ID = "agent.circuit-id";
 
@@ -69,7 +74,7 @@ record KeaRow(RowPosition position, KeaHeader header, List<String> cells) {
                                     : Instant.ofEpochSecond(seconds).toString())
                     .grantedAt(lifetime > 0 ? Math.max(0, seconds - lifetime) : 0);
         }
-        if (header.has(KeaHeader.DUID)) {
+        if (isIpv6) {
             lease.client(value(KeaHeader.HWADDR), value(KeaHeader.DUID), iaid());
         } else {
             lease.client(value(KeaHeader.HWADDR), value(KeaHeader.CLIENT_ID)).circuit(agentId(CIRCUIT_SUB_OPTION));
@@ -90,7 +95,7 @@ record KeaRow(RowPosition position, KeaHeader header, List<String> cells) {
     }
 
     private String value(String column) {
-        return header.value(cells, column);
+        return cells.apply(column);
     }
 
     /** Returns the value of a numeric column without the {@code .0} that a data frame library may have appended. */
@@ -135,7 +140,7 @@ record KeaRow(RowPosition position, KeaHeader header, List<String> cells) {
     }
 
     /** Returns -1 unless the text consists of one to twelve digits. */
-    private static long number(String text) {
+    static long number(String text) {
         if (text.isEmpty() || text.length() > DIGITS_MAX) {
             return -1;
         }

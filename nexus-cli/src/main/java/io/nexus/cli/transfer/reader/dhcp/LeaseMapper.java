@@ -27,8 +27,8 @@ final class LeaseMapper {
     /** Names a column that a reader interprets itself, and the field or other purpose that the column serves. */
     record Use(String purpose, String column) {}
 
-    private final String description;
-    private final Set<SourceLayout.Trait> traits;
+    private String description;
+    private Set<SourceLayout.Trait> traits;
     private final List<Use> uses;
     private final ReadOptions options;
     private final RowSink sink;
@@ -66,6 +66,13 @@ final class LeaseMapper {
             throw new InvalidFileException(
                     position, "The file has more than " + SourceLimits.COLUMNS_MAX + " different columns.");
         }
+        reportLayout();
+    }
+
+    /** Changes the description and the traits for the following rows. */
+    void describe(String newDescription, Set<SourceLayout.Trait> newTraits) {
+        description = newDescription;
+        traits = newTraits;
         reportLayout();
     }
 
