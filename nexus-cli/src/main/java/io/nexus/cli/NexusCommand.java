@@ -7,6 +7,7 @@ import io.nexus.api.common.ApiKeys;
 import io.nexus.cli.command.cluster.JoinCommand;
 import io.nexus.cli.command.cluster.ServeCommand;
 import io.nexus.cli.command.option.ConnectionOptions;
+import io.nexus.cli.command.option.IgnoredOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.TerminalText;
@@ -77,6 +78,7 @@ public final class NexusCommand {
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
         commandLine.setExecutionStrategy(parsed -> {
             requireDecoded(commandLine, parsed.originalArgs());
+            parsed.asCommandLineList().forEach(IgnoredOptions::requireOneValuePerKey);
             parsed.asCommandLineList().stream().filter(NexusCommand::runsNode).forEach(NexusCommand::applyLogFormat);
             return new CommandLine.RunLast().execute(parsed);
         });

@@ -8,7 +8,9 @@ import io.nexus.cli.local.EmbeddedNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -119,6 +121,84 @@ final class AnswersToPeopleTest {
         assertThat(run(ExitCode.OK, command.split(" "))).doesNotContain("is ignored");
         assertThat(run(ExitCode.OK, (command + " " + option + " " + value).split(" ")))
                 .contains("warning: " + option + " is ignored, because");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "pool create dropped --cidr 10.9.0.0/16 --prefix-length 24, does not apply to an IPv4 pool",
+        "pool create dropped --range 10.9.0.2-20 --prefix-length 30, does not apply to an IPv4 pool",
+        "pool create dropped --cidr 10.9.0.0/16 --meta a=1 --meta a=2, --meta gives 'a' two values",
+        "isp set dropped --radius Filter-Id=in --radius Filter-Id=out, two values",
+        "reservation add homes 10.0.0.9 --subscriber bo --iaid 4, --iaid needs --duid",
+        "release anna --all --iaid 0, --all can be combined only",
+        "allocations --expiring 0, at least 1s",
+        "list --limit 0, at least 1"
+    })
+    void optionThatWouldBeDropped_isRefused(String command, String cause) {
+        assertThat(run(ExitCode.USAGE, command.split(" "))).contains(cause);
+    }
+
+    @Test
+    void redundantOptions_areAccepted() {
+        run(ExitCode.OK, "pool create plain --cidr 10.8.0.0/28 --prefix-length 32 --meta a=1 --meta a=1".split(" "));
+        assertThat(run(ExitCode.OK, "allocate bo --pool plain --length 32".split(" ")))
+                .doesNotContain("warning");
+        assertThat(run(ExitCode.OK, "allocate bo --pool plain --length 29".split(" ")))
+                .contains("warning: --length 29 was not met");
+    }
+
+    @Test
+    void pastedAddresses_areAccepted() {
+        assertThat(run(
+                        ExitCode.OK,
+                        "pool",
+                        "create",
+                        "pasted",
+                        "--cidr",
+                        "10.6.0.0 netmask 255.255.255.0",
+                        "--range",
+                        "range 10.6.0.10 10.6.0.200;",
+                        "--exclude",
+                        "10.6.0.20 \u2013 10.6.0.22, 10.6.0.30-33",
+                        "--gateway",
+                        " 10.6.0.1",
+                        "--dns",
+                        "10.6.0.2, 10.6.0.3"))
+                .contains("10.6.0.10-10.6.0.200", "10.6.0.0/24", "10.6.0.20-10.6.0.22, 10.6.0.30-10.6.0.33");
+        run(ExitCode.OK, "allocate", "cy", "--pool", "pasted", "--ip", " 10.6.0.50\t");
+        assertThat(run(ExitCode.OK, "lookup", "10.6.0.50/255.255.255.255 ")).contains(" cy ");
+        run(ExitCode.USAGE, "release", "cy", "--pool", "pasted", "--ip", "\u00a0");
+        run(ExitCode.OK, "release", "cy", "--pool", "pasted", "--ip", "10.6.0.50 ");
+    }
+
+    @Test
+    void importedClient_getsTheLeaseGrantedLast_evenIfAnOlderOneEndsLater() throws IOException {
+        run(ExitCode.OK, "pool", "create", "moved", "--cidr", "10.4.0.0/28", "--ttl", "3600");
+        long now = Instant.now().getEpochSecond();
+        String lease =
+                "lease 10.4.0.%d { starts epoch %d; ends epoch %d; binding state active; hardware ethernet 02:00:00:00:04:01; }\n";
+        Path dhcpd = Files.writeString(
+                dir.resolve("dhcpd.leases"),
+                lease.formatted(5, now - 900, now + 86_400) + lease.formatted(6, now - 60, now + 3_600));
+        Path kea = Files.writeString(dir.resolve("kea-leases4.csv"), """
+    address,hwaddr,client_id,valid_lifetime,expire,subnet_id,fqdn_fwd,fqdn_rev,hostname,state,user_context
+    10.4.0.7,02:00:00:00:04:02,,87300,%d,1,0,0,,0,
+    10.4.0.8,02:00:00:00:04:02,,3660,%d,1,0,0,,0,
+    """.formatted(now + 86_400, now + 3_600));
+        for (Path file : List.of(dhcpd, kea)) {
+            run(
+                    ExitCode.OK,
+                    "import",
+                    file.toString(),
+                    "--apply",
+                    "--receipts",
+                    dir.resolve("receipts").toString());
+        }
+        assertThat(run(ExitCode.OK, "allocate", "02:00:00:00:04:01", "--pool", "moved"))
+                .contains("10.4.0.6");
+        assertThat(run(ExitCode.OK, "renew", "02:00:00:00:04:02", "--pool", "moved"))
+                .contains("10.4.0.8");
+        assertThat(run(ExitCode.OK, "lookup", "02:00:00:00:04:01")).containsSubsequence("10.4.0.6", "10.4.0.5");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.nexus.cli.command.allocation;
 
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.AllocateResponse;
+import io.nexus.cli.command.option.AddressConverter;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
 import java.util.List;
@@ -33,7 +34,11 @@ public final class AllocateCommand implements Callable<Integer> {
     @Mixin
     PoolAndTypeOptions allocation = new PoolAndTypeOptions();
 
-    @Option(names = "--ip", paramLabel = "ADDRESS", description = "Request this address or prefix.")
+    @Option(
+            names = "--ip",
+            converter = AddressConverter.class,
+            paramLabel = "ADDRESS",
+            description = "Request this address or prefix.")
     String ip = "";
 
     @Option(
@@ -71,6 +76,11 @@ public final class AllocateCommand implements Callable<Integer> {
                 .setAllocType(allocation.allocType())
                 .build();
         AllocateResponse response = server.call(client -> offer ? client.offer(request) : client.allocate(request));
+        int granted = response.getAllocation().getPrefixLength();
+        if (length != 0 && length != granted) {
+            server.warn("--length " + length + " was not met: pool "
+                    + response.getAllocation().getPoolId() + " allocates /" + granted + ".");
+        }
         if (server.json()) {
             server.show(response);
         } else {

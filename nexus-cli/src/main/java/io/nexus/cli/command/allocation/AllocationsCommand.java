@@ -9,6 +9,8 @@ import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.command.option.FreshnessOptions;
 import io.nexus.cli.command.option.NodeNames;
 import io.nexus.cli.command.option.Texts;
+import io.nexus.cli.common.CommandException;
+import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Plurals;
 import io.nexus.cli.output.JsonOutput;
 import io.nexus.cli.output.Table;
@@ -16,6 +18,7 @@ import io.nexus.cli.transfer.AllocationPages;
 import io.nexus.cli.transfer.ExportWriter;
 import java.io.IOException;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -62,7 +65,8 @@ public final class AllocationsCommand implements Callable<Integer> {
             paramLabel = DurationConverter.LABEL,
             converter = DurationConverter.Seconds.class,
             description = "List only leases that expire within this time, such as 90s, 30m, 12h or 7d.")
-    long expiringSeconds;
+    @Nullable
+    Long expiringSeconds;
 
     @Option(
             names = "--limit",
@@ -83,11 +87,15 @@ public final class AllocationsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        if (expiringSeconds != null && expiringSeconds == 0) {
+            throw new CommandException(
+                    ExitCode.USAGE, "--expiring must be at least 1s. Omit it to list all allocations.");
+        }
         ListAllocationsRequest filter = ListAllocationsRequest.newBuilder()
                 .setPoolId(pool)
                 .setGatewayId(gateway)
                 .setCircuitId(circuit)
-                .setExpiringWithinSeconds(expiringSeconds)
+                .setExpiringWithinSeconds(expiringSeconds == null ? 0 : expiringSeconds)
                 .setConsistency(freshness.consistency())
                 .build();
         try (NexusClient client = cluster.client()) {

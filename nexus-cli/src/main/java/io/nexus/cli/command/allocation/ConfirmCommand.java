@@ -2,6 +2,7 @@ package io.nexus.cli.command.allocation;
 
 import io.nexus.api.v1.ConfirmRequest;
 import io.nexus.api.v1.RenewResponse;
+import io.nexus.cli.command.option.AddressConverter;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
 import java.util.List;
@@ -30,7 +31,11 @@ public final class ConfirmCommand implements Callable<Integer> {
     @Mixin
     PoolAndTypeOptions allocation = new PoolAndTypeOptions();
 
-    @Option(names = "--ip", paramLabel = "ADDRESS", description = "Confirm only if this is the offered address.")
+    @Option(
+            names = "--ip",
+            converter = AddressConverter.class,
+            paramLabel = "ADDRESS",
+            description = "Confirm only if this is the offered address.")
     String ip = "";
 
     @Mixin

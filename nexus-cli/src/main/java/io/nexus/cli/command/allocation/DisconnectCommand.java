@@ -20,6 +20,7 @@ import io.nexus.cli.common.Plurals;
 import io.nexus.cli.common.Responses;
 import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.output.Table;
+import io.nexus.statemachine.model.TypedAddresses;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -135,9 +136,12 @@ public final class DisconnectCommand implements Callable<Integer> {
         require(rate >= 1 && rate <= RATE_MAX, "--rate must be between 1 and " + RATE_MAX + ".");
         require(isAddress || space.isEmpty(), "--space applies only to an address.");
         require(isAddress || subject.isEmpty() || !inConflict, "--in-conflict applies only to an address or a pool.");
+        if (subject.isEmpty()) {
+            server.warnIgnored("--pool selects the sessions", "--by-subscriber");
+        }
         return PlanDisconnectRequest.newBuilder()
                 .setSubscriberId(isAddress ? "" : subject)
-                .setIp(isAddress ? subject : "")
+                .setIp(isAddress ? TypedAddresses.normalize(subject) : "")
                 .setSpace(space)
                 .setPoolId(pool);
     }

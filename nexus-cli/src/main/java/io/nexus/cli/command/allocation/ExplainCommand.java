@@ -4,6 +4,7 @@ import io.nexus.api.v1.ExplainRequest;
 import io.nexus.api.v1.ExplainResponse;
 import io.nexus.api.v1.Outlook;
 import io.nexus.api.v1.UnitView;
+import io.nexus.cli.command.option.AddressConverter;
 import io.nexus.cli.command.option.IaidConverter;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
@@ -49,7 +50,11 @@ public final class ExplainCommand implements Callable<Integer> {
                 description = "Dry-run an allocation in this pool or pool group.")
         String pool = "";
 
-        @Option(names = "--ip", paramLabel = "ADDRESS", description = "Request this address or prefix.")
+        @Option(
+                names = "--ip",
+                converter = AddressConverter.class,
+                paramLabel = "ADDRESS",
+                description = "Request this address or prefix.")
         String ip = "";
 
         @Option(
@@ -96,7 +101,7 @@ public final class ExplainCommand implements Callable<Integer> {
         boolean isAddress = subject.isAddress();
         ExplainRequest.Builder request = ExplainRequest.newBuilder().setSpace(subject.space);
         ExplainRequest query =
-                (isAddress ? request.setIp(subject.text) : request.setSubscriberId(subject.text)).build();
+                (isAddress ? request.setIp(subject.address()) : request.setSubscriberId(subject.text)).build();
         ExplainResponse response = server.call(client -> client.explain(query));
         if (server.json()) {
             server.show(response);

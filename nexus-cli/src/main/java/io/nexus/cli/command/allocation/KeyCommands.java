@@ -9,6 +9,7 @@ import io.nexus.api.v1.ListKeysRequest;
 import io.nexus.api.v1.ListKeysResponse;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.JsonOutput;
 import java.util.ArrayList;
@@ -87,6 +88,9 @@ public final class KeyCommands {
 
         @Override
         public Integer call() {
+            if (limit < 1) {
+                throw new CommandException(ExitCode.USAGE, "--limit must be at least 1.");
+            }
             List<KeyEntry> entries = new ArrayList<>();
             ListKeysResponse page = page("", limit);
             entries.addAll(page.getEntriesList());

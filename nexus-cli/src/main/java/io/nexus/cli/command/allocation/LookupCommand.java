@@ -48,7 +48,7 @@ public final class LookupCommand implements Callable<Integer> {
         }
         LookupResponse response = isAddress
                 ? server.call(client -> client.lookupByIp(LookupByIPRequest.newBuilder()
-                        .setIp(subject.text)
+                        .setIp(subject.address())
                         .setSpace(subject.space)
                         .setConsistency(freshness.consistency())
                         .build()))

@@ -5,6 +5,7 @@ import io.nexus.api.v1.ReleaseGatewayRequest;
 import io.nexus.api.v1.ReleaseGatewayResponse;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.api.v1.ReleaseResponse;
+import io.nexus.cli.command.option.AddressConverter;
 import io.nexus.cli.command.option.IaidConverter;
 import io.nexus.cli.command.option.NonEmptyConverter;
 import io.nexus.cli.command.option.RequestIdOption;
@@ -15,6 +16,7 @@ import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Plurals;
 import io.nexus.cli.output.Table;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -93,7 +95,8 @@ public final class ReleaseCommand implements Callable<Integer> {
             paramLabel = "N",
             converter = IaidConverter.class,
             description = "DHCPv6 identity association id.")
-    int iaid;
+    @Nullable
+    Integer iaid;
 
     @Option(
             names = "--decline",
@@ -118,7 +121,7 @@ public final class ReleaseCommand implements Callable<Integer> {
             throw new CommandException(
                     ExitCode.USAGE, "Name exactly one of a subscriber, --gateway and --all-of-gateway.");
         }
-        boolean selectsOneAllocation = decline || !(ip + duid).isEmpty() || iaid != 0 || generation != 0;
+        boolean selectsOneAllocation = decline || !(ip + duid).isEmpty() || iaid != null || generation != 0;
         if (all && (selectsBng || selectsOneAllocation)) {
             throw new CommandException(
                     ExitCode.USAGE, "--all can be combined only with a subscriber, --pool and --request-id.");
@@ -161,9 +164,9 @@ public final class ReleaseCommand implements Callable<Integer> {
         ReleaseRequest request = ReleaseRequest.newBuilder()
                 .setSubscriberId(subscriber)
                 .setPoolId(pool)
-                .setIp(ip)
+                .setIp(new AddressConverter().convert(ip))
                 .setDuid(duid)
-                .setIaid(iaid)
+                .setIaid(iaid == null ? 0 : iaid)
                 .setRequestId(requestId.id)
                 .setGeneration(generation)
                 .build();

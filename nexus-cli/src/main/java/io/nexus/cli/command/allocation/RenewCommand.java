@@ -85,6 +85,7 @@ public final class RenewCommand implements Callable<Integer> {
             throw new CommandException(
                     ExitCode.USAGE, "--all can be combined only with a subscriber, --pool, --ttl and --request-id.");
         }
+        server.warnIgnored("--all renews the leases of every IAID", "--iaid");
         RenewAllRequest request = RenewAllRequest.newBuilder()
                 .setSubscriberId(subscriber)
                 .setPoolId(pool)

@@ -6,10 +6,13 @@ import io.nexus.api.v1.Reservation;
 import io.nexus.api.v1.ReserveRequest;
 import io.nexus.api.v1.ReserveResponse;
 import io.nexus.api.v1.UnreserveRequest;
+import io.nexus.cli.command.option.AddressConverter;
 import io.nexus.cli.command.option.FreshnessOptions;
 import io.nexus.cli.command.option.IaidConverter;
 import io.nexus.cli.command.option.RequestIdOption;
 import io.nexus.cli.command.option.ServerOptions;
+import io.nexus.cli.common.CommandException;
+import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.Table;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -45,7 +48,11 @@ public final class ReservationCommand {
         @Parameters(index = "0", paramLabel = "POOL", description = "Pool id.")
         String pool = "";
 
-        @Parameters(index = "1", paramLabel = "ADDRESS", description = "Address or prefix in the pool.")
+        @Parameters(
+                index = "1",
+                converter = AddressConverter.class,
+                paramLabel = "ADDRESS",
+                description = "Address or prefix in the pool.")
         String ip = "";
 
         @Option(names = "--subscriber", paramLabel = "ID", description = "Reserve it for this subscriber.")
@@ -66,6 +73,11 @@ public final class ReservationCommand {
 
         @Override
         public Integer call() {
+            if (duid.isEmpty() && iaid != 0) {
+                throw new CommandException(
+                        ExitCode.USAGE,
+                        "--iaid needs --duid. A reservation for a subscriber or a MAC address serves every IAID.");
+            }
             ReserveResponse response = server.call(client -> client.reservations()
                     .reserve(ReserveRequest.newBuilder()
                             .setPoolId(pool)
@@ -139,7 +151,11 @@ public final class ReservationCommand {
         @Parameters(index = "0", paramLabel = "POOL", description = "Pool id.")
         String pool = "";
 
-        @Parameters(index = "1", paramLabel = "ADDRESS", description = "Address or prefix in the pool.")
+        @Parameters(
+                index = "1",
+                converter = AddressConverter.class,
+                paramLabel = "ADDRESS",
+                description = "Address or prefix in the pool.")
         String ip = "";
 
         @Override

@@ -5,6 +5,7 @@ import io.nexus.api.v1.ReservedTime;
 import io.nexus.api.v1.Tenure;
 import io.nexus.api.v1.WhoHadRequest;
 import io.nexus.api.v1.WhoHadResponse;
+import io.nexus.cli.command.option.AddressConverter;
 import io.nexus.cli.command.option.FreshnessOptions;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
@@ -41,7 +42,10 @@ public final class WhoHadCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "ADDRESS", description = "IPv4 or IPv6 address, or prefix.")
+    @Parameters(
+            converter = AddressConverter.class,
+            paramLabel = "ADDRESS",
+            description = "IPv4 or IPv6 address, or prefix.")
     String address = "";
 
     @Option(names = "--at", paramLabel = "TIME", converter = TimeConverter.class, description = "Point in time.")

@@ -2,6 +2,7 @@ package io.nexus.cli.command.bench;
 
 import io.nexus.cli.command.bench.Benchmarks.CheckOptions;
 import io.nexus.cli.command.cluster.DemoCommand;
+import io.nexus.cli.command.option.IgnoredOptions;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -60,6 +61,9 @@ public final class BenchCheckCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         CommandLine command = Objects.requireNonNull(spec).commandLine();
+        if (!write && json == null) {
+            IgnoredOptions.warn(command, "neither --write nor --json stores the results", "--note");
+        }
         Benchmarks benchmarks = Benchmarks.load();
         CheckOptions options = new CheckOptions(file, write, note, quick, json, DemoCommand.launcher(), basePort);
         return benchmarks

@@ -162,6 +162,14 @@ public final class BenchCommand implements Callable<Integer> {
         require(segments >= 0 && segments <= 64, "--segments must be between 1 and 64.");
         require(segments == 0 || cluster > 0, "--segments requires --cluster.");
         require(!secure || cluster > 0, "--secure requires --cluster. For a running cluster, use --profile.");
+        if (cluster == 0) {
+            server.warnIgnored("--cluster is not given", "--dir", "--base-port");
+        } else {
+            server.warnNotConnecting("--cluster starts its own nodes");
+        }
+        if (workload != Workloads.CATCHUP) {
+            server.warnIgnored("only the catchup workload stops a node", "--node");
+        }
         return Benchmarks.load().runWorkload(workload, this).code();
     }
 

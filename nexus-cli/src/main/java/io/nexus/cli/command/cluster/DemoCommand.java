@@ -1,5 +1,6 @@
 package io.nexus.cli.command.cluster;
 
+import io.nexus.cli.command.option.IgnoredOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.demo.DemoSubscriber;
@@ -82,6 +83,7 @@ public final class DemoCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         LocalCluster cluster = new LocalCluster(NODE_COUNT, dir.toAbsolutePath(), basePort, launcher(), Map.of());
         if (action == Action.stop) {
+            IgnoredOptions.warn(Objects.requireNonNull(spec).commandLine(), "stop allocates nothing", "--subscribers");
             return stop(cluster);
         }
         List<DemoSubscriber> samples = DemoSubscriber.read(subscribers);

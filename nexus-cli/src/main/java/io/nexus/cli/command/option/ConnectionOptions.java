@@ -20,7 +20,6 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /** The addresses, the credentials and the output streams of every command that calls a cluster. */
@@ -92,12 +91,12 @@ public abstract class ConnectionOptions {
 
     /** Warns about each of the options that is on the command line, although it has no effect for the given reason. */
     public void warnIgnored(String reason, String... options) {
-        ParseResult given = Objects.requireNonNull(spec).commandLine().getParseResult();
-        for (String option : options) {
-            if (given.hasMatchedOption(option)) {
-                warn(option + " is ignored, because " + reason + ".");
-            }
-        }
+        IgnoredOptions.warn(Objects.requireNonNull(spec).commandLine(), reason, options);
+    }
+
+    /** Warns about the address and credential options of a command that does not use them. */
+    public void warnNotConnecting(String reason) {
+        warnIgnored(reason, CONNECTION_OPTIONS.toArray(String[]::new));
     }
 
     /** Validates the value of {@code --timeout} and converts it to milliseconds. */

@@ -14,12 +14,17 @@ import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.Table;
+import io.nexus.statemachine.model.AddressRange;
+import io.nexus.statemachine.model.Family;
+import io.nexus.statemachine.model.Parsed;
+import io.nexus.statemachine.model.TypedAddresses;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -125,6 +130,7 @@ public final class PoolCommand {
                 throw new CommandException(
                         ExitCode.USAGE, "Missing required option: '--cidr=CIDR' or '--range=FIRST-LAST'");
             }
+            requireIpv6ForPrefixes();
             PoolSpec spec = leasePolicy
                     .applyTo(addresses.applyTo(PoolSpec.newBuilder()))
                     .setId(id)
@@ -142,6 +148,19 @@ public final class PoolCommand {
             PoolAddressOptions.requireApplied(spec, pool.getSpec());
             show(server, pool);
             return 0;
+        }
+
+        /** The API ignores the prefix length of an IPv4 pool, and released programs rely on that. */
+        private void requireIpv6ForPrefixes() {
+            Parsed<AddressRange> parsed =
+                    TypedAddresses.range(cidr.isEmpty() ? Objects.requireNonNull(addresses.range) : cidr);
+            boolean isIpv4 = parsed.isOk() && parsed.get().first().family() == Family.IPV4;
+            if (isIpv4 && prefixLength != 0 && prefixLength != Family.IPV4.bits()) {
+                throw new CommandException(
+                        ExitCode.USAGE,
+                        "--prefix-length " + prefixLength
+                                + " does not apply to an IPv4 pool, which allocates single addresses (/32). Omit it; --cidr sets the subnet.");
+            }
         }
     }
 

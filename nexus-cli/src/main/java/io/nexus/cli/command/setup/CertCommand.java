@@ -155,6 +155,10 @@ public final class CertCommand {
             if (chosen.isEmpty()) {
                 throw new CommandException(ExitCode.USAGE, "All certificates are revoked. Name those to reissue.");
             }
+            if (!addedHosts.isEmpty() && chosen.stream().noneMatch(IssuedCertificate::isNode)) {
+                throw new CommandException(
+                        ExitCode.USAGE, "--san applies only to node certificates, but only clients are selected.");
+            }
             for (IssuedCertificate old : chosen) {
                 IssuedCertificate renewed = store.renew(old, addedHosts, validity.days());
                 out.println("Renewed " + old.name() + " until " + renewed.expiry() + ". Copy "

@@ -1,12 +1,12 @@
 package io.nexus.cli.command.setup;
 
+import io.nexus.cli.command.option.IgnoredOptions;
 import io.nexus.cli.pki.AuthorityRotation;
 import io.nexus.cli.pki.CertificateStore;
 import io.nexus.cli.pki.IssuedCertificate;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Objects;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -40,10 +40,9 @@ final class RotateCaCommand extends DirectoryCommand {
 
     @Override
     void run(PrintWriter out) throws IOException {
-        CommandLine command = Objects.requireNonNull(spec).commandLine();
-        if (step != Step.REISSUE && command.getParseResult().hasMatchedOption("--days")) {
-            command.getErr().println("warning: --days is ignored, because only the step reissue issues certificates.");
-            command.getErr().flush();
+        if (step != Step.REISSUE) {
+            IgnoredOptions.warn(
+                    Objects.requireNonNull(spec).commandLine(), "only the step reissue issues certificates", "--days");
         }
         CertificateStore store = CertificateStore.open(dir);
         AuthorityRotation rotation = new AuthorityRotation(store);
