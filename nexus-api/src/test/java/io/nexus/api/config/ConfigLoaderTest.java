@@ -129,6 +129,21 @@ final class ConfigLoaderTest {
     }
 
     @Test
+    void booleans_haveAnyCase() throws IOException {
+        NodeConfig.Cluster file = good(load("cluster: {auto_join: True, bootstrap: FALSE, peers: [a, b]}"))
+                .cluster();
+        assertThat(file.autoJoin()).isTrue();
+        assertThat(file.mayBootstrap()).isFalse();
+        NodeConfig.Cluster environment = good(read(null, Map.of("NEXUS_BOOTSTRAP", "False", "NEXUS_PEERS", "a,b")))
+                .cluster();
+        assertThat(environment.mayBootstrap()).isFalse();
+        assertThat(load("cluster: {auto_join: FALSCH}").errors())
+                .singleElement()
+                .asString()
+                .contains("false, true");
+    }
+
+    @Test
     void autoJoin_needsPeers() throws IOException {
         assertThat(good(load("cluster: {auto_join: true, peers: [a, b]}"))
                         .cluster()
