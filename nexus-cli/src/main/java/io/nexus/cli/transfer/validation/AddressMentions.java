@@ -1,7 +1,6 @@
 package io.nexus.cli.transfer.validation;
 
 import io.nexus.cli.transfer.source.AddressScanner;
-import io.nexus.cli.transfer.source.NetworkFact;
 import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.statemachine.model.Prefix;
 import java.util.ArrayList;
@@ -126,7 +125,7 @@ final class AddressMentions {
         size++;
     }
 
-    /** Accounts for the addresses in the cells of a row, and for their repetitions in that row's unused parts. */
+    /** Accounts for the addresses in the cells of a row or in a network fact, and for their repetitions there. */
     void row(RowPosition position, Collection<String> cells) {
         tokens.clear();
         cells.forEach(tokenScanner::scan);
@@ -143,15 +142,6 @@ final class AddressMentions {
                     }
                 }
             }
-        }
-    }
-
-    /** Accounts for a subnet or range. A default gateway is an address in use, which no pool should allocate. */
-    void network(NetworkFact fact) {
-        if (fact.kind() == NetworkFact.Kind.GATEWAY) {
-            unused(fact.position(), "the default gateways", fact.addresses());
-        } else {
-            row(fact.position(), List.of(fact.addresses()));
         }
     }
 

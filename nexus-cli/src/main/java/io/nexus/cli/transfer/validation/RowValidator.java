@@ -186,7 +186,7 @@ final class RowValidator implements RowSink {
 
     @Override
     public void network(NetworkFact fact) {
-        mentions.network(fact);
+        mentions.row(fact.position(), List.of(fact.addresses()));
         try {
             valid.addNetwork(StatedNetwork.parse(fact, resolver.space(fact.space())));
         } catch (InvalidCellException invalid) {
