@@ -16,6 +16,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -114,6 +115,20 @@ final class UnimportedAddressesTest {
                 "10.7.0.20-10.7.0.30 10.7.0.40 - 10.7.0.50 1.10.7.0.9")) {
             assertThat(warnings(sample.replace("@", harmless))).isEmpty();
         }
+    }
+
+    @Test
+    void exportOfAReleaseIsSilent() throws IOException {
+        ImportFile file = new ImportFile(SETTINGS, Map.of(), Map.of());
+        try (SourceFile source = SourceFile.of(
+                Objects.requireNonNull(
+                        getClass().getResourceAsStream("/io/nexus/cli/transfer/reader/released-all.jsonl")),
+                null)) {
+            file.read(source, null);
+        }
+
+        assertThat(file.pools()).isNotEmpty();
+        assertThat(warnings(file)).isEmpty();
     }
 
     @Test
