@@ -14,6 +14,7 @@ public final class SourceSummary {
     private static final int ENTRIES_MAX = SourceLimits.COLUMNS_MAX;
     private static final int TEXT_CHARS_MAX = 1_000;
     private static final int NAME_CHARS_MAX = 64;
+    private static final String OR = " or ";
 
     private final Set<String> descriptions = new LinkedHashSet<>();
     private final Map<String, Set<String>> fieldsByColumn = new LinkedHashMap<>();
@@ -24,6 +25,9 @@ public final class SourceSummary {
     void add(SourceLayout layout) {
         add(descriptions, layout.description(), TEXT_CHARS_MAX);
         layout.usedColumns().forEach((field, column) -> {
+            if (column.contains(OR)) {
+                removeShorterLists(field, Set.copyOf(List.of(column.split(OR, -1))));
+            }
             if (fieldsByColumn.size() < ENTRIES_MAX) {
                 fieldsByColumn
                         .computeIfAbsent(truncated(column, NAME_CHARS_MAX), unused -> new LinkedHashSet<>())
@@ -31,6 +35,17 @@ public final class SourceSummary {
             }
         });
         layout.ignoredColumns().forEach(column -> add(ignoredColumns, column, NAME_CHARS_MAX));
+    }
+
+    /** Lets {@code mac or duid} replace {@code mac}, which a reader has reported before it met the second column. */
+    private void removeShorterLists(String field, Set<String> columns) {
+        fieldsByColumn.entrySet().removeIf(entry -> {
+            List<String> earlier = List.of(entry.getKey().split(OR, -1));
+            return earlier.size() < columns.size()
+                    && columns.containsAll(earlier)
+                    && entry.getValue().remove(field)
+                    && entry.getValue().isEmpty();
+        });
     }
 
     void note(String sentence) {

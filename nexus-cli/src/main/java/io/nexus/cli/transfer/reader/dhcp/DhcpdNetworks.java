@@ -77,15 +77,8 @@ final class DhcpdNetworks {
         if (parts.length != 3 || !parts[2].matches("[1-9][0-9]{0,2}")) {
             return false;
         }
-        Parsed<Prefix> start = AddressText.parseAddress(parts[1]);
-        int length = Integer.parseInt(parts[2]);
-        if (!start.isOk() || length > start.get().length()) {
-            return false;
-        }
-        Prefix last = Prefix.masked(
-                start.get().family(), start.get().hi(), start.get().lo(), length);
-        String range = parts[0] + "-" + last.lastAddress().address();
-        sink.network(new NetworkFact(statement.position(), Kind.RANGE, "", "", range, length));
+        String range = parts[0] + "-" + parts[1];
+        sink.network(new NetworkFact(statement.position(), Kind.RANGE, "", "", range, Integer.parseInt(parts[2])));
         return true;
     }
 }

@@ -58,7 +58,7 @@ class DhcpdConfigurationTest {
                         "SUBNET 2001:db8::/64 0",
                         "RANGE 2001:db8::100-2001:db8::1ff 0",
                         "RANGE 2001:db8::1:0/112 0",
-                        "RANGE 2001:db8:1::-2001:db8:1:fff:ffff:ffff:ffff:ffff 56");
+                        "RANGE 2001:db8:1::-2001:db8:1:f00:: 56");
         assertThat(sink.unused)
                 .filteredOn(text -> text.contains("10.0."))
                 .containsExactly(
