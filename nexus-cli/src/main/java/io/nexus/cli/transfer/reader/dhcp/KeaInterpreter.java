@@ -145,9 +145,9 @@ final class KeaInterpreter {
         if (lease.has(KeaObject.CONTEXT) && !lease.has(DUID)) {
             mapper.addColumns(lease.position(), List.of(KeaRow.CIRCUIT_ID, KeaRow.REMOTE_ID));
         }
-        long start = KeaRow.number(lease.value(LAST_CONTACT));
-        String end =
-                start < 0 ? lease.value(KeaHeader.EXPIRE) : Long.toString(start + KeaRow.number(lease.value(LIFETIME)));
+        long start = KeaRow.number(KeaRow.withoutPoint(lease.value(LAST_CONTACT)));
+        long lifetime = KeaRow.number(KeaRow.withoutPoint(lease.value(LIFETIME)));
+        String end = start < 0 ? lease.value(KeaHeader.EXPIRE) : Long.toString(start + lifetime);
         new KeaRow(
                         lease.position(),
                         lease.has(DUID),

@@ -98,9 +98,12 @@ record KeaRow(RowPosition position, boolean isIpv6, UnaryOperator<String> cells)
         return cells.apply(column);
     }
 
-    /** Returns the value of a numeric column without the {@code .0} that a data frame library may have appended. */
     private String numeral(String column) {
-        String text = value(column);
+        return withoutPoint(value(column));
+    }
+
+    /** Removes the {@code .0} that a data frame library may have appended to a number. */
+    static String withoutPoint(String text) {
         return text.endsWith(".0") ? text.substring(0, text.length() - 2) : text;
     }
 

@@ -73,7 +73,7 @@ class KeaJsonTest {
     @Test
     void leases_meanTheSameInEveryEnvelope() throws IOException {
         String response = "{\"arguments\": {\"leases\": " + LEASES + "}, \"result\": 0}";
-        for (String text : new String[] {LEASES, response, "[" + response + "]"}) {
+        for (String text : new String[] {LEASES, LEASES.replace("000,", "000.0,"), response, "[" + response + "]"}) {
             RecordingSink sink = read(text);
 
             assertThat(sink.cells())
