@@ -1,5 +1,6 @@
 package io.nexus.cli.transfer.reader;
 
+import io.nexus.cli.transfer.reader.dhcp.AccelPppReader;
 import io.nexus.cli.transfer.reader.dhcp.DhcpdReader;
 import io.nexus.cli.transfer.reader.dhcp.KeaReader;
 import io.nexus.cli.transfer.reader.dhcp.RouterOsReader;
@@ -13,6 +14,7 @@ public enum ImportFormat {
     KEA(KeaReader::new),
     DHCPD(DhcpdReader::new),
     ROUTEROS(RouterOsReader::new),
+    ACCEL_PPP(AccelPppReader::new),
 
     FREERADIUS(FreeRadiusReader::new),
 
@@ -26,6 +28,12 @@ public enum ImportFormat {
 
     ImportFormat(Supplier<SourceReader> readers) {
         this.readers = readers;
+    }
+
+    /** Returns the spelling of {@code --format}, such as {@code ACCEL-PPP}. */
+    @Override
+    public String toString() {
+        return name().replace('_', '-');
     }
 
     public SourceReader newReader() {

@@ -46,6 +46,8 @@ final class UnimportedAddresses {
         for (ImportRow row : valid.allocations()) {
             if (row.type() == AllocType.ALLOC_TYPE_PERMANENT) {
                 byUnit.remove(row.prefix());
+            } else if (byUnit.containsKey(row.prefix())) { // A row may name its prefix by an address inside it.
+                byUnit.get(row.prefix()).removeIf(finding -> finding.position().equals(row.position()));
             }
         }
         for (ReservedRow row : valid.reservations()) {

@@ -12,9 +12,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Turns RouterOS DHCP leases, DHCPv6 bindings and PPP secrets into rows. */
+/** Turns RouterOS DHCP leases and DHCPv6 bindings into rows, and passes the entries of other menus to their readers. */
 final class RouterOsEntries {
-    private static final String ADDRESS = "address";
+    static final String LEASES = "ip dhcp-server lease";
+    static final String BINDINGS = "ipv6 dhcp-server binding";
+    static final String SECRETS = "ppp secret";
+    static final String SESSIONS = "ppp active";
+    static final String USERS = "user-manager user";
+    static final String VERSION_6_USERS = "tool user-manager user";
+
+    static final String ADDRESS = "address";
+    static final String DISABLED = "disabled";
     private static final String ACTIVE_ADDRESS = "active-address";
     private static final String MAC = "mac-address";
     private static final String CLIENT_ID = "client-id";
@@ -23,21 +31,20 @@ final class RouterOsEntries {
     private static final String CIRCUIT_ID = "agent-circuit-id";
     private static final String EXPIRES_AFTER = "expires-after";
     private static final String STATUS = "status";
-    private static final String DISABLED = "disabled";
     private static final String BLOCKED = "block-access";
-    private static final String NAME = "name";
-    private static final String REMOTE_ADDRESS = "remote-address";
-    private static final String REMOTE_PREFIX = "remote-ipv6-prefix";
 
     private static final List<Use> USES = List.of(
             new Use("ip", ADDRESS),
             new Use("ip", ACTIVE_ADDRESS),
-            new Use("ip", REMOTE_ADDRESS),
-            new Use("ip", REMOTE_PREFIX),
+            new Use("ip", RouterOsUsers.REMOTE_ADDRESS),
+            new Use("ip", RouterOsUsers.REMOTE_PREFIX),
+            new Use("ip", RouterOsUsers.IP_ADDRESS),
+            new Use("ip", RouterOsUsers.ATTRIBUTES),
             new Use(LeaseCells.HOLDER, MAC),
             new Use(LeaseCells.HOLDER, CLIENT_ID),
             new Use(LeaseCells.HOLDER, DUID),
-            new Use(LeaseCells.HOLDER, NAME),
+            new Use(LeaseCells.HOLDER, RouterOsUsers.USERNAME),
+            new Use(LeaseCells.HOLDER, RouterOsUsers.NAME),
             new Use("mac", MAC),
             new Use("duid", DUID),
             new Use("iaid", IAID),
@@ -58,22 +65,75 @@ final class RouterOsEntries {
 
     private static final int[] UNIT_SECONDS = {604_800, 86_400, 3_600, 60, 1};
 
+    private static final Set<String> LEASE_PROPERTIES = Set.of(ADDRESS, ACTIVE_ADDRESS, MAC, CLIENT_ID, DUID);
+    /** The properties by which {@code set [find ...]} can name a holder. */
+    static final Set<String> HOLDER_PROPERTIES =
+            Set.of(MAC, CLIENT_ID, DUID, RouterOsUsers.NAME, RouterOsUsers.USERNAME);
+
     private final LeaseMapper mapper;
+    private final RouterOsUsers users;
     private final RowSink sink;
 
     RouterOsEntries(String description, ReadOptions options, RowSink sink) {
-        this.mapper = new LeaseMapper(description, Set.of(Trait.SEVERAL_PER_SUBSCRIBER), USES, options, sink);
+        this(description, USES, options, sink);
+    }
+
+    private RouterOsEntries(String description, List<Use> uses, ReadOptions options, RowSink sink) {
+        this.mapper = new LeaseMapper(description, Set.of(Trait.SEVERAL_PER_SUBSCRIBER), uses, options, sink);
+        this.users = new RouterOsUsers(mapper, sink);
         this.sink = sink;
         mapper.reportLayout();
     }
 
+    /** Creates the entries of a file with running sessions, which alone take a MAC address from {@code caller-id}. */
+    static RouterOsEntries withSessions(ReadOptions options, RowSink sink) {
+        List<Use> uses = Stream.concat(USES.stream(), Stream.of(new Use("mac", RouterOsUsers.CALLER)))
+                .toList();
+        return new RouterOsEntries("RouterOS session list", uses, options, sink);
+    }
+
+    /** Returns whether an entry has both a holder and a property that assigns an address. */
+    static boolean assignsAddress(RouterOsProperties entry) {
+        return HOLDER_PROPERTIES.stream().anyMatch(name -> !entry.get(name).isEmpty())
+                && USES.stream()
+                        .anyMatch(use -> use.purpose().equals("ip")
+                                && !entry.get(use.column()).isEmpty());
+    }
+
     /**
-     * Reports a DHCP lease or DHCPv6 binding.
+     * Reports an entry of one of the menus that this class names.
      *
      * @param flags the letters of {@code print}: X for disabled, B for blocked, D for dynamic
      */
-    void lease(RowPosition position, RouterOsProperties entry, String flags) {
+    void report(RowPosition position, String menu, RouterOsProperties entry, String flags) {
         mapper.addColumns(position, entry.names());
+        boolean isDisabled = entry.isSet(DISABLED) || flags.contains("X");
+        Set<String> used = switch (menu) {
+            case SECRETS -> users.secret(position, entry, isDisabled);
+            case USERS, VERSION_6_USERS -> users.managedUser(position, menu, entry, isDisabled);
+            case SESSIONS -> users.session(position, entry);
+            default -> {
+                lease(position, entry, flags);
+                if (entry.get(ACTIVE_ADDRESS).equals(entry.get(ADDRESS))) { // One row stands for both properties.
+                    sink.unused(position, "property " + ACTIVE_ADDRESS, entry.get(ACTIVE_ADDRESS));
+                }
+                yield LEASE_PROPERTIES;
+            }
+        };
+        reportUnused(position, menu, entry, used);
+    }
+
+    /** Passes on the other properties of an entry, if they can contain an address. */
+    void reportUnused(RowPosition position, String menu, RouterOsProperties entry, Set<String> used) {
+        for (String name : entry.names()) {
+            String value = entry.get(name);
+            if (!used.contains(name) && (value.indexOf('.') >= 0 || value.indexOf(':') >= 0)) {
+                sink.unused(position, "property " + name + " of /" + menu, value);
+            }
+        }
+    }
+
+    private void lease(RowPosition position, RouterOsProperties entry, String flags) {
         boolean hasOwnAddress = isAddress(entry.get(ADDRESS));
         String address = entry.get(hasOwnAddress ? ADDRESS : ACTIVE_ADDRESS);
         boolean isStatic = hasOwnAddress && !flags.contains("D");
@@ -94,27 +154,6 @@ final class RouterOsEntries {
             }
         } else {
             dynamicLease(position, address, entry);
-        }
-    }
-
-    /** Reports a PPP secret: one row for its address and one for its prefix. */
-    void secret(RowPosition position, RouterOsProperties entry) {
-        mapper.addColumns(position, entry.names());
-        List<String> addresses = Stream.of(entry.get(REMOTE_ADDRESS), entry.get(REMOTE_PREFIX))
-                .filter(address -> !NO_ADDRESS.contains(address))
-                .toList();
-        if (addresses.isEmpty()) {
-            sink.skipped(position, "PPP secret without a fixed address");
-        }
-        for (String address : addresses) {
-            if (!isAddress(address)) {
-                sink.skipped(position, "PPP secret whose address is the name of a pool");
-            } else if (entry.isSet(DISABLED)) {
-                sink.vacant(position, address, Vacancy.WITHHELD);
-            } else {
-                mapper.emit(
-                        position, new LeaseCells(address).name(entry.get(NAME)).permanent(), entry::get);
-            }
         }
     }
 
@@ -151,7 +190,11 @@ final class RouterOsEntries {
                 : lease.client(entry.get(MAC), entry.get(CLIENT_ID));
     }
 
-    private static boolean isAddress(String text) {
+    static boolean isAbsent(String address) {
+        return NO_ADDRESS.contains(address);
+    }
+
+    static boolean isAddress(String text) {
         return !NO_ADDRESS.contains(text) && ADDRESS_LIKE.matcher(text).matches();
     }
 }

@@ -2,15 +2,25 @@ package io.nexus.cli.transfer.reader.dhcp;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The {@code name=value} pairs of one RouterOS entry. The password is dropped, so that no row or message can show it. */
+/** The {@code name=value} pairs of one RouterOS entry. Passwords and keys are dropped, so that nothing can show them. */
 final class RouterOsProperties {
-    private static final String PASSWORD = "password";
+    private static final List<String> SECRET_SUFFIXES = List.of("password", "secret", "passphrase", "psk", "key");
+    private static final Pattern SECRET = Pattern.compile(
+            "(?:" + String.join("|", SECRET_SUFFIXES) + ")[=:](?:\"(?:[^\"\\\\]++|\\\\.)*+\"?|\\S*+)",
+            Pattern.CASE_INSENSITIVE);
+    /** The entry that {@code set} changes: {@code [ find name=a ]}, or a number, id or name. */
+    private static final Pattern SELECTOR = Pattern.compile(
+            "\\s*+(?:\\[\\s*+find\\b(?:\\s++where\\b)?((?:[^\"\\]]++|\"(?:[^\"\\\\]++|\\\\.)*+\")*+)]|[^\\s=\\[]++(?=\\s))");
+
     private static final Pattern NAME = Pattern.compile("[a-z.][a-z0-9.-]{0,63}");
 
     /** Reports text that is not a list of properties. The message quotes none of it. */
@@ -31,6 +41,47 @@ final class RouterOsProperties {
         return parse(text.endsWith(";") ? text.substring(0, text.length() - 1) : text, true);
     }
 
+    /**
+     * Parses the arguments of a {@code set} command. For example, {@code [find name=a] remote-address=10.0.0.1} has both
+     * properties.
+     *
+     * @param keys the conditions of {@code find} that count as properties
+     */
+    static RouterOsProperties ofChange(String text, Set<String> keys) throws SyntaxException {
+        Matcher selector = SELECTOR.matcher(text);
+        if (!selector.lookingAt()) {
+            return ofCommand(text);
+        }
+        RouterOsProperties properties = ofCommand(text.substring(selector.end()));
+        if (selector.group(1) != null) {
+            Map<String, String> conditions = ofCommand(selector.group(1)).values;
+            conditions.keySet().retainAll(keys);
+            conditions.forEach(properties.values::putIfAbsent);
+        }
+        return properties;
+    }
+
+    static RouterOsProperties of(Map<String, String> values) {
+        RouterOsProperties properties = new RouterOsProperties();
+        properties.values.putAll(values);
+        return properties;
+    }
+
+    /** Returns whether a lower-case name is that of a password or key. */
+    static boolean isSecret(String name) {
+        for (String suffix : SECRET_SUFFIXES) {
+            if (name.endsWith(suffix)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Removes passwords and keys from text that need not be a valid command. */
+    static String withoutSecrets(String text) {
+        return SECRET.matcher(text).replaceAll("");
+    }
+
     /** Parses an entry of {@code print}, where RouterOS 7 leaves values with spaces and quotes unquoted. */
     static RouterOsProperties ofListing(String text) throws SyntaxException {
         return parse(text, false);
@@ -39,6 +90,14 @@ final class RouterOsProperties {
     /** Returns a value without quotes and escapes, or empty. */
     String get(String name) {
         return values.getOrDefault(name, "");
+    }
+
+    /** Returns the items of a value that is a list with commas. */
+    List<String> list(String name) {
+        return Arrays.stream(get(name).split(",", -1))
+                .map(String::strip)
+                .filter(item -> !item.isEmpty())
+                .toList();
     }
 
     boolean isSet(String name) {
@@ -74,6 +133,8 @@ final class RouterOsProperties {
                         close > 0 ? unescape(text.substring(equals + 2, close)) : text.substring(equals + 1, end));
                 end = close > 0 ? close + 1 : end;
                 previous = name;
+            } else if (isCommand && name.startsWith("!") && equals == end) {
+                previous = ""; // A verbose export writes a property that is not set as !name.
             } else if (isCommand) {
                 throw new SyntaxException("The command has a repeated property, or a word that is not name=value.");
             } else if (!previous.isEmpty()) {
@@ -83,7 +144,7 @@ final class RouterOsProperties {
             }
             at = end;
         }
-        properties.values.remove(PASSWORD);
+        properties.values.keySet().removeIf(RouterOsProperties::isSecret);
         return properties;
     }
 

@@ -8,17 +8,18 @@ import io.nexus.cli.transfer.source.SourceReader;
 import java.io.IOException;
 import java.util.regex.Pattern;
 
-/** Reads MikroTik RouterOS 6 and 7: the script that {@code /export} writes, or leases as {@code print} lists them. */
+/** Reads MikroTik RouterOS 6 and 7: the script that {@code /export} writes, or the output of {@code print}. */
 public final class RouterOsReader implements SourceReader {
     private static final Pattern BANNER = Pattern.compile("#.* by RouterOS [0-9]");
-    private static final Pattern MENU =
-            Pattern.compile("/(?:(?:ip|ipv6|ppp|interface|system)/[a-z].*|[a-z][a-z0-9-]*(?: [a-z].*)?)");
+    private static final Pattern MENU = Pattern.compile(
+            "/(?:(?:ip|ipv6|ppp|interface|system|tool|user-manager)/[a-z].*|[a-z][a-z0-9-]*(?: [a-z].*)?)");
     private static final Pattern PROMPT = Pattern.compile("\\[[^\\]@]+@[^\\]]+] [^>]*>");
 
     @Override
     public boolean recognizes(String head) {
         String first = firstContent(head);
         return MENU.matcher(first).matches()
+                || RouterOsSessionTable.recognizes(head)
                 || RouterOsListing.recognizes(first, head)
                 || head.lines().limit(5).anyMatch(line -> BANNER.matcher(line).lookingAt());
     }
@@ -26,8 +27,11 @@ public final class RouterOsReader implements SourceReader {
     @Override
     public void read(SourceFile file, ReadOptions options, RowSink sink) throws IOException {
         LineReader lines = new LineReader(file.text(), "");
-        if (RouterOsListing.recognizes(firstContent(file.head()), file.head())) {
-            new RouterOsListing(options, sink).read(lines);
+        String first = firstContent(file.head());
+        if (!first.startsWith("/") && RouterOsSessionTable.recognizes(file.head())) {
+            new RouterOsSessionTable(options, sink).read(lines);
+        } else if (RouterOsListing.recognizes(first, file.head())) {
+            new RouterOsListing(file.head(), options, sink).read(lines);
         } else {
             new RouterOsScript(options, sink).read(lines);
         }

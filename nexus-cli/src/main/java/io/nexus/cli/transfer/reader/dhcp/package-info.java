@@ -1,4 +1,4 @@
-/** Readers for the leases of DHCP servers: Kea, ISC dhcpd and RouterOS. */
+/** Readers for the leases of DHCP and PPP servers: Kea, ISC dhcpd, RouterOS and accel-ppp. */
 @NullMarked
 package io.nexus.cli.transfer.reader.dhcp;
 

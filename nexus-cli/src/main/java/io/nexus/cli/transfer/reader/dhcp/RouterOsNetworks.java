@@ -1,0 +1,87 @@
+package io.nexus.cli.transfer.reader.dhcp;
+
+import io.nexus.cli.transfer.source.NetworkFact;
+import io.nexus.cli.transfer.source.NetworkFact.Kind;
+import io.nexus.cli.transfer.source.RowPosition;
+import io.nexus.cli.transfer.source.RowSink;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reports the subnets, dynamic ranges and gateways of a RouterOS export. The router's own addresses are gateways. */
+final class RouterOsNetworks {
+    static final Set<String> MENUS =
+            Set.of("ip pool", "ipv6 pool", "ip dhcp-server network", "ip address", "ppp profile");
+    static final String LOCAL_ADDRESS = "local-address";
+
+    private static final Pattern LENGTH = Pattern.compile("[0-9]{1,3}");
+    private static final Pattern WITH_LENGTH = Pattern.compile("([0-9.]+)(?:/([12]?[0-9]|3[0-2]))?");
+
+    private final RowSink sink;
+
+    RouterOsNetworks(RowSink sink) {
+        this.sink = sink;
+    }
+
+    /** Reports an entry of one of {@link #MENUS}, and returns the names of the properties that it has used. */
+    Set<String> report(RowPosition position, String menu, RouterOsProperties entry) {
+        switch (menu) {
+            case "ip pool" -> {
+                for (String range : entry.list("ranges")) {
+                    sink.network(new NetworkFact(position, Kind.RANGE, "", entry.get("name"), range, 0));
+                }
+                return Set.of("ranges");
+            }
+            case "ipv6 pool" -> {
+                String length = entry.get("prefix-length");
+                int unit = LENGTH.matcher(length).matches() ? Integer.parseInt(length) : 0;
+                if (RouterOsEntries.isAddress(entry.get("prefix"))) {
+                    sink.network(
+                            new NetworkFact(position, Kind.RANGE, "", entry.get("name"), entry.get("prefix"), unit));
+                }
+                return Set.of("prefix");
+            }
+            case "ip dhcp-server network" -> {
+                entry.list("gateway").forEach(address -> gateway(position, address));
+                boolean isSubnet = !subnet(position, entry.get("address")).isEmpty();
+                return isSubnet ? Set.of("address", "gateway") : Set.of("gateway");
+            }
+            case "ip address" -> {
+                return entry.isSet("disabled") ? Set.of() : ownAddress(position, entry);
+            }
+            default -> {
+                gateway(position, entry.get(LOCAL_ADDRESS));
+                return Set.of(LOCAL_ADDRESS);
+            }
+        }
+    }
+
+    /** Reports an address of the router. PPP's {@code local-address} may instead name a pool, which states nothing. */
+    void gateway(RowPosition position, String address) {
+        if (RouterOsEntries.isAddress(address)) {
+            sink.network(NetworkFact.of(position, Kind.GATEWAY, address));
+        }
+    }
+
+    /** On a point-to-point link, {@code network} is the peer's address, which stays unused. */
+    private Set<String> ownAddress(RowPosition position, RouterOsProperties entry) {
+        Matcher address = WITH_LENGTH.matcher(entry.get("address"));
+        if (!address.matches()) {
+            return Set.of();
+        }
+        gateway(position, address.group(1));
+        String network = subnet(position, address.group());
+        return network.equals(entry.get("network")) ? Set.of("address", "network") : Set.of("address");
+    }
+
+    /** Reports the subnet of text such as {@code 10.0.0.1/24}, and returns its first address, or empty if it has none. */
+    private String subnet(RowPosition position, String text) {
+        Matcher address = WITH_LENGTH.matcher(text);
+        if (!address.matches() || address.group(2) == null || text.endsWith("/0") || text.endsWith("/32")) {
+            return "";
+        }
+        String subnet = Prefixes.containing(text);
+        sink.network(NetworkFact.of(position, Kind.SUBNET, subnet));
+        return subnet.substring(0, subnet.indexOf('/'));
+    }
+}

@@ -1,0 +1,100 @@
+package io.nexus.cli.transfer.reader.dhcp;
+
+import io.nexus.cli.transfer.source.RowPosition;
+import io.nexus.cli.transfer.source.RowSink;
+import io.nexus.cli.transfer.source.Vacancy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/**
+ * Turns PPP secrets, User Manager's users and running PPP sessions into rows, one for each address or prefix. Each
+ * method returns the names of the properties that it has used.
+ */
+final class RouterOsUsers {
+    static final String NAME = "name";
+    static final String USERNAME = "username";
+    static final String CALLER = "caller-id";
+    static final String REMOTE_ADDRESS = "remote-address";
+    static final String REMOTE_PREFIX = "remote-ipv6-prefix";
+    static final String IP_ADDRESS = "ip-address";
+    static final String ATTRIBUTES = "attributes";
+
+    private static final Set<String> ADDRESS_ATTRIBUTES =
+            Set.of("framed-ip-address", "framed-ipv6-address", "framed-ipv6-prefix", "delegated-ipv6-prefix");
+    /** These values of Framed-IP-Address leave the choice to the BNG or the client (RFC 2865, section 5.8). */
+    private static final Set<String> UNASSIGNED = Set.of("255.255.255.254", "255.255.255.255");
+
+    private final LeaseMapper mapper;
+    private final RowSink sink;
+    private boolean hasRoutedSubnet;
+
+    RouterOsUsers(LeaseMapper mapper, RowSink sink) {
+        this.mapper = mapper;
+        this.sink = sink;
+    }
+
+    Set<String> secret(RowPosition position, RouterOsProperties entry, boolean isDisabled) {
+        new RouterOsNetworks(sink).gateway(position, entry.get(RouterOsNetworks.LOCAL_ADDRESS));
+        fixed(position, "PPP secret", entry, isDisabled, List.of(entry.get(REMOTE_ADDRESS), entry.get(REMOTE_PREFIX)));
+        return Set.of(NAME, REMOTE_ADDRESS, REMOTE_PREFIX, RouterOsNetworks.LOCAL_ADDRESS);
+    }
+
+    /** Version 6 has {@code ip-address=ADDRESS}, and version 7 has {@code attributes=NAME:VALUE,NAME:VALUE}. */
+    Set<String> managedUser(RowPosition position, String menu, RouterOsProperties entry, boolean isDisabled) {
+        List<String> addresses = new ArrayList<>(List.of(entry.get(IP_ADDRESS)));
+        for (String attribute : entry.list(ATTRIBUTES)) {
+            int colon = attribute.indexOf(':');
+            String name = attribute.substring(0, Math.max(0, colon)).toLowerCase(Locale.ROOT);
+            String value = attribute.substring(colon + 1).strip();
+            if (ADDRESS_ATTRIBUTES.contains(name)) {
+                addresses.add(UNASSIGNED.contains(value) ? "" : value);
+            } else if (name.equals("framed-ip-netmask")) {
+                netmask(position, value);
+            } else if (!RouterOsProperties.isSecret(name)) {
+                sink.unused(position, "property attributes of /" + menu, value);
+            }
+        }
+        fixed(position, "User Manager user", entry, isDisabled, addresses);
+        return Set.of(NAME, USERNAME, IP_ADDRESS, ATTRIBUTES);
+    }
+
+    Set<String> session(RowPosition position, RouterOsProperties entry) {
+        String address = entry.get(RouterOsEntries.ADDRESS);
+        if (RouterOsEntries.isAbsent(address)) {
+            sink.skipped(position, "session without an address");
+        } else {
+            mapper.emit(position, PppUsers.session(address, entry.get(NAME), entry.get(CALLER)), entry::get);
+        }
+        return Set.of(NAME, RouterOsEntries.ADDRESS);
+    }
+
+    private void fixed(
+            RowPosition position, String kind, RouterOsProperties entry, boolean isDisabled, List<String> values) {
+        List<String> addresses = values.stream()
+                .filter(address -> !RouterOsEntries.isAbsent(address))
+                .toList();
+        if (addresses.isEmpty()) {
+            sink.skipped(position, kind + " without a fixed address");
+        }
+        String user = entry.get(entry.get(USERNAME).isEmpty() ? NAME : USERNAME);
+        for (String address : addresses) {
+            if (!RouterOsEntries.isAddress(address)) {
+                sink.skipped(position, kind + " whose address is the name of a pool");
+            } else if (isDisabled) {
+                sink.vacant(position, address, Vacancy.WITHHELD);
+            } else {
+                mapper.emit(position, PppUsers.fixedAddress(address, user), entry::get);
+            }
+        }
+    }
+
+    private void netmask(RowPosition position, String mask) {
+        if (!hasRoutedSubnet && !mask.equals("255.255.255.255")) {
+            hasRoutedSubnet = true;
+            sink.warning("Framed-IP-Netmask can route a subnet to a user, first in " + position
+                    + ". Only the user's own address is imported, so exclude the rest of the subnet from its pool.");
+        }
+    }
+}
