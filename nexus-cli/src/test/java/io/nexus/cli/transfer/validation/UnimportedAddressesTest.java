@@ -195,8 +195,10 @@ final class UnimportedAddressesTest {
     @Test
     void otherSpellingsOfALeasesOwnAddressCauseNoWarning() throws IOException {
         String sessions = " username | ip6\n---+---\n anna | 2001:db8:7:100::9/56\n";
-        String leases = " 0 D address=10.7.0.5 mac-address=02:00:00:00:07:05 status=bound\n"
-                + "     expires-after=5m last-seen=1s active-address=10.7.0.5\n";
+        String leases = """
+                 0 D address=10.7.0.5 mac-address=02:00:00:00:07:05 status=bound
+                     expires-after=5m last-seen=1s active-address=10.7.0.5
+                """;
 
         assertThat(warnings(sessions)).noneMatch(warning -> warning.contains("not imported"));
         assertThat(warnings(leases)).isEmpty();
