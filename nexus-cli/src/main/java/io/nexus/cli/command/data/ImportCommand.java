@@ -39,7 +39,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Import pools, reservations and allocations from a file.",
             "The command detects the format: a Nexus export, other CSV or JSON, Kea or ISC dhcpd leases, a"
-                    + " FreeRADIUS pool table, or a NetBox, phpIPAM or RouterOS export. It validates the whole file,"
+                    + " FreeRADIUS table or users file, or a NetBox, phpIPAM or RouterOS export. It validates the whole file,"
                     + " assigns each address to the pool that contains it, and accounts for every row. Only --apply"
                     + " changes the cluster. An interrupted import can be run again."
         },

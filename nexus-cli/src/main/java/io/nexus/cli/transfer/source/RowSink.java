@@ -5,6 +5,9 @@ package io.nexus.cli.transfer.source;
  * {@link #row}, {@link #vacant}, {@link #skipped} and {@link #invalid} for each row, so that the counts add up.
  */
 public interface RowSink {
+    /** Begins the name of a place with running sessions. An imported lease accounts for an address in such a place. */
+    String SESSIONS_PLACE = "the running sessions of ";
+
     /** Describes the following rows. A reader may call this again, for example when it meets more columns. */
     void layout(SourceLayout layout);
 
@@ -41,6 +44,9 @@ public interface RowSink {
      * @param place such as {@code table customers}, {@code column router} or {@code menu /ip arp}
      */
     void unused(RowPosition position, String place, String text);
+
+    /** Receives text whose addresses need no warning, such as a stopped session or a password. It is no row. */
+    default void dismissed(RowPosition position, String text) {}
 
     /** Receives a subnet, range or default gateway that the file states, which is no row. */
     void network(NetworkFact fact);

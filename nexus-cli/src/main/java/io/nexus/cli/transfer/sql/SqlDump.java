@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * Reads the rows of selected tables from the INSERT, REPLACE and COPY statements of a MySQL, MariaDB, PostgreSQL or SQLite
- * dump. It skips all other statements and tables without retaining them.
+ * dump. It passes on the values of other tables one by one, and skips all other statements.
  */
 public final class SqlDump {
     private static final int TABLES_MAX = 256;
@@ -94,7 +94,11 @@ public final class SqlDump {
     }
 
     private boolean isRead(String table) {
-        return tables.containsKey(table) || handler.accepts(unqualified(table), List.of());
+        return !isOptional(table) && (tables.containsKey(table) || handler.accepts(unqualified(table), List.of()));
+    }
+
+    private boolean isOptional(String table) {
+        return handler.isOptional(unqualified(table));
     }
 
     private void skipStatement(RowPosition start) throws IOException {
@@ -142,7 +146,8 @@ public final class SqlDump {
             }
         }
         tables.remove(name);
-        if (!columns.isEmpty() && handler.accepts(unqualified(name), columns)) {
+        boolean isSurplus = isOptional(name) && tables.size() >= TABLES_MAX / 2; // Leaves room for the other tables.
+        if (!columns.isEmpty() && !isSurplus && handler.accepts(unqualified(name), columns)) {
             if (tables.size() == TABLES_MAX) {
                 throw new InvalidFileException(start, "The dump has more than " + TABLES_MAX + " tables to import.");
             }
@@ -152,10 +157,17 @@ public final class SqlDump {
 
     private void readInsert(RowPosition start) throws IOException {
         skipWords("LOW_PRIORITY", "DELAYED", "OR", "REPLACE", "IGNORE", "INTO");
-        if (!readTarget(start)) {
+        String name = readName();
+        boolean isAccepted = readTarget(start, name);
+        skipWords("OVERRIDING", "SYSTEM", "VALUE", "VALUES");
+        if (!isAccepted || (isOptional(name) && !lexer.isSymbol('('))) {
+            for (; !lexer.isAtEnd(); lexer.next()) {
+                if (lexer.token() == Token.STRING || lexer.token() == Token.QUOTED) {
+                    handler.unused(lexer.position(), unqualified(name), lexer.text());
+                }
+            }
             return;
         }
-        skipWords("OVERRIDING", "SYSTEM", "VALUE", "VALUES");
         do {
             RowPosition position = lexer.position();
             if (!accept('(')) {
@@ -171,9 +183,11 @@ public final class SqlDump {
     }
 
     private void readCopy(RowPosition start) throws IOException {
-        boolean isAccepted = readTarget(start);
+        String name = readName();
+        boolean isAccepted = readTarget(start, name);
         boolean hasData = accept("FROM") && accept("stdin");
-        if (isAccepted && !(hasData && lexer.isAtEnd())) {
+        boolean isPlain = hasData && lexer.isAtEnd();
+        if (isAccepted && !isPlain && !isOptional(name)) {
             throw new InvalidFileException(start, "An import reads only COPY ... FROM stdin without options.");
         }
         skipStatement(start);
@@ -185,18 +199,21 @@ public final class SqlDump {
             if (line == null) {
                 throw cutOff(start);
             }
-            if (isAccepted) {
+            if (isAccepted && isPlain) {
                 requireRowSize(lexer.position(), line.length(), 0);
                 handler.row(
                         lexer.position(),
                         Stream.of(line.split("\t", -1)).map(Escapes::copyCell).toList());
+            } else {
+                for (String cell : line.split("\t", -1)) {
+                    handler.unused(lexer.position(), unqualified(name), cell);
+                }
             }
         }
     }
 
-    /** Reads the table and column list of an INSERT or COPY, and returns whether the handler takes its rows. */
-    private boolean readTarget(RowPosition start) throws IOException {
-        String name = readName();
+    /** Reads the column list of an INSERT or COPY, and returns whether the handler takes its rows. */
+    private boolean readTarget(RowPosition start, String name) throws IOException {
         Table created = tables.get(name);
         List<String> columns = new ArrayList<>();
         if (accept('(')) {

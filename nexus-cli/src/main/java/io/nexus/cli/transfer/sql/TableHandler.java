@@ -16,6 +16,12 @@ public interface TableHandler {
      */
     boolean accepts(String table, List<String> columns);
 
+    /** Returns whether a dump skips the table's statements that it cannot evaluate, instead of refusing them. */
+    boolean isOptional(String table);
+
+    /** Receives each quoted value or COPY cell of a table that is not read. */
+    void unused(RowPosition position, String table, String value);
+
     /** Announces the columns of the following rows. */
     void header(RowPosition position, String table, List<String> columns);
 

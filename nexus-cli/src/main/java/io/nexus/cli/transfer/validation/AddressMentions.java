@@ -161,6 +161,13 @@ final class AddressMentions {
         }
     }
 
+    /** Forgets the addresses in a text that needs no warning. */
+    void dismiss(RowPosition position, String text) {
+        tokens.clear();
+        tokenScanner.scan(text);
+        tokens.forEach(token -> claim(position, token.address()));
+    }
+
     private boolean isNewPlace(Prefix address, String place) {
         int places = 0;
         for (Mention mention : byAddress.getOrDefault(address, List.of())) {

@@ -185,6 +185,11 @@ final class RowValidator implements RowSink {
     }
 
     @Override
+    public void dismissed(RowPosition position, String text) {
+        mentions.dismiss(position, text);
+    }
+
+    @Override
     public void network(NetworkFact fact) {
         mentions.row(fact.position(), List.of(fact.addresses()));
         try {

@@ -4,6 +4,7 @@ import io.nexus.api.v1.AllocType;
 import io.nexus.cli.transfer.ImportRow;
 import io.nexus.cli.transfer.ReservedRow;
 import io.nexus.cli.transfer.source.RowPosition;
+import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.validation.AddressMentions.Mention;
 import io.nexus.statemachine.model.Prefix;
 import java.util.ArrayList;
@@ -47,7 +48,9 @@ final class UnimportedAddresses {
             if (row.type() == AllocType.ALLOC_TYPE_PERMANENT) {
                 byUnit.remove(row.prefix());
             } else if (byUnit.containsKey(row.prefix())) { // A row may name its prefix by an address inside it.
-                byUnit.get(row.prefix()).removeIf(finding -> finding.position().equals(row.position()));
+                byUnit.get(row.prefix())
+                        .removeIf(finding -> finding.position().equals(row.position())
+                                || finding.mention().place.startsWith(RowSink.SESSIONS_PLACE));
             }
         }
         for (ReservedRow row : valid.reservations()) {

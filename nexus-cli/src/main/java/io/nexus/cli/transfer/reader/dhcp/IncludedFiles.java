@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Finds and opens the files that a DHCP server's configuration includes. */
-final class IncludedFiles {
+/** Finds and opens the files that a server's configuration includes. */
+public final class IncludedFiles {
     static final int DEPTH_MAX = 10;
     private static final int INCLUDES_MAX = 10_000;
     private static final int LISTED_MAX = 10;
@@ -32,14 +32,13 @@ final class IncludedFiles {
     private final Set<String> read = new LinkedHashSet<>();
     private int includes;
 
-    IncludedFiles(SourceFile main, RowSink sink) {
+    public IncludedFiles(SourceFile main, RowSink sink) {
         this.main = main;
         this.sink = sink;
     }
 
     /** Opens a file, which the caller passes to {@link #close}. Warns and returns null if the file cannot be read. */
-    @Nullable
-    SourceFile open(RowPosition position, String name) throws IOException {
+    public @Nullable SourceFile open(RowPosition position, String name) throws IOException {
         if (open.size() == DEPTH_MAX) {
             throw new InvalidFileException(
                     position, "Includes are nested more than " + DEPTH_MAX + " deep, or a file includes itself.");
@@ -64,18 +63,18 @@ final class IncludedFiles {
     }
 
     /** Returns the name of the innermost included file, for positions. */
-    String name() {
+    public String name() {
         return String.valueOf(open.element().getFileName());
     }
 
     /** Closes the innermost included file. */
-    void close(SourceFile file) throws IOException {
+    public void close(SourceFile file) throws IOException {
         open.pop();
         file.close();
     }
 
     /** Names the included files in the report. */
-    void report() {
+    public void report() {
         if (!read.isEmpty()) {
             sink.note("Included files: "
                     + String.join(", ", read.stream().limit(LISTED_MAX).toList())

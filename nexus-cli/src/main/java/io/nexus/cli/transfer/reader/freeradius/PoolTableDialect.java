@@ -7,7 +7,6 @@ import io.nexus.cli.transfer.source.SourceLayout.Trait;
 import io.nexus.cli.transfer.source.SourceRow;
 import io.nexus.cli.transfer.source.Vacancy;
 import io.nexus.cli.transfer.sql.ClientLines;
-import io.nexus.cli.transfer.sql.TableHandler;
 import io.nexus.cli.transfer.table.ColumnNames;
 import io.nexus.cli.transfer.table.TableColumn;
 import io.nexus.cli.transfer.table.TableDialect;
@@ -30,14 +29,11 @@ final class PoolTableDialect implements TableDialect {
     private static final String STATUS = "status";
     private static final String STATUS_ID = "status_id";
 
-    private static final Set<String> ADDRESS_COLUMNS =
-            Set.of("framedipaddress", "framedipv6address", "framedipv6prefix", "delegatedipv6prefix");
-
     /** The stock columns, and Nexus' own names for tables that a query has renamed or extended. */
     private static final List<TableColumn> COLUMNS = List.of(
             TableColumn.of("ip", "framedipaddress")
                     .orElse("address", "ip", "ip_address")
-                    .orElse(ADDRESS_COLUMNS.toArray(String[]::new))
+                    .orElse(AddressAttributes.KEYS.toArray(String[]::new))
                     .required(),
             TableColumn.of("pool_id", "pool_id").orElse("pool_name", "pool"),
             TableColumn.of(EXPIRY, "expiry_time").orElse(EXPIRY, "expire"),
@@ -83,7 +79,7 @@ final class PoolTableDialect implements TableDialect {
     /** Returns whether columns with these keys are those of a pool table, as opposed to accounting or a spreadsheet. */
     static boolean isPoolTable(Set<String> keys) {
         boolean hasExpiry = keys.contains("expirytime");
-        if (!Collections.disjoint(keys, ADDRESS_COLUMNS)) {
+        if (!Collections.disjoint(keys, AddressAttributes.KEYS)) {
             return keys.contains("poolkey") || (hasExpiry && (keys.contains("username") || keys.contains("poolname")));
         }
         return hasExpiry
@@ -115,7 +111,7 @@ final class PoolTableDialect implements TableDialect {
     public void accept(SourceRow row, RowSink sink) {
         Map<String, String> cells = row.cells();
         String expiry = cells.getOrDefault(EXPIRY, "");
-        cells.replaceAll((field, cell) -> isNull(cell) ? "" : hasBackslashEscapes ? cell.replace("\\\\", "\\") : cell);
+        cells.replaceAll((field, cell) -> StoredAttributes.cell(cell, hasBackslashEscapes));
         String status = takeStatus(cells);
         String address = cells.getOrDefault("ip", "");
         boolean isStatic = status.equals("static");
@@ -186,12 +182,10 @@ final class PoolTableDialect implements TableDialect {
         return Objects.requireNonNullElse(cells.remove(field), "");
     }
 
-    private static boolean isNull(String cell) {
-        return cell.equals(TableHandler.NULL) || cell.equals("\\N");
-    }
-
     /** Returns whether sqlippool takes the expiry for one in the past in every time zone. */
     private static boolean isUnset(String expiry) {
-        return isNull(expiry) || expiry.startsWith("0000-00-00") || expiry.equalsIgnoreCase("-infinity");
+        return StoredAttributes.isNull(expiry)
+                || expiry.startsWith("0000-00-00")
+                || expiry.equalsIgnoreCase("-infinity");
     }
 }

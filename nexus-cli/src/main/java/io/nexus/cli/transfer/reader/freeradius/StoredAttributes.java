@@ -1,6 +1,7 @@
 package io.nexus.cli.transfer.reader.freeradius;
 
 import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.cli.transfer.sql.TableHandler;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.Macs;
 import io.nexus.statemachine.model.Parsed;
@@ -26,6 +27,15 @@ final class StoredAttributes {
     private static final int MAC_CHARS = 17;
 
     private StoredAttributes() {}
+
+    static boolean isNull(String cell) {
+        return cell.equals(TableHandler.NULL) || cell.equals("\\N");
+    }
+
+    /** Returns a cell's value, which is empty for NULL. Tab-separated client output doubles each backslash. */
+    static String cell(String cell, boolean hasBackslashEscapes) {
+        return isNull(cell) ? "" : hasBackslashEscapes ? cell.replace("\\\\", "\\") : cell;
+    }
 
     static String subscriber(String stored) {
         return Ids.withLowerCaseRealm(Ids.subscriber(text(stored)));

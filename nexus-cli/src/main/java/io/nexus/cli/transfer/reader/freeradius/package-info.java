@@ -1,4 +1,4 @@
-/** Reads the address pool tables of FreeRADIUS 3 and 4. */
+/** Reads the leases, fixed addresses and running sessions of FreeRADIUS. */
 @NullMarked
 package io.nexus.cli.transfer.reader.freeradius;
 
