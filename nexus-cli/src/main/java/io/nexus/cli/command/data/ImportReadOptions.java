@@ -3,12 +3,16 @@ package io.nexus.cli.command.data;
 import io.nexus.api.common.TimeText;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.transfer.reader.ImportFormat;
+import io.nexus.cli.transfer.table.ColumnNames;
 import io.nexus.cli.transfer.validation.ImportFile;
 import io.nexus.statemachine.model.Ids;
 import java.nio.charset.Charset;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -35,6 +39,13 @@ final class ImportReadOptions {
             paramLabel = "FIELD=COLUMN",
             description = "Map Nexus fields to the file's columns, such as ip=framedipaddress,subscriber_id=username.")
     Map<String, String> columns = new LinkedHashMap<>();
+
+    @Option(
+            names = "--ignore",
+            split = ",",
+            paramLabel = "COLUMN",
+            description = "Columns of a CSV or JSON file that the import must not use.")
+    List<String> ignored = new ArrayList<>();
 
     @Option(
             names = {"-p", "--pool"},
@@ -72,6 +83,13 @@ final class ImportReadOptions {
         if (problem != null) {
             throw new CommandException(ExitCode.USAGE, "--space: " + problem);
         }
-        return new ImportFile.Settings(columns, pool, skipFree, reservations, zone, dateOrder, space);
+        for (String name : ignored) {
+            if (columns.values().stream()
+                    .anyMatch(mapped -> ColumnNames.key(mapped).equals(ColumnNames.key(name)))) {
+                throw new CommandException(
+                        ExitCode.USAGE, "--map and --ignore both name the column " + TerminalText.quote(name) + ".");
+            }
+        }
+        return new ImportFile.Settings(columns, pool, skipFree, reservations, zone, dateOrder, space, ignored);
     }
 }

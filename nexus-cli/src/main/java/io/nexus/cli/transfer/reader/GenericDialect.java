@@ -14,28 +14,52 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The columns of Nexus' own exports, with the names that spreadsheets and other tools commonly give them. */
 final class GenericDialect implements TableDialect {
     private static final String STATUS = "status";
+    private static final Pattern IPV6_LENGTH = Pattern.compile("/?(?:[1-9][0-9]?|1[01][0-9]|12[0-8])");
+    private static final Map<String, String> TYPES = Map.of(
+            "permanent",
+            "permanent",
+            "static",
+            "permanent",
+            "fixed",
+            "permanent",
+            "reserved",
+            "permanent",
+            "session",
+            "session",
+            "dynamic",
+            "session",
+            "sticky",
+            "sticky");
 
     private static final TableColumn SUBSCRIBER = TableColumn.of(
                     "subscriber_id", "subscriber_id", "subscriber", "username")
-            .orElse("user", "user_id", "login", "customer", "customer_id", "owner");
+            .orElse("user", "login")
+            .orElse("user_id")
+            .orElse("customer_id")
+            .orElse("customer")
+            .orElse("owner");
 
     private static final List<TableColumn> ALLOCATION = List.of(
             SUBSCRIBER.required(),
             TableColumn.of("ip", "ip", "ip_address", "framedipaddress")
+                    .orElse("ip_addr", "ipv4", "ipv4_address", "ip4", "framed_ip")
+                    .orElse("ipv6", "ipv6_address", "ip6", "framed_ipv6_address")
+                    .orElse("ipv6_prefix", "framed_ipv6_prefix", "delegated_prefix", "delegated_ipv6_prefix", "ipv6_pd")
                     .orElse("address")
-                    .orElse("ip_addr", "ipv4", "ipv4_address", "ipv6", "ipv6_address", "framed_ip")
-                    .orElse("prefix", "ipv6_prefix", "delegated_prefix")
+                    .orElse("prefix")
                     .required(),
             TableColumn.of("pool_id", "pool_id").orElse("pool", "pool_name"),
             TableColumn.of("space", "space"),
-            TableColumn.of("prefix_length", "prefix_length"),
+            TableColumn.of("prefix_length", "prefix_length").orElse("prefix"),
             TableColumn.of("alloc_type", "alloc_type").orElse("type"),
             TableColumn.of("expires_at", "expires_at", "expiry_time", "expire")
+                    .orElse("lease_end", "lease_ends", "lease_expires", "lease_expiry", "lease_expiration")
                     .orElse(
                             "expires",
                             "expires_on",
@@ -44,13 +68,8 @@ final class GenericDialect implements TableDialect {
                             "expiration",
                             "expiration_date",
                             "expiration_time",
-                            "valid_until",
-                            "lease_end",
-                            "lease_ends",
-                            "lease_expires",
-                            "lease_expiry",
-                            "lease_expiration"),
-            TableColumn.of("ttl_seconds", "ttl_seconds"),
+                            "valid_until"),
+            TableColumn.of("ttl_seconds", "ttl_seconds").orElse("ttl"),
             TableColumn.of("mac", "mac", "hwaddr").orElse("mac_address", "mac_addr", "hardware_address", "hw_address"),
             TableColumn.of("duid", "duid"),
             TableColumn.of("iaid", "iaid"),
@@ -71,9 +90,9 @@ final class GenericDialect implements TableDialect {
     /** Returns whether a header has a column that shows it to list leases, even beside an IPAM system's columns. */
     static boolean hasLeaseColumns(Set<String> keys) {
         Stream<Set<String>> terms = ALLOCATION.stream()
-                .filter(column -> Set.of("pool_id", "expires_at", "ttl_seconds").contains(column.field()))
+                .filter(column -> Set.of("pool_id", "expires_at").contains(column.field()))
                 .flatMap(column -> column.choices().stream());
-        return Stream.concat(terms, Stream.of(SUBSCRIBER.choices().get(0)))
+        return Stream.concat(terms, Stream.of(SUBSCRIBER.choices().get(0), Set.of("ttlseconds")))
                 .anyMatch(names -> !Collections.disjoint(names, keys));
     }
 
@@ -108,6 +127,11 @@ final class GenericDialect implements TableDialect {
     }
 
     @Override
+    public boolean guessesColumns() {
+        return true;
+    }
+
+    @Override
     public void accept(SourceRow row, RowSink sink) {
         Map<String, String> cells = row.cells();
         String status = cells.remove(STATUS);
@@ -115,7 +139,45 @@ final class GenericDialect implements TableDialect {
         if (vacancy != null) {
             sink.vacant(row.position(), cells.getOrDefault("ip", ""), vacancy);
         } else {
+            interpretGuesses(row);
             sink.row(row);
+        }
+    }
+
+    /** Translates the values of guessed columns, and removes those that cannot mean the field. */
+    private static void interpretGuesses(SourceRow row) {
+        Map<String, String> cells = row.cells();
+        Set<String> guessed = row.guessedFields();
+        if (row.kind() == RowKind.POOL) {
+            return;
+        }
+        if (guessed.contains("prefix_length")
+                && !(cells.getOrDefault("ip", "").contains(":")
+                        && IPV6_LENGTH
+                                .matcher(cells.getOrDefault("prefix_length", ""))
+                                .matches())) {
+            cells.remove("prefix_length");
+        }
+        if (guessed.contains("alloc_type")) {
+            String word = ColumnNames.key(cells.getOrDefault("alloc_type", "")).replace("alloctype", "");
+            String type = TYPES.getOrDefault(word, "");
+            cells.put("alloc_type", type);
+            if (type.equals("permanent")) {
+                cells.remove("expires_at");
+                cells.remove("ttl_seconds");
+            }
+        }
+        if (row.kind() == RowKind.RESERVATION
+                && !cells.getOrDefault(SUBSCRIBER.field(), "").isEmpty()) {
+            // A reservation has one claimant, and a guessed column yields to the others.
+            if (guessed.contains("mac")) {
+                cells.remove("mac");
+            }
+            if (guessed.contains(SUBSCRIBER.field())
+                    && !(cells.getOrDefault("mac", "").isEmpty()
+                            && cells.getOrDefault("duid", "").isEmpty())) {
+                cells.remove(SUBSCRIBER.field());
+            }
         }
     }
 

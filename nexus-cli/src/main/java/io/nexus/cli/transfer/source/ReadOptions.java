@@ -1,5 +1,6 @@
 package io.nexus.cli.transfer.source;
 
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -7,7 +8,12 @@ import java.util.Map;
  *
  * @param columns the file's column name for each Nexus field that {@code --map} names
  * @param isReservations whether rows that name no kind are reservations instead of allocations
+ * @param ignoredColumns the columns that {@code --ignore} names
  */
-public record ReadOptions(Map<String, String> columns, boolean isReservations) {
+public record ReadOptions(Map<String, String> columns, boolean isReservations, List<String> ignoredColumns) {
     public static final ReadOptions DEFAULTS = new ReadOptions(Map.of(), false);
+
+    public ReadOptions(Map<String, String> columns, boolean isReservations) {
+        this(columns, isReservations, List.of());
+    }
 }

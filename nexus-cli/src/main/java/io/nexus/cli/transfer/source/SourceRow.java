@@ -1,6 +1,7 @@
 package io.nexus.cli.transfer.source;
 
 import java.util.Map;
+import java.util.Set;
 
 /**
  * One row of a file, in Nexus' terms but not yet validated.
@@ -15,8 +16,20 @@ import java.util.Map;
  * {@code network} the CIDR of the address's subnet, for the pools that a refused import proposes.
  *
  * @param grantedAt when the server granted or last renewed the lease, in Unix seconds; 0 if the file does not say
+ * @param guessedFields the fields whose column has only a secondary name, such as {@code type}, and may mean something else
+ * @param addressColumn the column of {@code ip} if the table has several address columns; otherwise empty
  */
-public record SourceRow(RowPosition position, RowKind kind, Map<String, String> cells, long grantedAt) {
+public record SourceRow(
+        RowPosition position,
+        RowKind kind,
+        Map<String, String> cells,
+        long grantedAt,
+        Set<String> guessedFields,
+        String addressColumn) {
+    public SourceRow(RowPosition position, RowKind kind, Map<String, String> cells, long grantedAt) {
+        this(position, kind, cells, grantedAt, Set.of(), "");
+    }
+
     public SourceRow(RowPosition position, RowKind kind, Map<String, String> cells) {
         this(position, kind, cells, 0);
     }

@@ -4,6 +4,7 @@ import io.nexus.cli.transfer.source.InvalidFileException;
 import io.nexus.cli.transfer.source.ReadOptions;
 import io.nexus.cli.transfer.source.RowKind;
 import io.nexus.cli.transfer.source.RowPosition;
+import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.SourceRow;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -12,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -27,14 +29,22 @@ public final class ColumnBinding {
     private final Map<String, int[]> indexes = new LinkedHashMap<>();
     private final Map<String, String> usedColumns = new LinkedHashMap<>();
     private final List<String> missingFields = new ArrayList<>();
+    private final Set<String> guessedFields = new LinkedHashSet<>();
+    private final List<AddressColumns.Column> addressColumns = new ArrayList<>();
+    private final int[] ignoredIndexes;
+    private final TableDialect dialect;
+    /** Whether a row may lack an address, because the table has further address columns, used or not. */
+    private boolean hasOptionalAddress;
 
     public ColumnBinding(List<String> header, RowKind kind, TableDialect dialect, ReadOptions options) {
         this.header = List.copyOf(header);
         this.keys = header.stream().map(ColumnNames::key).toList();
         this.kind = kind;
+        this.dialect = dialect;
         List<TableColumn> columns = dialect.columns(kind);
         Set<String> fields = fields(dialect, kind);
         BitSet taken = new BitSet();
+        options.ignoredColumns().forEach(name -> IntStream.of(named(name)).forEach(taken::set));
         options.columns().forEach((field, name) -> {
             int[] found = named(name);
             if (found.length > 0 && fields.contains(field)) {
@@ -48,6 +58,9 @@ public final class ColumnBinding {
             if (!options.columns().containsKey(column.field())) {
                 bind(column, taken);
             }
+            if (column.field().equals("ip") && dialect.guessesColumns() && indexes.containsKey("ip")) {
+                bindAddresses(column, taken, options.columns().containsKey("ip"));
+            }
             if (column.isRequired() && !indexes.containsKey(column.field())) {
                 missingFields.add(column.field());
             }
@@ -55,6 +68,14 @@ public final class ColumnBinding {
         indexes.entrySet().stream()
                 .sorted((a, b) -> Integer.compare(a.getValue()[0], b.getValue()[0]))
                 .forEach(entry -> usedColumns.put(entry.getKey(), header.get(entry.getValue()[0])));
+        BitSet used = new BitSet();
+        indexes.values().forEach(found -> used.set(found[0]));
+        for (int i = 0; i < addressColumns.size(); i++) {
+            used.set(addressColumns.get(i).index());
+            usedColumns.putIfAbsent(
+                    i == 0 ? "ip" : "ip " + (i + 1), addressColumns.get(i).name());
+        }
+        ignoredIndexes = matching(i -> !used.get(i) && !header.get(i).isEmpty());
     }
 
     /** Refuses a {@code --map} whose field exists in no kind of row. */
@@ -72,16 +93,18 @@ public final class ColumnBinding {
         }
     }
 
-    /** Refuses a {@code --map} whose column is none of these. */
+    /** Refuses a {@code --map} or {@code --ignore} whose column is none of these. */
     public static void checkMappedColumns(List<String> names, ReadOptions options) {
         Set<String> keys = ColumnNames.keys(names);
-        options.columns().forEach((field, name) -> {
+        BiConsumer<String, String> require = (name, use) -> {
             String key = ColumnNames.key(name);
             if (key.isEmpty() ? !names.contains(name.strip()) : !keys.contains(key)) {
-                throw new InvalidFileException("The file has no column " + ColumnNames.shortened(name)
-                        + ", which --map names for " + field + ". " + ColumnNames.listing(names));
+                throw new InvalidFileException("The file has no column " + ColumnNames.shortened(name) + ", which "
+                        + use + ". " + ColumnNames.listing(names));
             }
-        });
+        };
+        options.columns().forEach((field, name) -> require.accept(name, "--map names for " + field));
+        options.ignoredColumns().forEach(name -> require.accept(name, "--ignore names"));
     }
 
     public RowKind kind() {
@@ -111,12 +134,36 @@ public final class ColumnBinding {
 
     /** Returns the named columns that no field uses. */
     public List<String> ignoredColumns() {
-        BitSet used = new BitSet();
-        indexes.values().forEach(found -> used.set(found[0]));
-        return IntStream.range(0, header.size())
-                .filter(i -> !used.get(i) && !header.get(i).isEmpty())
-                .mapToObj(header::get)
-                .toList();
+        return IntStream.of(ignoredIndexes).mapToObj(header::get).toList();
+    }
+
+    /** Passes the row to the dialect once for each of its addresses, and its unused cells to the sink. */
+    void deliver(SourceRow row, List<String> values, RowSink sink) {
+        if (!hasOptionalAddress) {
+            dialect.accept(row, sink);
+        } else {
+            List<AddressColumns.Address> addresses = AddressColumns.addresses(addressColumns, values, sink);
+            if (addresses.isEmpty()) {
+                sink.skipped(row.position(), "without an address");
+            } else if (addresses.size() > 1) {
+                sink.note("Each address of a row counts as a row.");
+            }
+            for (AddressColumns.Address address : addresses) {
+                Map<String, String> cells = new LinkedHashMap<>(row.cells());
+                cells.put("ip", address.text());
+                if (!address.isIpv6() && addressColumns.size() > 1) {
+                    cells.remove("prefix_length");
+                }
+                String column = addressColumns.size() > 1 ? address.column() : "";
+                dialect.accept(new SourceRow(row.position(), kind, cells, 0, guessedFields, column), sink);
+            }
+        }
+        for (int index : ignoredIndexes) {
+            String text = cell(values, index);
+            if (text.indexOf('.') >= 0 || text.indexOf(':') >= 0) {
+                sink.unused(row.position(), "column " + header.get(index), text);
+            }
+        }
     }
 
     /**
@@ -136,7 +183,7 @@ public final class ColumnBinding {
             }
             cells.put(entry.getKey(), value);
         }
-        return new SourceRow(position, kind, cells);
+        return new SourceRow(position, kind, cells, 0, guessedFields, "");
     }
 
     private static InvalidFileException ambiguous(RowPosition position, String field, String first, String second) {
@@ -175,8 +222,32 @@ public final class ColumnBinding {
                 found = matching(i -> !taken.get(i) && names.contains(keyWithoutRemark(i)));
             }
             if (found.length > 0) {
-                indexes.put(column.field(), found);
+                boolean isGuessed = dialect.guessesColumns()
+                        && !names.equals(column.choices().get(0));
+                if (isGuessed) {
+                    guessedFields.add(column.field());
+                }
+                indexes.put(column.field(), isGuessed ? new int[] {found[0]} : found);
                 return;
+            }
+        }
+    }
+
+    /** Finds the further address columns. They stay unused if {@code --map} has chosen the address column. */
+    private void bindAddresses(TableColumn column, BitSet taken, boolean isMapped) {
+        int first = indexOf("ip");
+        boolean isGuessed = guessedFields.contains("ip");
+        addressColumns.add(new AddressColumns.Column(
+                first, header.get(first), isMapped ? "" : keyWithoutRemark(first), isGuessed));
+        for (Set<String> names : column.choices().subList(1, column.choices().size())) {
+            for (int i : matching(k -> k != first && !taken.get(k) && names.contains(keyWithoutRemark(k)))) {
+                String key = keyWithoutRemark(i);
+                if (isGuessed || !key.equals(AddressColumns.ADDRESS)) {
+                    hasOptionalAddress = true;
+                    if (!isMapped) {
+                        addressColumns.add(new AddressColumns.Column(i, header.get(i), key, true));
+                    }
+                }
             }
         }
     }

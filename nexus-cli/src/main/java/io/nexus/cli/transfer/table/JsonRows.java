@@ -63,7 +63,7 @@ final class JsonRows {
     }
 
     /**
-     * Reports one value with exactly one call to the sink.
+     * Reports one value to the sink, once for each of its addresses.
      *
      * @param arrayName the key of the enclosing array, or empty
      */
@@ -95,12 +95,18 @@ final class JsonRows {
         body.fields.forEach((name, field) -> values.add(text(name, field)));
         SourceRow row = binding.row(position, values);
         for (Map.Entry<String, String> cell : row.cells().entrySet()) {
-            if (cell.getValue().contains(NESTED)) {
+            if (!cell.getValue().contains(NESTED)) {
+                continue;
+            }
+            if (row.guessedFields().contains(cell.getKey())
+                    && !Set.of("ip", "subscriber_id").contains(cell.getKey())) {
+                cell.setValue("");
+            } else {
                 sink.invalid(position, cell.getKey(), "Expected a string or a number, not a nested JSON value.");
                 return;
             }
         }
-        dialect.accept(row, sink);
+        binding.deliver(row, values, sink);
     }
 
     /** Refuses a {@code --map} whose key no object had. */
@@ -120,7 +126,8 @@ final class JsonRows {
                 body = new Body(inner, kind);
             }
         }
-        return body.kind == RowKind.RESERVATION ? new Body(withClaimant(body.fields), body.kind) : body;
+        boolean isReservation = body.kind == RowKind.RESERVATION || (body.kind == null && options.isReservations());
+        return isReservation ? new Body(withClaimant(body.fields), body.kind) : body;
     }
 
     /** The HTTP API lists a reservation's claimant as {@code kind} and {@code name}. */
@@ -173,7 +180,10 @@ final class JsonRows {
         }
         for (Map.Entry<String, String> used : binding.usedColumns().entrySet()) {
             isChanged |= usedColumns.putIfAbsent(used.getKey(), used.getValue()) == null;
-            isChanged |= keys.contains(used.getValue()) && usedKeys.add(used.getValue());
+            if (keys.contains(used.getValue()) && usedKeys.add(used.getValue())) {
+                usedColumns.put(used.getKey(), used.getValue());
+                isChanged = true;
+            }
         }
         if (isChanged) {
             reportLayout();

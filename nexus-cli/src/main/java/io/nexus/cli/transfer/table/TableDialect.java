@@ -29,6 +29,14 @@ public interface TableDialect {
         return Set.of();
     }
 
+    /**
+     * Returns whether secondary names, those of {@link TableColumn#orElse}, are guesses about an operator's own table.
+     * Every column with a secondary name of {@code ip} may then hold a further address of the row.
+     */
+    default boolean guessesColumns() {
+        return false;
+    }
+
     /** Returns whether a column that {@code --map} assigns to one field also keeps its usual meaning. */
     default boolean sharesMappedColumns() {
         return true;

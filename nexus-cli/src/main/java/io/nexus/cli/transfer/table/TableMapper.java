@@ -67,7 +67,7 @@ public final class TableMapper {
     }
 
     /**
-     * Reports one row with exactly one call to the sink.
+     * Reports one row to the sink, once for each of its addresses.
      *
      * @param cells the values without quotes, escapes and padding; SQL's NULL is the empty string
      */
@@ -98,7 +98,7 @@ public final class TableMapper {
                             + Plurals.count(header.size(), "column") + ".");
         } else {
             reportUnnamedColumns(cells);
-            dialect.accept(binding.row(position, cells), sink);
+            binding.deliver(binding.row(position, cells), cells, sink);
         }
     }
 

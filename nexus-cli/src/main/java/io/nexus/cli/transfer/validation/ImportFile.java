@@ -8,6 +8,7 @@ import io.nexus.cli.transfer.ImportRow;
 import io.nexus.cli.transfer.ReservationPlan;
 import io.nexus.cli.transfer.reader.ImportFormat;
 import io.nexus.cli.transfer.reader.dhcp.KeaReader;
+import io.nexus.cli.transfer.source.InvalidFileException;
 import io.nexus.cli.transfer.source.NetworkFact;
 import io.nexus.cli.transfer.source.ReadOptions;
 import io.nexus.cli.transfer.source.RowPosition;
@@ -49,6 +50,7 @@ public final class ImportFile {
      * @param zone the zone for times without an offset, or null to reject them
      * @param dateOrder the order of day and month, or null to reject dates that allow both
      * @param space the address space in which to find pools by address, or empty for all
+     * @param ignoredColumns the columns that no field may use
      */
     public record Settings(
             Map<String, String> columns,
@@ -57,7 +59,19 @@ public final class ImportFile {
             boolean isReservations,
             @Nullable ZoneId zone,
             TimeText.@Nullable DateOrder dateOrder,
-            String space) {}
+            String space,
+            List<String> ignoredColumns) {
+        public Settings(
+                Map<String, String> columns,
+                String poolId,
+                boolean skipsFree,
+                boolean isReservations,
+                @Nullable ZoneId zone,
+                TimeText.@Nullable DateOrder dateOrder,
+                String space) {
+            this(columns, poolId, skipsFree, isReservations, zone, dateOrder, space, List.of());
+        }
+    }
 
     /**
      * A validation error in one row.
@@ -110,9 +124,19 @@ public final class ImportFile {
         }
         ImportFormat actual = format != null ? format : isEmpty ? ImportFormat.KEA : ImportFormat.detect(file.head());
         boolean isGeneric = actual == ImportFormat.CSV || actual == ImportFormat.JSON;
+        boolean isTable = isGeneric || actual == ImportFormat.NETBOX || actual == ImportFormat.PHPIPAM;
+        if (!isTable && !settings.ignoredColumns.isEmpty()) {
+            throw new InvalidFileException(
+                    "--ignore applies to the formats CSV, JSON, NETBOX and PHPIPAM, but the file's format is " + actual
+                            + ".");
+        }
         RowValidator validator = validator(isGeneric);
         file.scan(valid.mentions()::listener);
-        actual.newReader().read(file, new ReadOptions(settings.columns, settings.isReservations), validator);
+        actual.newReader()
+                .read(
+                        file,
+                        new ReadOptions(settings.columns, settings.isReservations, settings.ignoredColumns),
+                        validator);
         file.text().transferTo(Writer.nullWriter()); // The scan must also see what the reader has left.
         validator.finish();
     }

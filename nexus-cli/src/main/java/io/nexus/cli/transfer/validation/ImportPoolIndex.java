@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,12 @@ public final class ImportPoolIndex {
     /** Returns whether a pool or a pool group has this id. */
     public boolean has(String id) {
         return byId.containsKey(id) || groups.containsKey(id);
+    }
+
+    /** Returns the pool with this id, or the members of the pool group with this id. */
+    List<KnownPool> members(String id) {
+        return (byId.containsKey(id) ? List.of(id) : groups.getOrDefault(id, List.of()))
+                .stream().map(byId::get).filter(Objects::nonNull).toList();
     }
 
     /** Returns whether the address space has a pool. */

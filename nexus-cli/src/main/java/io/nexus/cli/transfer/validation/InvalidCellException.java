@@ -6,10 +6,21 @@ import org.jspecify.annotations.Nullable;
 /** Reports an invalid cell. It carries no stack trace. */
 final class InvalidCellException extends RuntimeException {
     private final String field;
+    private final boolean needsOption;
 
     InvalidCellException(String field, String message) {
+        this(field, message, false);
+    }
+
+    InvalidCellException(String field, String message, boolean needsOption) {
         super(message, null, false, false);
         this.field = field;
+        this.needsOption = needsOption;
+    }
+
+    /** Returns whether the value is well formed, and an option such as {@code --zone} must say what it means. */
+    boolean needsOption() {
+        return needsOption;
     }
 
     String field() {

@@ -86,7 +86,8 @@ record LeaseEnd(AllocType type, long expiresAt, long ttlSeconds, boolean isAbove
                         case AMBIGUOUS_DATE ->
                             quoted + " can begin with the day or the month. Add --date-order dmy or --date-order mdy.";
                         case MALFORMED -> String.valueOf(e.getMessage());
-                    });
+                    },
+                    e.kind() != TimeText.Kind.MALFORMED);
         }
     }
 }

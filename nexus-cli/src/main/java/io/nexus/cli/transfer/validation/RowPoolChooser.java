@@ -6,6 +6,7 @@ import io.nexus.api.service.pool.PoolSuggestions.Hints;
 import io.nexus.cli.transfer.source.SourceLayout;
 import io.nexus.cli.transfer.source.SourceRow;
 import io.nexus.statemachine.model.AddressText;
+import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.Prefix;
 import java.util.HashMap;
@@ -37,6 +38,10 @@ final class RowPoolChooser {
      */
     @Nullable
     KnownPool resolve(SourceRow row, Prefix address, boolean hasForeignNames) {
+        KnownPool other = poolOfOtherAddress(row, address);
+        if (other != null) {
+            return pools.onlyContaining(address, other.space());
+        }
         String name = cell(row, "pool_id");
         if (!name.isEmpty() && !hasForeignNames) {
             return pools.named(name, address);
@@ -54,6 +59,26 @@ final class RowPoolChooser {
         return inDefault.size() == 1 ? inDefault.get(0) : pools.onlyContaining(address, space);
     }
 
+    /**
+     * Returns the pool that a row of a dual-stack table names for another of its addresses, or null. For example, a row
+     * names the IPv4 pool and also has a prefix, which then belongs to a pool of the same address space.
+     */
+    private @Nullable KnownPool poolOfOtherAddress(SourceRow row, Prefix address) {
+        if (row.addressColumn().isEmpty()) {
+            return null;
+        }
+        String own = cell(row, "pool_id");
+        String name =
+                own.isEmpty() || (!pools.has(own) && row.guessedFields().contains("pool_id")) ? settings.poolId() : own;
+        List<KnownPool> members = pools.members(name);
+        // A row can have an IPv6 address and IPv6 prefixes from different pools.
+        boolean isForAddress = members.stream()
+                .anyMatch(pool -> pool.contains(address)
+                        || (address.family() == Family.IPV4
+                                && pool.addresses().first().family() == Family.IPV4));
+        return members.isEmpty() || isForAddress ? null : members.get(0);
+    }
+
     /** Returns the row's address space, unless that has no pools and {@code --space} names another. Empty means any. */
     private String space(SourceRow row) {
         return space(cell(row, "space"));
@@ -67,14 +92,16 @@ final class RowPoolChooser {
 
     /** Describes a row for which {@link #resolve} has found no pool. */
     UncoveredAddress uncovered(SourceRow row, StatedAddress address, boolean isLease) {
-        String space = space(row);
+        KnownPool other = poolOfOtherAddress(row, address.first());
+        String space = other != null ? other.space() : space(row);
+        String name = other != null ? "" : ForeignNames.toId(cell(row, "pool_id"));
         Prefix network = address.network();
         String networkText = cell(row, "network");
         if (!networkText.isEmpty()) {
             Parsed<Prefix> parsed = AddressText.parseSubnet(networkText);
             network = parsed.isOk() && parsed.get().contains(address.first()) ? parsed.get() : network;
         }
-        var hints = new Hints(space, ForeignNames.toId(cell(row, "pool_id")), address.length(), network, null);
+        var hints = new Hints(space, name, address.length(), network, null);
         return new UncoveredAddress(
                 row.position(), address.first(), sharedHints.computeIfAbsent(hints, same -> same), isLease);
     }

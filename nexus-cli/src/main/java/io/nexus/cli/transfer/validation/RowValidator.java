@@ -86,7 +86,7 @@ final class RowValidator implements RowSink {
                 accept(address.first(), outcome(row, address), isLease && has(Trait.JOURNAL));
             }
         } catch (InvalidCellException invalid) {
-            valid.problems().add(problem(row.position(), invalid));
+            valid.problems().add(problem(row, invalid));
         }
     }
 
@@ -111,7 +111,10 @@ final class RowValidator implements RowSink {
             if (end.isPast(nowSeconds)) {
                 return ENDED;
             }
-            KnownPool pool = resolver.resolve(row, address.first(), has(Trait.FOREIGN_POOL_NAMES));
+            KnownPool pool = resolver.resolve(
+                    row,
+                    address.first(),
+                    has(Trait.FOREIGN_POOL_NAMES) || row.guessedFields().contains("pool_id"));
             if (pool == null) {
                 return new RowOutcome.Uncovered(resolver.uncovered(row, address, end.isTimed()));
             }
@@ -126,8 +129,22 @@ final class RowValidator implements RowSink {
             }
             return new RowOutcome.Allocated(allocation, end.isAboveLimit());
         } catch (InvalidCellException invalid) {
-            return new RowOutcome.Invalid(problem(row.position(), invalid));
+            return dropGuess(row, invalid) ? outcome(row, address) : new RowOutcome.Invalid(problem(row, invalid));
         }
+    }
+
+    /** Removes the invalid cell and returns true if its column was only guessed and the row can do without it. */
+    private boolean dropGuess(SourceRow row, InvalidCellException invalid) {
+        String field = invalid.field();
+        boolean isNeeded = field.equals("ip") || field.equals(SUBSCRIBER) || invalid.needsOption();
+        if (isNeeded || !row.guessedFields().contains(field) || row.cells().remove(field) == null) {
+            return false;
+        }
+        boolean isEnd = field.equals(LeaseEnd.EXPIRY) || field.equals(LeaseEnd.TTL);
+        summary.warn("Values of column " + layout.usedColumns().getOrDefault(field, field) + " that are no valid "
+                + field + " were ignored" + (isEnd ? ", so such a lease may end too early. " : ". ")
+                + "To list them, name the column with --map " + field + "=COLUMN.");
+        return true;
     }
 
     @Override
@@ -209,6 +226,12 @@ final class RowValidator implements RowSink {
 
     private boolean has(Trait trait) {
         return layout.traits().contains(trait);
+    }
+
+    private Problem problem(SourceRow row, InvalidCellException invalid) {
+        return invalid.field().equals("ip") && !row.addressColumn().isEmpty()
+                ? new Problem(row.position(), row.addressColumn(), "ip", String.valueOf(invalid.getMessage()))
+                : problem(row.position(), invalid);
     }
 
     private Problem problem(RowPosition position, InvalidCellException invalid) {
