@@ -18,9 +18,8 @@ public final class AddressScanner {
          * Receives an address.
          *
          * @param length the prefix length that follows the address, or else the address's full length
-         * @param endsRange whether only a hyphen and spaces separate the address from the previous one
          */
-        void found(Prefix address, int length, long line, boolean endsRange);
+        void found(Prefix address, int length, long line);
     }
 
     private enum Escape {
@@ -28,13 +27,6 @@ public final class AddressScanner {
         BACKSLASH,
         /** A backslash and a line break continue the run after the next line's indentation, as in RouterOS. */
         CONTINUATION
-    }
-
-    /** The text since the last address. */
-    private enum Gap {
-        SPACES,
-        HYPHEN,
-        OTHER
     }
 
     private final Listener listener;
@@ -46,7 +38,6 @@ public final class AddressScanner {
     private long line = 1;
     private char previous;
     private Escape escape = Escape.NONE;
-    private Gap gap = Gap.OTHER;
 
     public AddressScanner(Listener listener) {
         this.listener = listener;
@@ -65,7 +56,6 @@ public final class AddressScanner {
         endRun();
         followsLetter = false;
         escape = Escape.NONE;
-        gap = Gap.OTHER;
     }
 
     /** Scans the next character. */
@@ -90,9 +80,6 @@ public final class AddressScanner {
         } else {
             endRun();
             followsLetter = Character.isLetter(c);
-            if (c != ' ') {
-                gap = c == '-' && gap == Gap.SPACES ? Gap.HYPHEN : Gap.OTHER;
-            }
         }
     }
 
@@ -114,13 +101,13 @@ public final class AddressScanner {
         if (size == 0) {
             return;
         }
-        boolean isFound = false;
         for (int start = 0; punctuation >= 2 && start < size; ) {
             int end = indexOf('/', start, size);
-            isFound |= findIpv6(start, end) || findIpv4(start, end);
+            if (!findIpv6(start, end)) {
+                findIpv4(start, end);
+            }
             start = end + 1;
         }
-        gap = isFound ? Gap.SPACES : Gap.OTHER;
         size = 0;
         punctuation = 0;
     }
@@ -152,8 +139,7 @@ public final class AddressScanner {
     }
 
     /** Finds exactly four numbers between dots, so that an OID such as 1.3.6.1.4.1 is no address. */
-    private boolean findIpv4(int from, int to) {
-        boolean isFound = false;
+    private void findIpv4(int from, int to) {
         int i = from;
         while (i < to) {
             long value = 0;
@@ -169,11 +155,9 @@ public final class AddressScanner {
             }
             if (isValid && numbers == 4) {
                 report(new Prefix(Family.IPV4, 0, value, Integer.SIZE), i);
-                isFound = true;
             }
             i++;
         }
-        return isFound;
     }
 
     private void report(Prefix address, int end) {
@@ -182,8 +166,7 @@ public final class AddressScanner {
             int stated = number(end + 1, endOfNumber(end + 1));
             length = stated > 0 && stated < length && endOfNumber(end + 1) == size ? stated : length;
         }
-        listener.found(address, length, runLine, gap == Gap.HYPHEN);
-        gap = Gap.OTHER;
+        listener.found(address, length, runLine);
     }
 
     private int endOfNumber(int start) {

@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the addresses that occur in the input outside its imported rows. A mention is the occurrence of an address in one
@@ -35,7 +34,6 @@ final class AddressMentions {
 
         int length;
         private int occurrences = 1;
-        private int rangeBounds;
         private final long sequence;
 
         private Mention(RowPosition position, String place, int length, long sequence) {
@@ -44,15 +42,10 @@ final class AddressMentions {
             this.length = length;
             this.sequence = sequence;
         }
-
-        /** Returns whether every occurrence is the first or last address of a range. */
-        boolean isRangeBound() {
-            return rangeBounds >= occurrences;
-        }
     }
 
     /** An address in a text of the reader. */
-    private record Token(Prefix address, int length, boolean isRangeBound) {}
+    private record Token(Prefix address, int length) {}
 
     /** What the reader has reported about one address at the current position. */
     private static final class Claim {
@@ -68,7 +61,6 @@ final class AddressMentions {
     private final List<Token> tokens = new ArrayList<>();
     private final AddressScanner tokenScanner = new AddressScanner(this::addToken);
     private RowPosition claimPosition = RowPosition.ofLine(0);
-    private @Nullable Mention latest;
     private String latestPlace = "";
     private long sequence;
     private int size;
@@ -83,28 +75,19 @@ final class AddressMentions {
 
     /** Returns the listener for the raw text of one file, whose name is as in {@link RowPosition}. */
     AddressScanner.Listener listener(String file) {
-        return (address, length, line, endsRange) -> addRaw(new RowPosition(file, line), address, length, endsRange);
+        return (address, length, line) -> addRaw(new RowPosition(file, line), address, length);
     }
 
-    private void addRaw(RowPosition position, Prefix address, int length, boolean endsRange) {
+    private void addRaw(RowPosition position, Prefix address, int length) {
         sequence++;
-        if (endsRange && latest != null) {
-            latest.rangeBounds++;
-        }
-        latest = null;
         List<Mention> mentions = byAddress.getOrDefault(address, List.of());
         Mention last = mentions.isEmpty() ? null : mentions.get(mentions.size() - 1);
         if (last != null && last.place.isEmpty() && last.position.equals(position)) {
             last.occurrences++;
             last.length = Math.max(last.length, length);
-            latest = last;
         } else if (mentions.size() < OLD_MENTIONS_PER_ADDRESS
                 || sequence - mentions.get(OLD_MENTIONS_PER_ADDRESS - 1).sequence < LOOKAHEAD) {
-            latest = new Mention(position, "", length, sequence);
-            add(address, latest);
-        }
-        if (endsRange && latest != null) {
-            latest.rangeBounds++;
+            add(address, new Mention(position, "", length, sequence));
         }
     }
 
@@ -150,7 +133,7 @@ final class AddressMentions {
         tokens.clear();
         tokenScanner.scan(text);
         for (Token token : tokens) {
-            if (claim(position, token.address()).isInRow || token.isRangeBound()) {
+            if (claim(position, token.address()).isInRow) {
                 continue;
             }
             String name = SourceSummary.truncated(place, PLACE_CHARS_MAX);
@@ -179,12 +162,8 @@ final class AddressMentions {
         return places < PLACES_PER_ADDRESS;
     }
 
-    private void addToken(Prefix address, int length, long unusedLine, boolean endsRange) {
-        if (endsRange) {
-            Token first = tokens.remove(tokens.size() - 1);
-            tokens.add(new Token(first.address(), first.length(), true));
-        }
-        tokens.add(new Token(address, length, endsRange));
+    private void addToken(Prefix address, int length, long unusedLine) {
+        tokens.add(new Token(address, length));
     }
 
     /** Removes the raw mention that is nearest at or below the line where a row or another part begins. */

@@ -38,7 +38,7 @@ final class UnimportedAddresses {
         Map<Prefix, List<Finding>> byUnit = new HashMap<>();
         mentions.remaining().forEach((address, list) -> {
             for (Mention mention : list) {
-                Prefix unit = mention.isRangeBound() ? null : allocatable(address, mention.length, pools, space);
+                Prefix unit = allocatable(address, mention.length, pools, space);
                 if (unit != null) {
                     byUnit.computeIfAbsent(unit, unused -> new ArrayList<>(1)).add(new Finding(address, mention));
                 }

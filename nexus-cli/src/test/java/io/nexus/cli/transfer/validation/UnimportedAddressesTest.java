@@ -110,10 +110,27 @@ final class UnimportedAddressesTest {
     @ParameterizedTest(name = "{index}")
     @MethodSource("samples")
     void addressesThatCannotBeGivenAwayAreNotReported(String sample) throws IOException {
-        for (String harmless : List.of(
-                "10.7.0.0/24 10.7.0.1 10.7.0.250 10.7.0.255 10.8.0.9 2001:db8:7::/48",
-                "10.7.0.20-10.7.0.30 10.7.0.40 - 10.7.0.50 1.10.7.0.9")) {
+        for (String harmless :
+                List.of("10.7.0.0/24 10.7.0.1 10.7.0.250 10.7.0.255 10.8.0.9 2001:db8:7::/48", "1.10.7.0.9")) {
             assertThat(warnings(sample.replace("@", harmless))).isEmpty();
+        }
+    }
+
+    @ParameterizedTest(name = "{index}")
+    @MethodSource("samples")
+    void rangeInAnUnreadPlaceIsReported(String sample) throws IOException {
+        assertThat(String.join(" ", warnings(sample.replace("@", "10.7.0.20-10.7.0.27"))))
+                .contains("10.7.0.20 (line ", "10.7.0.27 (line ");
+    }
+
+    @Test
+    void rangeThatDefinesAPoolIsSilent() throws IOException {
+        for (String text : List.of(
+                "subnet 10.7.0.0 netmask 255.255.255.0 {\n range 10.7.0.30 10.7.0.20;\n}\n",
+                "/ip pool\nadd name=a ranges=10.7.0.20-10.7.0.30,10.7.0.40-10.7.0.50\n",
+                "{\"Dhcp4\": {\"subnet4\": [{\"pools\": [{\"pool\": \"10.7.0.20 - 10.7.0.30\"}]}]}}",
+                "id,range\nother,10.9.0.20 - 10.9.0.30\n")) {
+            assertThat(warnings(text)).as(text).isEmpty();
         }
     }
 
@@ -220,8 +237,7 @@ final class UnimportedAddressesTest {
             })
     void scannerFindsAddressesInAnySurroundings(String text, String expected) {
         List<String> found = new ArrayList<>();
-        new AddressScanner((address, length, line, endsRange) -> found.add(address.address() + "/" + length))
-                .scan(text);
+        new AddressScanner((address, length, line) -> found.add(address.address() + "/" + length)).scan(text);
 
         assertThat(String.join(" ", found)).isEqualTo(expected);
     }
