@@ -132,14 +132,21 @@ final class AnswersToPeopleTest {
         "reservation add homes 10.0.0.9 --subscriber bo --iaid 4, --iaid needs --duid",
         "release anna --all --iaid 0, --all can be combined only",
         "allocations --expiring 0, at least 1s",
-        "list --limit 0, at least 1"
+        "import - --map ip=a --map ip=b, two values"
     })
     void optionThatWouldBeDropped_isRefused(String command, String cause) {
         assertThat(run(ExitCode.USAGE, command.split(" "))).contains(cause);
     }
 
     @Test
+    void twoValuesInOneList_areRefused() {
+        assertThat(run(ExitCode.USAGE, "import", "-", "--map", "mac=m,ip=a,ip=b"))
+                .contains("'ip' two values");
+    }
+
+    @Test
     void redundantOptions_areAccepted() {
+        assertThat(run(ExitCode.OK, "list", "--limit", "0")).contains("warning: --limit is ignored");
         run(ExitCode.OK, "pool create plain --cidr 10.8.0.0/28 --prefix-length 32 --meta a=1 --meta a=1".split(" "));
         assertThat(run(ExitCode.OK, "allocate bo --pool plain --length 32".split(" ")))
                 .doesNotContain("warning");

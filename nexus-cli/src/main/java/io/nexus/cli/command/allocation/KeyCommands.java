@@ -9,7 +9,6 @@ import io.nexus.api.v1.ListKeysRequest;
 import io.nexus.api.v1.ListKeysResponse;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
-import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.JsonOutput;
 import java.util.ArrayList;
@@ -88,8 +87,8 @@ public final class KeyCommands {
 
         @Override
         public Integer call() {
-            if (limit < 1) {
-                throw new CommandException(ExitCode.USAGE, "--limit must be at least 1.");
+            if (limit == 0) {
+                server.warnIgnored("0 selects the default page size", "--limit");
             }
             List<KeyEntry> entries = new ArrayList<>();
             ListKeysResponse page = page("", limit);

@@ -2,7 +2,9 @@ package io.nexus.cli.command.option;
 
 import io.nexus.cli.common.TerminalText;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
@@ -28,7 +30,7 @@ public final class IgnoredOptions {
                 continue;
             }
             Map<String, String> pairsByKey = new HashMap<>();
-            for (String pair : option.originalStringValues()) {
+            for (String pair : pairs(option)) {
                 String key = pair.split("=", 2)[0];
                 String earlier = pairsByKey.put(key, pair);
                 if (earlier != null && !earlier.equals(pair)) {
@@ -39,5 +41,12 @@ public final class IgnoredOptions {
                 }
             }
         }
+    }
+
+    private static List<String> pairs(OptionSpec option) {
+        String separator = option.splitRegex();
+        return option.originalStringValues().stream()
+                .flatMap(value -> separator.isEmpty() ? Stream.of(value) : Stream.of(value.split(separator)))
+                .toList();
     }
 }

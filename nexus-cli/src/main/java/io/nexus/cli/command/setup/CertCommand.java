@@ -2,6 +2,7 @@ package io.nexus.cli.command.setup;
 
 import io.nexus.api.tls.Certificates;
 import io.nexus.api.tls.PemFiles;
+import io.nexus.cli.command.option.IgnoredOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Plurals;
@@ -19,6 +20,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -156,8 +158,8 @@ public final class CertCommand {
                 throw new CommandException(ExitCode.USAGE, "All certificates are revoked. Name those to reissue.");
             }
             if (!addedHosts.isEmpty() && chosen.stream().noneMatch(IssuedCertificate::isNode)) {
-                throw new CommandException(
-                        ExitCode.USAGE, "--san applies only to node certificates, but only clients are selected.");
+                IgnoredOptions.warn(
+                        Objects.requireNonNull(spec).commandLine(), "only client certificates are selected", "--san");
             }
             for (IssuedCertificate old : chosen) {
                 IssuedCertificate renewed = store.renew(old, addedHosts, validity.days());
