@@ -13,6 +13,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -292,6 +293,11 @@ public final class PoolSuggestions {
         boolean isIpv4 = cidr.family() == Family.IPV4;
         if (run.first.equals(cidr.firstAddress()) || (isIpv4 && run.last.equals(cidr.lastAddress()))) {
             pool.setAllAddresses(true);
+            if (run.hints.network() != null && cidr.hasNetworkAddress()) {
+                Stream.of(cidr.firstAddress(), cidr.lastAddress())
+                        .filter(end -> !end.equals(run.first) && !end.equals(run.last))
+                        .forEach(end -> pool.addExclusions(end.address()));
+            }
         } else if (isIpv4 && run.first.lo() == cidr.lo() + 1) { // A range pool assumes no default gateway.
             Prefix lastHost = new Prefix(Family.IPV4, 0, cidr.lastAddress().lo() - 1, Family.IPV4.bits());
             pool.setRange(new AddressRange(run.first, lastHost).firstToLast());

@@ -1,10 +1,32 @@
 package io.nexus.cli.transfer.validation;
 
+import io.nexus.cli.common.TerminalText;
 import io.nexus.statemachine.model.Ids;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Turns another system's name for a pool or an address space into a valid id. */
 final class ForeignNames {
-    private ForeignNames() {}
+    private static final int SPACES_MAX = 10_000;
+    private static final int NAME_CHARS_MAX = 256;
+
+    private final Map<String, String> namesBySpace = new HashMap<>();
+
+    /** Records a name for an address space, and returns a warning if an earlier, different name has the same id. */
+    @Nullable
+    String spaceCollision(String name) {
+        String id = toId(name);
+        String earlier = namesBySpace.size() < SPACES_MAX
+                ? namesBySpace.putIfAbsent(id, SourceSummary.truncated(name, NAME_CHARS_MAX))
+                : namesBySpace.get(id);
+        if (earlier == null || earlier.equals(SourceSummary.truncated(name, NAME_CHARS_MAX))) {
+            return null;
+        }
+        return "The address spaces " + TerminalText.quote(earlier) + " and " + TerminalText.quote(name)
+                + " both become " + TerminalText.quote(id)
+                + ". To keep them apart, rename them in the file with ASCII letters and digits.";
+    }
 
     /** Returns a valid id unchanged, and otherwise replaces each run of other characters with a hyphen. */
     static String toId(String name) {

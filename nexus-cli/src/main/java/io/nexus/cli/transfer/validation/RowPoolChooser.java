@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Chooses the pool of a row: the one that the row names, the one that {@code --pool} names, or the one with its address. */
 final class RowPoolChooser {
+    private static final int LINK_PREFIX_LENGTH = 64;
+
     private final ImportPoolIndex pools;
     private final ImportFile.Settings settings;
     private final Map<Hints, Hints> sharedHints = new HashMap<>();
@@ -101,7 +103,10 @@ final class RowPoolChooser {
             Parsed<Prefix> parsed = AddressText.parseSubnet(networkText);
             network = parsed.isOk() && parsed.get().contains(address.first()) ? parsed.get() : network;
         }
-        var hints = new Hints(space, name, address.length(), network, null);
+        // In a link's subnet, 2001:db8::/127 is one address and not a delegated prefix of unknown length.
+        boolean isHost = address.length() == 0 && network != null && network.length() >= LINK_PREFIX_LENGTH;
+        int length = isHost ? address.first().length() : address.length();
+        var hints = new Hints(space, name, length, network, null);
         return new UncoveredAddress(
                 row.position(), address.first(), sharedHints.computeIfAbsent(hints, same -> same), isLease);
     }

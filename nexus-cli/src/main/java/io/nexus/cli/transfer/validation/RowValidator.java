@@ -36,6 +36,7 @@ final class RowValidator implements RowSink {
     private final ValidRows valid;
     private final SourceSummary summary;
     private final AddressMentions mentions;
+    private final ForeignNames foreignNames = new ForeignNames();
     private Map<Prefix, RowOutcome> journal = new LinkedHashMap<>();
     private SourceLayout layout = new SourceLayout("", Map.of(), List.of(), Set.of());
     private int pendingProblems;
@@ -75,6 +76,11 @@ final class RowValidator implements RowSink {
     public void row(SourceRow row) {
         mentions.row(row.position(), row.cells().values());
         valid.counts().countRead();
+        String space = cell(row, "space");
+        String collision = space.isEmpty() ? null : foreignNames.spaceCollision(space);
+        if (collision != null) {
+            summary.warn(collision);
+        }
         try {
             if (row.kind() == RowKind.POOL) {
                 valid.addPool(PoolParser.parse(row.cells()));

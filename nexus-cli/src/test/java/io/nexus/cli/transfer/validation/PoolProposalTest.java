@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.service.pool.PoolSuggestions;
 import io.nexus.api.v1.PoolSpec;
+import io.nexus.cli.transfer.ImportFiles;
 import io.nexus.cli.transfer.PoolPlan;
 import io.nexus.cli.transfer.proposal.PoolProposal;
 import io.nexus.cli.transfer.report.PoolAdvice;
@@ -19,6 +20,7 @@ import io.nexus.cli.transfer.source.SourceRow;
 import io.nexus.cli.transfer.source.Vacancy;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Prefix;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -102,6 +104,49 @@ final class PoolProposalTest {
 
     private static String address(int index) {
         return "10.0." + index / 256 + "." + index % 256;
+    }
+
+    private static ImportFile parse(String text) throws IOException {
+        return ImportFiles.read(new ImportFile.Settings(Map.of(), "", false, false, null, null, ""), Map.of(), text);
+    }
+
+    @Test
+    void keaSubnetMayHaveHostBits() throws IOException {
+        ImportFile file = parse("""
+                {"Dhcp4": {"subnet4": [{"subnet": "10.0.0.1/24", "pools": [{"pool": "10.0.0.10-10.0.0.20"}]}]}}
+                """);
+
+        assertThat(file.warnings()).isEmpty();
+        assertThat(PoolProposal.of(file).pools()).extracting(PoolSpec::getCidr).containsExactly("10.0.0.0/24");
+    }
+
+    @Test
+    void ipamAddressAtTheStartOfItsSubnetGetsOnlyThatSubnetsHosts() throws IOException {
+        ImportFile file = parse("""
+                IP Address,VRF,Status,Role,Tenant,Assigned,DNS name,Description,ID
+                10.0.1.0/24,Global,Reserved,,,,,,1
+                2001:db8:5::/127,Global,Active,,,,,,2
+                2001:db8:5::1/127,Global,Active,,,,,,3
+                """);
+
+        assertThat(PoolProposal.of(file).pools())
+                .map(pool -> String.join(" ", PoolSuggestions.command(pool)))
+                .containsExactly(
+                        "pool create pool-10-0-1-0 --cidr 10.0.1.0/24 --all-addresses --exclude 10.0.1.255",
+                        "pool create pool-2001-db8-5 --cidr 2001:db8:5::/127 --all-addresses --prefix-length 128");
+    }
+
+    @Test
+    void spacesWhoseNamesGiveOneIdCauseOneWarning() {
+        row("10.0.0.5", "Kunde \u00c4");
+        row("10.0.0.6", "Kunde \u00c4");
+        assertThat(read().warnings()).noneMatch(warning -> warning.contains("both become"));
+
+        row("10.0.0.7", "Kunde \u00d6");
+        row("10.0.0.8", "Kunde \u00d6");
+        assertThat(read().warnings())
+                .filteredOn(warning -> warning.contains("both become 'Kunde'"))
+                .hasSize(1);
     }
 
     @Test

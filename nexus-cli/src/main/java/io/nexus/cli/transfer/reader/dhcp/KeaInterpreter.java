@@ -205,8 +205,10 @@ final class KeaInterpreter {
 
     private Set<String> readNetwork(KeaObject object, Kind kind, String member) {
         if (object.has(member)) {
+            // Kea accepts a subnet with host bits, such as 10.0.0.1/24.
+            String text = object.value(member).replaceAll("\\s", "");
             sink.network(
-                    NetworkFact.of(object.position(), kind, object.value(member).replaceAll("\\s", "")));
+                    NetworkFact.of(object.position(), kind, kind == Kind.SUBNET ? Prefixes.containing(text) : text));
         }
         return Set.of(member);
     }
