@@ -13,7 +13,7 @@ final class ForeignNames {
 
     private final Map<String, String> namesBySpace = new HashMap<>();
 
-    /** Records a name for an address space, and returns a warning if an earlier, different name has the same id. */
+    /** Records a name for an address space, and returns a sentence if an earlier, different name has the same id. */
     @Nullable
     String spaceCollision(String name) {
         String id = toId(name);

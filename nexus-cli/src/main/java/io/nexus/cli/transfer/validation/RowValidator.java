@@ -79,7 +79,7 @@ final class RowValidator implements RowSink {
         String space = cell(row, "space");
         String collision = space.isEmpty() ? null : foreignNames.spaceCollision(space);
         if (collision != null) {
-            summary.warn(collision);
+            summary.note(collision); // Unlike a warning, a note also explains a refusal for duplicates.
         }
         try {
             if (row.kind() == RowKind.POOL) {

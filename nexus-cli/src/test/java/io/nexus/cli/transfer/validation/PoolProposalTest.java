@@ -137,15 +137,15 @@ final class PoolProposalTest {
     }
 
     @Test
-    void spacesWhoseNamesGiveOneIdCauseOneWarning() {
+    void spacesWhoseNamesGiveOneIdCauseOneNote() {
         row("10.0.0.5", "Kunde \u00c4");
         row("10.0.0.6", "Kunde \u00c4");
-        assertThat(read().warnings()).noneMatch(warning -> warning.contains("both become"));
+        assertThat(read().summary().notes()).noneMatch(note -> note.contains("both become"));
 
         row("10.0.0.7", "Kunde \u00d6");
         row("10.0.0.8", "Kunde \u00d6");
-        assertThat(read().warnings())
-                .filteredOn(warning -> warning.contains("both become 'Kunde'"))
+        assertThat(read().summary().notes())
+                .filteredOn(note -> note.contains("both become 'Kunde'"))
                 .hasSize(1);
     }
 
