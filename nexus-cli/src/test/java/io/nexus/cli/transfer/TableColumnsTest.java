@@ -31,7 +31,9 @@ final class TableColumnsTest {
 
     private static ImportFile read(String text, String... ignored) throws IOException {
         return ImportFiles.read(
-                new ImportFile.Settings(Map.of(), "", false, false, null, null, "", List.of(ignored)), POOLS, text);
+                new ImportFile.Settings(Map.of(), "", false, false, null, null, "", List.of(ignored), false),
+                POOLS,
+                text);
     }
 
     private static List<String> held(ImportFile file) {

@@ -38,8 +38,8 @@ import picocli.CommandLine.Parameters;
         name = "import",
         description = {
             "Import pools, reservations and allocations from a file.",
-            "The command detects the format: a Nexus export, other CSV or JSON, Kea or ISC dhcpd leases, a"
-                    + " FreeRADIUS table or users file, or a NetBox, phpIPAM or RouterOS export. It validates the whole file,"
+            "The command detects the format: a Nexus export, other CSV or JSON, or a file of Kea, ISC dhcpd,"
+                    + " FreeRADIUS, RouterOS, accel-ppp, NetBox or phpIPAM. It validates the whole file,"
                     + " assigns each address to the pool that contains it, and accounts for every row. Only --apply"
                     + " changes the cluster. An interrupted import can be run again."
         },
@@ -73,7 +73,10 @@ public final class ImportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        ImportFile.Settings settings = reading.settings();
+        ImportFile.Settings settings = reading.settings(applying.createPools);
+        if (applying.inFlight < 1) {
+            cluster.err().println("Warning: --in-flight is below 1, so the import sends one request at a time.");
+        }
         try (NexusClient client = cluster.client();
                 ImportSource source = new ImportSource(file, reading, applying.createPools)) {
             Importer importer = new Importer(client, applying.settings(), cluster.rawErr());

@@ -78,7 +78,7 @@ final class ImportReadOptions {
             description = "Order of day and month in dates such as 03/04/2034: dmy or mdy.")
     TimeText.@Nullable DateOrder dateOrder;
 
-    ImportFile.Settings settings() {
+    ImportFile.Settings settings(boolean createsPools) {
         String problem = space.isEmpty() ? null : Ids.spaceProblem(space);
         if (problem != null) {
             throw new CommandException(ExitCode.USAGE, "--space: " + problem);
@@ -90,6 +90,7 @@ final class ImportReadOptions {
                         ExitCode.USAGE, "--map and --ignore both name the column " + TerminalText.quote(name) + ".");
             }
         }
-        return new ImportFile.Settings(columns, pool, skipFree, reservations, zone, dateOrder, space, ignored);
+        return new ImportFile.Settings(
+                columns, pool, skipFree, reservations, zone, dateOrder, space, ignored, createsPools);
     }
 }

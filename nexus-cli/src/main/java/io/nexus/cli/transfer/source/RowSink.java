@@ -2,7 +2,8 @@ package io.nexus.cli.transfer.source;
 
 /**
  * Receives the rows of a file in file order. A reader calls {@link #layout} before the first row, and exactly one of
- * {@link #row}, {@link #vacant}, {@link #skipped} and {@link #invalid} for each row, so that the counts add up.
+ * {@link #row}, {@link #vacant}, {@link #skipped} and {@link #invalid} for each row, so that the counts add up. Each address
+ * of a dual-stack row is a row of its own.
  */
 public interface RowSink {
     /** Begins the name of a place with running sessions. An imported lease accounts for an address in such a place. */
@@ -47,6 +48,12 @@ public interface RowSink {
 
     /** Receives text whose addresses need no warning, such as a stopped session or a password. It is no row. */
     default void dismissed(RowPosition position, String text) {}
+
+    /**
+     * Separates two parts of one line, such as the rows of compact JSON. A row accounts for the repetitions of its address
+     * only within its own part.
+     */
+    default void boundary() {}
 
     /** Receives a subnet, range or default gateway that the file states, which is no row. */
     void network(NetworkFact fact);

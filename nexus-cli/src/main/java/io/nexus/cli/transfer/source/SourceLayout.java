@@ -20,6 +20,8 @@ public record SourceLayout(
         /** One subscriber may hold several addresses of a pool without an IAID that tells them apart. */
         SEVERAL_PER_SUBSCRIBER,
         /** {@code pool_id} is the other system's name for a pool, and counts only if that pool contains the address. */
-        FOREIGN_POOL_NAMES
+        FOREIGN_POOL_NAMES,
+        /** The rows accompany the file's main table, so one that no pool contains is skipped unless pools are created. */
+        OPTIONAL_POOL
     }
 }

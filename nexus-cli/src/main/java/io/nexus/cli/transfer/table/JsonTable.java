@@ -112,16 +112,20 @@ public final class JsonTable {
                 isWrapper |= readArray(name, object);
             } else if (isWrapper) {
                 Object value = value();
+                if (!(value instanceof String)) {
+                    reportUnread(position, name, value);
+                }
                 put(object, name, value instanceof String text ? ColumnNames.shortened(text) : "");
             } else {
                 put(object, name, value());
             }
         }
         if (!isWrapper) {
-            rows.accept(position, object, "");
+            accept(position, object, "");
         } else if (rows.isRow(object)) {
             throw new InvalidFileException(position, "The JSON object has both an address and an array of rows.");
         } else {
+            object.forEach((name, value) -> reportUnread(position, name, value));
             hasNextPage = List.of("next", "next_page_token", "nextPageToken").stream()
                     .anyMatch(key -> !object.getOrDefault(key, "").equals(""));
         }
@@ -138,19 +142,46 @@ public final class JsonTable {
         Object first = value();
         boolean hasRows = first instanceof Map<?, ?> row && (ROW_ARRAYS.contains(name) || rows.isRow(row));
         if (hasRows) {
-            rows.accept(position, first, name);
+            accept(position, first, name);
         } else {
             items.add(first);
         }
         while (parser.nextToken() != JsonToken.END_ARRAY) {
             if (hasRows) {
-                rows.accept(beginRow(), value(), name);
+                accept(beginRow(), value(), name);
             } else {
                 items.add(value());
             }
         }
-        put(object, name, items.stream().allMatch(String.class::isInstance) ? items : List.of(Map.of()));
+        boolean isKept = items.stream().allMatch(String.class::isInstance);
+        if (!isKept) {
+            reportUnread(position, name, items);
+        }
+        put(object, name, isKept ? items : List.of(Map.of()));
         return hasRows;
+    }
+
+    private void accept(RowPosition position, Object row, String array) {
+        sink.boundary();
+        if (row instanceof Map<?, ?> fields && fields.size() > 1) {
+            fields.forEach((name, value) -> {
+                if (value instanceof Map) {
+                    reportUnread(position, String.valueOf(name), value);
+                }
+            });
+        }
+        rows.accept(position, row, array);
+        sink.boundary();
+    }
+
+    /**
+     * Names a value that is not imported, if it may share its line with a row that has the same address. The scan of the
+     * raw text finds the other values, with their exact lines.
+     */
+    private void reportUnread(RowPosition position, String name, Object value) {
+        if (parser.currentLocation().getLineNr() == position.line()) {
+            sink.unused(position, "key " + ColumnNames.shortened(name), value.toString());
+        }
     }
 
     private RowPosition beginRow() {

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * Keeps the addresses that occur in the input outside its imported rows. A mention is the occurrence of an address in one
@@ -26,6 +27,9 @@ final class AddressMentions {
     private static final int PLACE_CHARS_MAX = 80;
     private static final int CLAIMS_MAX = 64;
 
+    /** Matches the places whose text is a password, which a warning must not quote even if it looks like an address. */
+    private static final Pattern SECRET = Pattern.compile("(?i)^(column|key|parameter) .*(passw|pwd|secret)");
+
     /** The occurrences of an address in one line of the raw text, or in one place that the reader has named. */
     static final class Mention {
         final RowPosition position;
@@ -35,6 +39,8 @@ final class AddressMentions {
         int length;
         private int occurrences = 1;
         private final long sequence;
+        /** The part of the line in which the reader named the place. */
+        private long part;
 
         private Mention(RowPosition position, String place, int length, long sequence) {
             this.position = position;
@@ -52,7 +58,8 @@ final class AddressMentions {
         /** The occurrences that were removed with their line, and that the reader has yet to report. */
         int credit;
 
-        boolean isInRow;
+        /** The part of the line whose row has the address, or -1. */
+        long rowPart = -1;
     }
 
     private final ImportPoolIndex pools;
@@ -63,6 +70,7 @@ final class AddressMentions {
     private RowPosition claimPosition = RowPosition.ofLine(0);
     private String latestPlace = "";
     private long sequence;
+    private long part;
     private int size;
     /** The number of pools when the limit made this class drop the addresses outside them, or -1. */
     private int poolsAtLimit = -1;
@@ -116,10 +124,11 @@ final class AddressMentions {
             Prefix address = tokens.get(i).address();
             // A reader may copy the address into another cell, as in the holder unknown-ADDRESS.
             if (i == 0 || !address.equals(tokens.get(i - 1).address())) {
-                claim(position, address).isInRow = true;
+                claim(position, address).rowPart = part;
                 List<Mention> mentions = byAddress.getOrDefault(address, List.of());
                 for (int k = mentions.size() - 1; k >= 0; k--) {
                     if (!mentions.get(k).place.isEmpty()
+                            && mentions.get(k).part == part
                             && mentions.get(k).position.equals(position)) {
                         remove(address, mentions, k);
                     }
@@ -133,15 +142,23 @@ final class AddressMentions {
         tokens.clear();
         tokenScanner.scan(text);
         for (Token token : tokens) {
-            if (claim(position, token.address()).isInRow) {
+            if (claim(position, token.address()).rowPart == part
+                    || SECRET.matcher(place).find()) {
                 continue;
             }
             String name = SourceSummary.truncated(place, PLACE_CHARS_MAX);
             latestPlace = name.equals(latestPlace) ? latestPlace : name;
             if (isNewPlace(token.address(), latestPlace)) {
-                add(token.address(), new Mention(position, latestPlace, token.length(), sequence));
+                Mention mention = new Mention(position, latestPlace, token.length(), sequence);
+                mention.part = part;
+                add(token.address(), mention);
             }
         }
+    }
+
+    /** Begins the next part of a line. */
+    void boundary() {
+        part++;
     }
 
     /** Forgets the addresses in a text that needs no warning. */

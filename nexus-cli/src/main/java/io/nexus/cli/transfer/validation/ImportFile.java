@@ -51,6 +51,7 @@ public final class ImportFile {
      * @param dateOrder the order of day and month, or null to reject dates that allow both
      * @param space the address space in which to find pools by address, or empty for all
      * @param ignoredColumns the columns that no field may use
+     * @param createsPools whether the import creates the missing pools
      */
     public record Settings(
             Map<String, String> columns,
@@ -60,7 +61,8 @@ public final class ImportFile {
             @Nullable ZoneId zone,
             TimeText.@Nullable DateOrder dateOrder,
             String space,
-            List<String> ignoredColumns) {
+            List<String> ignoredColumns,
+            boolean createsPools) {
         public Settings(
                 Map<String, String> columns,
                 String poolId,
@@ -69,7 +71,7 @@ public final class ImportFile {
                 @Nullable ZoneId zone,
                 TimeText.@Nullable DateOrder dateOrder,
                 String space) {
-            this(columns, poolId, skipsFree, isReservations, zone, dateOrder, space, List.of());
+            this(columns, poolId, skipsFree, isReservations, zone, dateOrder, space, List.of(), false);
         }
     }
 
@@ -262,7 +264,7 @@ public final class ImportFile {
         long withoutEnd = countLeasesWithoutEnd();
         if (withoutEnd > 0) {
             warnings.add("The pool's default lease time applies to " + Plurals.count(withoutEnd, "row")
-                    + " without an end. Import fixed addresses with --reservations."
+                    + " without an end. If these are fixed addresses, import them with --reservations."
                     + (hasEndColumn || summary.ignoredColumns().isEmpty()
                             ? ""
                             : " If an ignored column has the end, name it with --map expires_at=COLUMN."));

@@ -92,6 +92,11 @@ final class RowPoolChooser {
         return pools.hasSpace(own) || settings.space().isEmpty() ? own : settings.space();
     }
 
+    /** Returns whether any pool contains the address. */
+    boolean hasPoolFor(Prefix address) {
+        return !pools.containing(address, settings.space()).isEmpty();
+    }
+
     /** Describes a row for which {@link #resolve} has found no pool. */
     UncoveredAddress uncovered(SourceRow row, StatedAddress address, boolean isLease) {
         KnownPool other = poolOfOtherAddress(row, address.first());

@@ -89,7 +89,13 @@ final class RowValidator implements RowSink {
             } else {
                 StatedAddress address = StatedAddress.parse(cell(row, "ip"), cell(row, "prefix_length"));
                 boolean isLease = row.kind() == RowKind.ALLOCATION || settings.isReservations();
-                accept(address.first(), outcome(row, address), isLease && has(Trait.JOURNAL));
+                if (has(Trait.OPTIONAL_POOL) && !settings.createsPools() && !resolver.hasPoolFor(address.first())) {
+                    valid.counts().countSkipped("fixed address outside every pool");
+                    summary.warn(
+                            "Fixed addresses outside every pool were not imported. Add --create-pools to import them.");
+                } else {
+                    accept(address.first(), outcome(row, address), isLease && has(Trait.JOURNAL));
+                }
             }
         } catch (InvalidCellException invalid) {
             valid.problems().add(problem(row, invalid));
@@ -210,6 +216,11 @@ final class RowValidator implements RowSink {
     @Override
     public void dismissed(RowPosition position, String text) {
         mentions.dismiss(position, text);
+    }
+
+    @Override
+    public void boundary() {
+        mentions.boundary();
     }
 
     @Override

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class UnimportedAddressesTest {
     private static final ImportFile.Settings SETTINGS =
@@ -82,6 +83,32 @@ final class UnimportedAddressesTest {
         return file.warnings().stream()
                 .filter(line -> line.contains("pool address"))
                 .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "[FREE,{'user':'bob','ip':'10.7.0.6','router':'10.7.0.5'}]",
+                "[{'user':'bob','ip':'10.7.0.6','router':'10.7.0.5'},FREE]",
+                "[FREE,{'user':'bob','ip':'10.7.0.6','cpe':{'wan':'10.7.0.5'}}]",
+                "{'leases':[FREE],'static':{'printer':'10.7.0.5'}}",
+                "{'printer':'10.7.0.5','leases':[FREE]}",
+                "{'devices':[{'wan':'10.7.0.5'}],'leases':[FREE]}"
+            })
+    void freeRowOfCompactJson_hidesNoOtherMentionOfItsAddress(String json) throws IOException {
+        String free = "{'user':'ann','ip':'10.7.0.5','status':'free','display':'10.7.0.5'}";
+
+        assertThat(warnings(json.replace("FREE", free).replace('\'', '"')))
+                .singleElement()
+                .asString()
+                .contains("10.7.0.5")
+                .doesNotContain("display");
+    }
+
+    @Test
+    void passwordThatContainsAnAddress_isNotQuoted() throws IOException {
+        assertThat(warnings("subscriber,ip,PPP password\nanna,10.7.0.5,x-10.7.0.9\n"))
+                .isEmpty();
     }
 
     @ParameterizedTest(name = "{index}")

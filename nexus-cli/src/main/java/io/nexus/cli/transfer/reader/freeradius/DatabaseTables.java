@@ -36,6 +36,7 @@ final class DatabaseTables implements TableHandler {
     private @Nullable TableMapper mapper;
     private List<String> columns = List.of();
     private boolean isAccounting;
+    private boolean hasPoolTable;
     private int secretValues;
 
     DatabaseTables(String description, ReadOptions options, RowSink sink, Set<String> notes) {
@@ -105,10 +106,11 @@ final class DatabaseTables implements TableHandler {
         unmatched.keySet().removeAll(mapped.keySet());
         TableDialect dialect;
         if (isPool) {
+            hasPoolTable = true;
             sessions.yieldToPoolTable();
             dialect = new PoolTableDialect(keys, options, false, notes);
         } else {
-            dialect = isAccounting ? new AccountingDialect(sessions, false) : new ReplyDialect(false);
+            dialect = isAccounting ? new AccountingDialect(sessions, false) : new ReplyDialect(false, hasPoolTable);
         }
         mapper = new TableMapper(
                 description, position, columns, dialect, new ReadOptions(mapped, options.isReservations()), sink);

@@ -73,7 +73,7 @@ public final class FreeRadiusReader implements SourceReader {
         } else if (AccountingDialect.isAccountingTable(keys)) {
             dialect = new AccountingDialect(sessions, hasTabs);
         } else {
-            dialect = new ReplyDialect(hasTabs);
+            dialect = new ReplyDialect(hasTabs, false);
         }
         DelimitedTable.read("FreeRADIUS table", file, dialect, options, sink);
         sessions.finish();

@@ -21,8 +21,10 @@ final class ReplyDialect implements TableDialect {
     private static final Pattern QUOTED = Pattern.compile("([\"'])(.*)\\1");
 
     private final boolean hasBackslashEscapes;
+    private final boolean isBesidePoolTable;
 
-    ReplyDialect(boolean hasBackslashEscapes) {
+    ReplyDialect(boolean hasBackslashEscapes, boolean isBesidePoolTable) {
+        this.isBesidePoolTable = isBesidePoolTable;
         this.hasBackslashEscapes = hasBackslashEscapes;
     }
 
@@ -41,7 +43,9 @@ final class ReplyDialect implements TableDialect {
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.SEVERAL_PER_SUBSCRIBER);
+        return isBesidePoolTable
+                ? Set.of(Trait.SEVERAL_PER_SUBSCRIBER, Trait.OPTIONAL_POOL)
+                : Set.of(Trait.SEVERAL_PER_SUBSCRIBER);
     }
 
     @Override

@@ -116,6 +116,20 @@ final class FixedAddressesAndSessionsTest {
     }
 
     @Test
+    void fixedAddressOutsideEveryPool_stopsNoImportOfAPoolTable() throws IOException {
+        String reply = REPLY + "('bob','Framed-IP-Address','=','192.0.2.9');";
+        ImportFile file = read(lease + reply);
+
+        assertThat(held(file)).containsExactly("ann 10.7.0.5");
+        assertThat(file.uncovered()).isEmpty();
+        assertThat(file.warnings()).singleElement().asString().contains("--create-pools");
+        assertThat(read(reply).uncovered()).hasSize(1);
+        ImportFile.Settings creating =
+                new ImportFile.Settings(Map.of(), "", false, false, ZoneOffset.UTC, null, "", List.of(), true);
+        assertThat(ImportFiles.read(creating, POOLS, lease + reply).uncovered()).hasSize(1);
+    }
+
+    @Test
     void usersFile_readsIncludes_andWarnsOfWhatItLeaves(@TempDir Path directory) throws IOException {
         Files.writeString(directory.resolve("more"), "bob\n\tFramed-IP-Address = 10.7.0.6\n");
         Path users = Files.writeString(
