@@ -9,6 +9,7 @@ import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.SourceFile;
 import io.nexus.cli.transfer.source.SourceLayout.Trait;
 import io.nexus.cli.transfer.source.SourceReader;
+import io.nexus.cli.transfer.table.TableHeader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,6 +26,8 @@ import java.util.regex.Pattern;
 public final class AccelPppReader implements SourceReader {
     private static final String USERNAME = "username";
     private static final String CALLER = "calling-sid";
+    private static final String ADVICE =
+            "List the sessions with `accel-cmd show sessions username,calling-sid,ip,ip6,ip6-dp`.";
     private static final List<String> ADDRESSES = List.of("ip", "ip6", "ip6-dp");
     private static final List<Use> USES = List.of(
             new Use("ip", "ip"),
@@ -42,15 +45,20 @@ public final class AccelPppReader implements SourceReader {
             Pattern.compile(" (?:pppoe|ipoe|l2tp|pptp|sstp) *+(?:\\||$)", Pattern.MULTILINE);
     private static final Pattern HEADER = Pattern.compile("[ a-z0-9-]++\\|[ a-z0-9|-]++");
     private static final Pattern RULE = Pattern.compile("-++\\+[-+]++");
+    /** A terminal's colour codes, such as those of {@code grep --color}, and the NULs of a terminal log. */
+    private static final Pattern TERMINAL_CODE = Pattern.compile("\\e\\[[0-9;]*+[mK]|\\x00");
     /** The prompt of accel-ppp's console or of a shell. */
     private static final Pattern PROMPT = Pattern.compile("[^|$#]*+[$#](?: .*)?");
 
     @Override
     public boolean recognizes(String head) {
-        List<String> lines = head.lines().limit(10).map(String::strip).toList();
+        List<String> lines = head.lines()
+                .map(AccelPppReader::plain)
+                .filter(line -> !line.isEmpty())
+                .limit(TableHeader.LINES_MAX)
+                .toList();
         for (int i = 1; i < lines.size(); i++) {
-            if (RULE.matcher(lines.get(i)).matches()
-                    && HEADER.matcher(lines.get(i - 1)).matches()) {
+            if (RULE.matcher(lines.get(i)).matches()) {
                 List<String> columns = split(lines.get(i - 1));
                 return !Collections.disjoint(columns, OWN_COLUMNS)
                         || PLAIN_COLUMNS.containsAll(columns)
@@ -67,12 +75,18 @@ public final class AccelPppReader implements SourceReader {
         LineReader lines = new LineReader(file.text(), "");
         List<String> columns = List.of();
         for (String line = lines.next(); line != null; line = lines.next()) {
-            String text = line.strip();
+            String text = plain(line);
             List<String> cells = split(text);
             if (HEADER.matcher(text).matches()
                     && isHeader(cells)) { // The lists of several servers may follow each other.
                 columns = cells;
                 mapper.addColumns(lines.position(), columns);
+            } else if (columns.isEmpty()
+                    && cells.size() > 1
+                    && !Collections.disjoint(cells, OWN_COLUMNS)
+                    && !HEADER.matcher(text).matches()) {
+                throw new InvalidFileException(
+                        lines.position(), "The header has a column name that accel-ppp does not write. " + ADVICE);
             } else if (columns.isEmpty() || text.isEmpty() || RULE.matcher(text).matches()) {
                 sink.unused(lines.position(), "text outside the table", text);
             } else if (joinUsername(cells, columns, text)) {
@@ -84,8 +98,7 @@ public final class AccelPppReader implements SourceReader {
         }
         if (columns.isEmpty()) {
             throw new InvalidFileException(
-                    "The file has no table of accel-ppp sessions with an address and a user. List them"
-                            + " with `accel-cmd show sessions username,calling-sid,ip,ip6,ip6-dp`.");
+                    "The file has no table of accel-ppp sessions with an address and a user. " + ADVICE);
         }
         mapper.requireMappedColumns();
         if (!columns.containsAll(ADDRESSES)) {
@@ -131,6 +144,11 @@ public final class AccelPppReader implements SourceReader {
 
     private static boolean isHeader(List<String> cells) {
         return !Collections.disjoint(cells, ADDRESSES) && (cells.contains(USERNAME) || cells.contains(CALLER));
+    }
+
+    /** Undoes what a terminal or a web page adds to a copied line. */
+    private static String plain(String line) {
+        return TERMINAL_CODE.matcher(line).replaceAll("").replace('\u00a0', ' ').strip();
     }
 
     private static List<String> split(String line) {

@@ -63,6 +63,20 @@ class AccelPppReaderTest {
     }
 
     @Test
+    void copiedTable_mayHaveColourCodesAndNoBreakSpaces() throws IOException {
+        String table = "\u001b[1musername\u001b[0m | ip\0\n\n---+---\n \u001b[01;31m\u001b[Kann\u001b[m | 10.0.0.1\n";
+
+        assertThat(read("banner\n".repeat(20) + table.replace(' ', '\u00a0')).cells())
+                .containsExactly(Map.of("ip", "10.0.0.1", "subscriber_id", "ann"));
+    }
+
+    @Test
+    void editedHeader_isRefusedAsSuch() {
+        assertThatThrownBy(() -> read(" Gerät | calling-sid | ip\n---+---+---\n ann | x | 10.0.0.1\n"))
+                .hasMessageContaining("column name that accel-ppp does not write");
+    }
+
+    @Test
     void outputOfPsql_isNotClaimed() {
         assertThat(new AccelPppReader().recognizes(" username | ip | type\n---+---+---\n ann | 10.0.0.1 | static\n"))
                 .isFalse();
