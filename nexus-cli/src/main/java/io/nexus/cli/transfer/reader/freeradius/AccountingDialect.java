@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** The meaning of a row of {@code radacct}. A row without a stop time is an open session. */
 final class AccountingDialect implements TableDialect {
@@ -24,6 +25,8 @@ final class AccountingDialect implements TableDialect {
     private static final String NUMBER = "session_number";
     private static final String CALLING_STATION = "calling_station";
     private static final List<String> ADDRESS_FIELDS = List.of("ip", "ipv6", "ipv6_prefix", "delegated_prefix");
+    private static final Pattern ZERO_DATE =
+            Pattern.compile("0000-00-00|0001-01-01|1899-12-3[01]|1900-01-0[01]|1969-12-31|1970-01-01");
 
     private final OpenSessions sessions;
     private final boolean hasBackslashEscapes;
@@ -97,9 +100,9 @@ final class AccountingDialect implements TableDialect {
         }
     }
 
-    /** Old MySQL schemas store a date of zeros. Spreadsheets and scripts have further words for NULL. */
+    /** Old MySQL schemas store a date of zeros. Export tools write other words for NULL, or their earliest date. */
     private static boolean isUnset(String stop) {
-        return stop.startsWith("0000-00-00") || stop.chars().noneMatch(c -> c >= '1' && c <= '9');
+        return ZERO_DATE.matcher(stop).lookingAt() || stop.chars().noneMatch(c -> c >= '1' && c <= '9');
     }
 
     /** Returns 0 for a time that is missing or ambiguous. The result only orders sessions, so any zone serves. */

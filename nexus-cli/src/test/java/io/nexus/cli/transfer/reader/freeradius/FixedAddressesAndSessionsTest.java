@@ -169,6 +169,15 @@ final class FixedAddressesAndSessionsTest {
         assertThat(file.warnings()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", "NULL", "null", "\\N", "0000-00-00", "1970-01-01 01:00:00+01", "0001-01-01T00:00:00"})
+    void accounting_takesEverySpellingOfNoStopTimeAsOpen(String stop) throws IOException {
+        ImportFile file = read("username,acctstoptime,framedipaddress,delegatedipv6prefix\nann," + stop
+                + ",10.7.0.5,\\N\nbob," + stop + ",NULL,2001:db8:7:100::/56\n");
+
+        assertThat(held(file)).containsExactlyInAnyOrder("ann 10.7.0.5", "bob 2001:db8:7:100::/56");
+    }
+
     @Test
     void accountingBesideAPoolTable_onlyWarnsOfOpenSessionsWithoutALease() throws IOException {
         String accounting = ACCT + "('x','2025-03-01 09:00:00','10.7.0.4'),".repeat(20_000)
