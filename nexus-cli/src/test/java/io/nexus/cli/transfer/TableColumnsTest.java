@@ -106,6 +106,35 @@ final class TableColumnsTest {
     }
 
     @Test
+    void warnsIfTwoGuessedColumnsDisagreeOnTheEndOfALease() throws IOException {
+        String ends = "user,ip,expires,valid_until\nann,10.7.0.5,2020-01-01T00:00:00Z,never\n";
+
+        assertThat(read(ends).warnings()).anyMatch(line -> line.contains("expires and valid_until may both mean"));
+        assertThat(read(ends, "expires").warnings()).isEmpty();
+        assertThat(read("user,ip,expires,lease_end\nann,10.7.0.5,never,never\n").warnings())
+                .isEmpty();
+        assertThat(read("user,ip,state,lease_state\nann,10.7.0.5,expired,active\n")
+                        .warnings())
+                .anyMatch(line -> line.contains("state and lease_state may both mean status"));
+    }
+
+    @Test
+    void rowWithOnlyALaterAddress_isNoComment() throws IOException {
+        assertThat(held(read("ticket,user,ipv4,ipv6\n#12,ann,,2001:db8:7:100::/56\n")))
+                .containsExactly("ann pd 2001:db8:7:100::");
+    }
+
+    @Test
+    void warnsOfAnIpv4SubnetInThePrefixColumn() throws IOException {
+        assertThat(read("user,ip,prefix\nann,10.7.0.8,29\n").warnings())
+                .anyMatch(line -> line.contains("whole IPv4 subnets"));
+        assertThat(read("user,ip,prefix\nann,10.7.0.9,29\n").warnings())
+                .noneMatch(line -> line.contains("whole IPv4 subnets"));
+        assertThat(read("user,ip,prefix\nann,10.7.0.5,10.7.0.64/29\n").warnings())
+                .anyMatch(line -> line.contains("in column prefix"));
+    }
+
+    @Test
     void warnsOfPoolAddressesInIgnoredAndUnusedColumns() throws IOException {
         ImportFile file = read("user,ip,ipv6,router\nann,10.7.0.5,2001:db8:7:100::/56,10.7.0.9\n", "IPv6");
 

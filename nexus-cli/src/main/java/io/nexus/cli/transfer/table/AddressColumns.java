@@ -1,5 +1,6 @@
 package io.nexus.cli.transfer.table;
 
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Parsed;
@@ -7,6 +8,7 @@ import io.nexus.statemachine.model.Prefix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Chooses the addresses of a row in a table that has several address columns, such as one for each address family. */
@@ -22,6 +24,7 @@ final class AddressColumns {
             Pattern.compile("(?s)(?:[0-9]++\\.[0-9]++\\.|\\p{XDigit}*+:\\p{XDigit}*+:).*");
 
     private static final Pattern DAMAGED = Pattern.compile("#.+|.*[0-9].+");
+    private static final Pattern IPV4_SUBNET_LENGTH = Pattern.compile("/?([12][0-9]|3[01])");
     private static final Set<String> UNSPECIFIED = Set.of("0.0.0.0", "::", "::/0");
 
     /**
@@ -45,7 +48,7 @@ final class AddressColumns {
      *
      * @param columns in order of preference
      */
-    static List<Address> addresses(List<Column> columns, List<String> values, RowSink sink) {
+    static List<Address> addresses(List<Column> columns, RowPosition position, List<String> values, RowSink sink) {
         List<Address> addresses = new ArrayList<>(2);
         for (Column column : columns) {
             String text = column.index < values.size() ? values.get(column.index) : "";
@@ -56,7 +59,12 @@ final class AddressColumns {
                 Address address = new Address(text, column.name);
                 if (addresses.stream().noneMatch(earlier -> supersedes(earlier, address, column.key))) {
                     addresses.add(address);
+                } else if (addresses.stream().noneMatch(earlier -> accompanies(text, earlier))) {
+                    sink.unused(position, "column " + column.name, text);
                 }
+            } else if (column.key.equals(PREFIX) && addresses.size() == 1 && beginsSubnet(addresses.get(0), text)) {
+                sink.warning("Column " + ColumnNames.shortened(column.name) + " may give rows whole IPv4 subnets, but"
+                        + " Nexus takes the length from the pool. To import subnets, add --map prefix_length=COLUMN.");
             } else if (!column.key.equals(ADDRESS)
                     && !column.key.equals(PREFIX)
                     && DAMAGED.matcher(text).matches()) {
@@ -72,6 +80,24 @@ final class AddressColumns {
         return earlier.text.equalsIgnoreCase(later.text)
                 || (laterKey.equals(ADDRESS) && earlier.isIpv6() == later.isIpv6())
                 || (laterKey.equals(PREFIX) && (!later.isIpv6() || isSubnetOf(later.text, earlier.text)));
+    }
+
+    /** Returns whether the text only repeats the address or names its subnet. */
+    private static boolean accompanies(String text, Address address) {
+        return address.text.equalsIgnoreCase(text) || isSubnetOf(text, address.text);
+    }
+
+    /** For example, 10.0.0.8 begins a subnet of length 29. Beside 10.0.0.9, that length can only be a netmask. */
+    private static boolean beginsSubnet(Address address, String length) {
+        Matcher bits = IPV4_SUBNET_LENGTH.matcher(length);
+        if (address.isIpv6() || !bits.matches()) {
+            return false;
+        }
+        Parsed<Prefix> host = AddressText.parseAddress(address.text);
+        Parsed<Prefix> subnet = AddressText.parseSubnet(address.text + "/" + bits.group(1));
+        return host.isOk()
+                && subnet.isOk()
+                && subnet.get().address().equals(host.get().address());
     }
 
     private static boolean isSubnetOf(String subnet, String address) {

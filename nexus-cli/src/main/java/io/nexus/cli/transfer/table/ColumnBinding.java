@@ -23,6 +23,9 @@ public final class ColumnBinding {
     /** A remark after a name, as in {@code Expires (UTC)}. */
     private static final Pattern REMARK = Pattern.compile("[(\\[][^()\\[\\]]*[)\\]]$");
 
+    /** The fields that decide whether a lease has ended. */
+    private static final Set<String> ENDING_FIELDS = Set.of("expires_at", "status");
+
     private final List<String> header;
     private final List<String> keys;
     private final RowKind kind;
@@ -31,6 +34,9 @@ public final class ColumnBinding {
     private final List<String> missingFields = new ArrayList<>();
     private final Set<String> guessedFields = new LinkedHashSet<>();
     private final List<AddressColumns.Column> addressColumns = new ArrayList<>();
+    /** For each guessed field of {@link #ENDING_FIELDS}, the unused columns that have another of its names. */
+    private final Map<String, int[]> alternatives = new LinkedHashMap<>();
+
     private final int[] ignoredIndexes;
     private final TableDialect dialect;
     /** Whether a row may lack an address, because the table has further address columns, used or not. */
@@ -127,6 +133,12 @@ public final class ColumnBinding {
         return kind == RowKind.POOL ? Math.max(indexOf("cidr"), indexOf("range")) : indexOf("ip");
     }
 
+    /** Returns whether any address column of the row resembles an address. */
+    boolean hasAddress(List<String> values) {
+        return (addressIndex() >= 0 && AddressShape.matches(cell(values, addressIndex())))
+                || addressColumns.stream().anyMatch(column -> AddressShape.matches(cell(values, column.index())));
+    }
+
     /** Returns the column of each field, in the header's order. */
     public Map<String, String> usedColumns() {
         return usedColumns;
@@ -139,10 +151,12 @@ public final class ColumnBinding {
 
     /** Passes the row to the dialect once for each of its addresses, and its unused cells to the sink. */
     void deliver(SourceRow row, List<String> values, RowSink sink) {
+        alternatives.forEach((field, others) -> warnOfDisagreement(field, others, values, sink));
         if (!hasOptionalAddress) {
             dialect.accept(row, sink);
         } else {
-            List<AddressColumns.Address> addresses = AddressColumns.addresses(addressColumns, values, sink);
+            List<AddressColumns.Address> addresses =
+                    AddressColumns.addresses(addressColumns, row.position(), values, sink);
             if (addresses.isEmpty()) {
                 sink.skipped(row.position(), "without an address");
             } else if (addresses.size() > 1) {
@@ -162,6 +176,19 @@ public final class ColumnBinding {
             String text = cell(values, index);
             if (text.indexOf('.') >= 0 || text.indexOf(':') >= 0) {
                 sink.unused(row.position(), "column " + header.get(index), text);
+            }
+        }
+    }
+
+    private void warnOfDisagreement(String field, int[] others, List<String> values, RowSink sink) {
+        int used = indexOf(field);
+        for (int other : others) {
+            String value = cell(values, other);
+            if (!value.isEmpty() && !value.equalsIgnoreCase(cell(values, used))) {
+                sink.warning("The columns " + ColumnNames.shortened(header.get(used)) + " and "
+                        + ColumnNames.shortened(header.get(other)) + " may both mean " + field
+                        + ", and their values differ. Nexus uses the first, so a lease may end too early."
+                        + " Choose one with --map " + field + "=COLUMN.");
             }
         }
     }
@@ -226,10 +253,19 @@ public final class ColumnBinding {
                         && !names.equals(column.choices().get(0));
                 if (isGuessed) {
                     guessedFields.add(column.field());
+                    findAlternatives(column, found[0], taken);
                 }
                 indexes.put(column.field(), isGuessed ? new int[] {found[0]} : found);
                 return;
             }
+        }
+    }
+
+    private void findAlternatives(TableColumn column, int used, BitSet taken) {
+        if (ENDING_FIELDS.contains(column.field())) {
+            IntPredicate isNamed =
+                    i -> column.choices().stream().anyMatch(names -> names.contains(keyWithoutRemark(i)));
+            alternatives.put(column.field(), matching(i -> i != used && !taken.get(i) && isNamed.test(i)));
         }
     }
 

@@ -80,8 +80,7 @@ public final class TableMapper {
             sink.skipped(position, "empty row");
             return;
         }
-        String address = addressIndex >= 0 && addressIndex < length ? cells.get(addressIndex) : "";
-        boolean hasAddress = AddressShape.matches(address);
+        boolean hasAddress = binding.hasAddress(cells);
         if (!hasAddress && isHeader(cells)) {
             checkRepeatedHeader(position, cells.subList(0, length));
         } else if (dialect.acceptTitle(cells)) {
