@@ -83,7 +83,23 @@ final class RowPoolChooser {
 
     /** Returns the row's address space, unless that has no pools and {@code --space} names another. Empty means any. */
     private String space(SourceRow row) {
-        return space(cell(row, "space"));
+        String space = space(cell(row, "space"));
+        // A guessed column that names a Nexus pool keeps the row in that pool's space.
+        List<KnownPool> named = space.isEmpty() && row.guessedFields().contains("pool_id")
+                ? pools.members(cell(row, "pool_id"))
+                : List.of();
+        return named.isEmpty() ? space : named.get(0).space();
+    }
+
+    /** Returns whether a guessed column names a pool that does not exist, and nothing else says where the row belongs. */
+    boolean hasUnknownPoolName(SourceRow row) {
+        String name = cell(row, "pool_id");
+        return row.guessedFields().contains("pool_id")
+                && !name.isEmpty()
+                && !pools.has(name)
+                && !pools.has(ForeignNames.toId(name))
+                && settings.poolId().isEmpty()
+                && space(row).isEmpty();
     }
 
     /** Like {@link #space(SourceRow)}, for the name that a file gives to an address space. */

@@ -130,6 +130,11 @@ final class RowValidator implements RowSink {
             if (pool == null) {
                 return new RowOutcome.Uncovered(resolver.uncovered(row, address, end.isTimed()));
             }
+            if (resolver.hasUnknownPoolName(row)) {
+                summary.warn(
+                        "Column " + layout.usedColumns().getOrDefault("pool_id", "pool")
+                                + " names pools that Nexus does not have. Such rows go to the pool that contains their address. If they belong to another address space, pass --space.");
+            }
             Prefix unit = pool.unit(address);
             if (isReservation) {
                 return new RowOutcome.Reserved(RowParser.reservation(row, pool, unit, !isGeneric));

@@ -106,6 +106,27 @@ final class UnimportedAddressesTest {
     }
 
     @Test
+    void guessedPoolColumn_movesNoRowToAnotherSpaceSilently() throws IOException {
+        Map<String, PoolSpec> pools = Map.of(
+                "v4",
+                POOLS.get("v4"),
+                "blue",
+                PoolSpec.newBuilder()
+                        .setId("blue")
+                        .setSpace("blue")
+                        .setCidr("10.8.0.0/24")
+                        .build());
+
+        ImportFile known = ImportFiles.read(SETTINGS, pools, "subscriber,ip,pool\nann,10.7.0.5,blue\n");
+        assertThat(known.rows()).isEmpty();
+        assertThat(known.uncovered()).hasSize(1);
+
+        ImportFile unknown = ImportFiles.read(SETTINGS, pools, "subscriber,ip,pool\nann,10.7.0.5,red\n");
+        assertThat(unknown.rows()).hasSize(1);
+        assertThat(unknown.warnings()).singleElement().asString().contains("Column pool", "--space");
+    }
+
+    @Test
     void passwordThatContainsAnAddress_isNotQuoted() throws IOException {
         assertThat(warnings("subscriber,ip,PPP password\nanna,10.7.0.5,x-10.7.0.9\n"))
                 .isEmpty();
