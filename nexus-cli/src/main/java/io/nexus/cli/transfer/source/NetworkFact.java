@@ -9,7 +9,8 @@ package io.nexus.cli.transfer.source;
  * @param addresses an address, a prefix or a range, in a form that {@code pool create} accepts
  * @param unitLength the length of the prefixes that a range delegates, or 0
  */
-public record NetworkFact(RowPosition position, Kind kind, String space, String name, String addresses, int unitLength) {
+public record NetworkFact(
+        RowPosition position, Kind kind, String space, String name, String addresses, int unitLength) {
     /** The meaning of the addresses. */
     public enum Kind {
         /** A subnet. */
