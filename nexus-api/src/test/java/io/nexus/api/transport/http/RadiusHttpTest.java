@@ -152,7 +152,7 @@ final class RadiusHttpTest {
 
     @Test
     void whoeverUsesWhatNoPoolGives_isOnlineToo() {
-        String[] used = {"Framed-IP-Address", "10.0.0.7", "Framed-IPv6-Address", "2001:db8:1:5::7"};
+        String[] used = {"Framed-IP-Address", "10.0.0.7", "Framed-IPv6-Address", "2001:db8:2:5::7"};
 
         assertThat(report("Start", JANE, used).status()).isEqualTo(204);
 
@@ -160,6 +160,17 @@ final class RadiusHttpTest {
                 .isEqualTo("active");
         assertThat(held(JANE)).isZero();
         assertThat(report("Stop", JANE, used).status()).isEqualTo(204);
+    }
+
+    @Test
+    void reportedAddressInAPrefixPool_leasesThePrefixAroundIt() {
+        String[] used = {"Framed-IPv6-Address", "2001:db8:1:5::7"};
+
+        assertThat(report("Start", JANE, used).status()).isEqualTo(204);
+        assertThat(http.get("/api/v1/allocations/" + JANE).text("ip")).isEqualTo("2001:db8:1:5::");
+
+        assertThat(report("Stop", JANE, used).status()).isEqualTo(204);
+        assertThat(held(JANE)).isZero();
     }
 
     @Test
