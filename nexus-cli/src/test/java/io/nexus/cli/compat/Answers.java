@@ -95,8 +95,9 @@ final class Answers {
         List<JsonNode> elements = new ArrayList<>();
         array.forEach(elements::add);
         if (sortByPool) {
-            elements.sort(
-                    Comparator.comparing(element -> element.path("pool_id").asText()));
+            elements.sort(Comparator.comparing(
+                            (JsonNode element) -> element.path("pool_id").asText())
+                    .thenComparing(element -> element.path("ip").asText()));
         }
         return elements;
     }
