@@ -79,12 +79,10 @@ public final class UnitReader {
         for (int segment : directory.all().stream().map(PoolEntry::segment).collect(Collectors.toSet())) {
             store.segment(segment).scan(RowKeys.allOf(RowKeys.RESERVATION), (key, value) -> {
                 PoolEntry pool = directory.byInstance(RowKeys.instance(key));
-                PoolDirectory.PoolUsage usage = pool == null ? null : directory.usage(pool.instance());
-                boolean isOpen = usage != null && !usage.sealed();
                 Claimant claimant = ReservationRow.decode(value).claimant();
                 List<UnitView> found =
                         claimant.kind() == Claimant.Kind.SUBSCRIBER ? bySpelling.get(claimant.name()) : null;
-                if (pool != null && isOpen && found != null) {
+                if (pool != null && found != null && isOpen(pool)) {
                     addReservedUnit(pool, RowKeys.unit(key), found);
                 }
             });
@@ -158,12 +156,19 @@ public final class UnitReader {
             if (pool != null
                     && row.holder().subscriber().equals(subscriber)) { // another subscriber may have the same hash
                 UnitView view = view(pool, RowKeys.unit(key), row);
-                if (view.holder() != null) { // null if a bulk release of its BNG has freed the unit
+                // A bulk release of its BNG may have freed the unit. A deleted pool's holds are void before they are
+                // purged.
+                if (view.holder() != null && (view.state() != UnitView.State.HELD || isOpen(pool))) {
                     found.add(view);
                 }
             }
         });
         return found;
+    }
+
+    private boolean isOpen(PoolEntry pool) {
+        PoolDirectory.PoolUsage usage = directory.usage(pool.instance());
+        return usage != null && !usage.sealed();
     }
 
     private void addReservedUnit(PoolEntry pool, long unit, List<UnitView> out) {
