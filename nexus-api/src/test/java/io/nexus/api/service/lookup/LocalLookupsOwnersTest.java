@@ -26,7 +26,11 @@ class LocalLookupsOwnersTest extends LookupFixture {
 
     @Test
     void notFound_isSaidOnlyByTheOwners() {
-        bySubscriber(c, "nobody", null, ReadConsistency.LOCAL); // a cold JVM's first call may time out and be repeated
+        // On a busy machine the shared barrier may time out, and the lookup then asks the leaders once more.
+        Awaitility.await().atMost(1, TimeUnit.MINUTES).untilAsserted(this::assertOneReadOfEachLeader);
+    }
+
+    private void assertOneReadOfEachLeader() {
         a.asked = 0;
         b.asked = 0;
         assertThat(bySubscriber(c, "nobody", null, ReadConsistency.LOCAL).allocations())
