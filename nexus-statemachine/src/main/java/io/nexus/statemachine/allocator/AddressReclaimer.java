@@ -12,6 +12,7 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.SessionReport;
+import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.rows.FormerRow;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -33,6 +34,37 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
     /** Allocates the unit to the reporting subscriber. Returns the rejection, or null if the unit has a lease now. */
     @Nullable
     Rejected reclaim(long commandId, UnitState unit, SessionReport report, long leaseSeconds) {
+        if (report.timing() == null) { // feature level 1
+            return allocate(allocateHandler, commandId, unit, report, leaseSeconds);
+        }
+        Rejected rejected = allocate(allocateHandler.forReports(), commandId, unit, report, leaseSeconds);
+        if (rejected != null && rejected.reason() == Reason.ADDRESS_RESERVED) {
+            quarantine(unit, identity(unit, report), leaseSeconds);
+        }
+        return rejected;
+    }
+
+    /** A unit that is reserved for another subscriber can have no lease, so a quarantine keeps it from that subscriber. */
+    private void quarantine(UnitState unit, Identity user, long seconds) {
+        FormerRow before = unit.former();
+        FormerRow after = new FormerRow(
+                FormerRow.Kind.DECLINED,
+                user,
+                unit.pool().nextCausalLength() - 1,
+                transaction.incarnation(),
+                transaction.seq(),
+                transaction.clockMillis(),
+                0,
+                TimeUnit.SECONDS.toMillis(seconds));
+        if (before == null) {
+            transaction.quarantineFree(unit, after);
+        } else if (before.freeAtMillis() < after.freeAtMillis()) {
+            transaction.setFormer(unit, before, after);
+        }
+    }
+
+    private @Nullable Rejected allocate(
+            AllocateHandler handler, long commandId, UnitState unit, SessionReport report, long leaseSeconds) {
         PoolState pool = unit.pool();
         Command.Allocate allocate = new Command.Allocate(
                 pool.instance(),
@@ -44,13 +76,12 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
                 report.attachment());
         FormerRow former = unit.former();
         if (former != null
-                && allocateHandler.dryRun(allocate, pool) instanceof Rejected rejected
+                && handler.dryRun(allocate, pool) instanceof Rejected rejected
                 && OVERRIDDEN.contains(rejected.reason())) {
             transaction.setFormer(unit, former, null);
         }
         // One report may name several units, and each lease needs a command id of its own.
-        Outcome outcome =
-                allocateHandler.allocate(Long.rotateLeft(commandId, Integer.SIZE) + unit.unit(), allocate, pool);
+        Outcome outcome = handler.allocate(Long.rotateLeft(commandId, Integer.SIZE) + unit.unit(), allocate, pool);
         if (outcome instanceof Rejected rejected) {
             return rejected;
         }
@@ -86,7 +117,9 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
                 0);
         UnitState unit = transaction.unit(disputed.pool(), disputed.unit());
         long leaseSeconds = Math.max(1, TimeUnit.MILLISECONDS.toSeconds(heir.expiresAtMillis() - heir.seenAtMillis()));
-        if (unit.isAllocated() || reclaim(~disputed.ended().commandId(), unit, report, leaseSeconds) != null) {
+        if (unit.isAllocated()
+                || allocate(allocateHandler.forReports(), ~disputed.ended().commandId(), unit, report, leaseSeconds)
+                        != null) {
             return;
         }
         sessions.add(new AccountingSession(
@@ -98,7 +131,8 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
                 0,
                 0,
                 heir.seenAtMillis(),
-                heir.expiresAtMillis()));
+                heir.expiresAtMillis(),
+                SessionTiming.NONE.spanning(heir.timing().spannedBits())));
         UnitState lease = transaction.unit(disputed.pool(), disputed.unit());
         LeaseUsage.Binding binding = new LeaseUsage.Binding(AccessLine.UNKNOWN, 1, false, 0, 0)
                 .at(report.attachment().gateway());

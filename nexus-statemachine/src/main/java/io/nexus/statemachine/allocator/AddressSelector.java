@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The unit whose soft hold is oldest, once its quarantine is over; then one whose strict hold has ended.
  *   <li>An expired lease that the {@link ExpiryGuard} does not keep, so that late expiry refuses nobody.
  * </ol>
+ *
+ * <p>A unit in a {@linkplain WidePrefixIndex wide prefix} of a session is in use, so no rule selects it.
  */
 final class AddressSelector {
     /** The number of expired leases that are examined when the pool has no other unit. Expire commands end the rest. */
@@ -30,8 +32,12 @@ final class AddressSelector {
 
     private final BatchTransaction transaction;
 
-    AddressSelector(BatchTransaction transaction) {
+    private final boolean isForReports;
+
+    /** @param isForReports the requested units are in use already, so neither a wide prefix nor the limit for one subscriber refuses them */
+    AddressSelector(BatchTransaction transaction, boolean isForReports) {
         this.transaction = transaction;
+        this.isForReports = isForReports;
     }
 
     /** The result of a selection. */
@@ -72,7 +78,7 @@ final class AddressSelector {
             return notSelected(Rejections.draining(pool));
         }
         int limit = pool.terms().subscriberLimit();
-        if (limit > 0 && transaction.subscribers().count(pool, request.holder.subscriber()) >= limit) {
+        if (limit > 0 && !isForReports && transaction.subscribers().count(pool, request.holder.subscriber()) >= limit) {
             return notSelected(Rejections.subscriberLimit(pool, request.holder));
         }
         Selection selection = choose(pool, request);
@@ -131,7 +137,9 @@ final class AddressSelector {
      */
     private Selection selectAny(PoolState pool, Request request) {
         UnitState previous = request.current;
-        if (previous != null && !pool.plan().isWithheld(previous.unit())) {
+        if (previous != null
+                && !pool.plan().isWithheld(previous.unit())
+                && !pool.widePrefixes().covers(previous.unit())) {
             return new Selected(Prospect.RETURNED, previous.unit());
         }
         long next = pool.nextFree(request.seed);
@@ -164,7 +172,11 @@ final class AddressSelector {
             boolean isUnrestricted =
                     !pool.plan().isWithheld(unit) && pool.reservations().claimantOf(unit) == null;
             FormerRow former = Remains.released(lease, transaction.clockMillis(), transaction);
-            if (isOnlyExpired && isUnrestricted && !isKept(lease) && rejection(pool, unit, former, holder) == null) {
+            if (isOnlyExpired
+                    && isUnrestricted
+                    && !pool.widePrefixes().covers(unit)
+                    && !isKept(lease)
+                    && rejection(pool, unit, former, holder) == null) {
                 return unit;
             }
         }
@@ -172,7 +184,9 @@ final class AddressSelector {
     }
 
     private @Nullable FormerRow formerRow(PoolState pool, long unit) {
-        return unit == UnitBitmap.NONE ? null : transaction.unit(pool, unit).former();
+        return unit == UnitBitmap.NONE || pool.widePrefixes().covers(unit)
+                ? null
+                : transaction.unit(pool, unit).former();
     }
 
     /** Returns why the subscriber may not have this unit, or null. The unit is in the pool and is not withheld. */
@@ -180,6 +194,9 @@ final class AddressSelector {
         Claimant claimant = pool.reservations().claimantOf(unit);
         if (claimant != null && !claimant.is(holder, mac)) {
             return Rejections.reserved(pool, unit);
+        }
+        if (!isForReports && pool.widePrefixes().covers(unit)) {
+            return Rejections.inWidePrefix(pool, unit);
         }
         UnitState unitState = transaction.unit(pool, unit);
         if (!unitState.isAllocated()) {

@@ -35,12 +35,27 @@ final class AllocateHandler {
             BngReleaseHandler bngReleases,
             RenewHandler renewHandler,
             ReleaseHandler releaseHandler) {
+        this(transaction, deduplicator, bngReleases, renewHandler, releaseHandler, false);
+    }
+
+    private AllocateHandler(
+            BatchTransaction transaction,
+            CommandDeduplicator deduplicator,
+            BngReleaseHandler bngReleases,
+            RenewHandler renewHandler,
+            ReleaseHandler releaseHandler,
+            boolean isForReports) {
         this.transaction = transaction;
         this.deduplicator = deduplicator;
         this.bngReleases = bngReleases;
         this.renewHandler = renewHandler;
         this.releaseHandler = releaseHandler;
-        this.selector = new AddressSelector(transaction);
+        this.selector = new AddressSelector(transaction, isForReports);
+    }
+
+    /** Returns a handler for addresses that accounting shows in use. */
+    AllocateHandler forReports() {
+        return new AllocateHandler(transaction, deduplicator, bngReleases, renewHandler, releaseHandler, true);
     }
 
     /** The common fields of an Allocate or Offer command, with its lease time resolved. */

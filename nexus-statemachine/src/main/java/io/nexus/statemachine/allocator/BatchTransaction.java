@@ -235,6 +235,12 @@ final class BatchTransaction implements AutoCloseable {
         setFormer(unitState, after);
     }
 
+    /** Quarantines a unit that has no row. */
+    void quarantineFree(UnitState unitState, FormerRow former) {
+        unitState.pool().load(unitState.unit(), former);
+        setFormer(unitState, former);
+    }
+
     /** Removes a subscriber's right to return to a unit, because the subscriber gets another unit. */
     void dropRightToReturn(UnitState previous) {
         FormerRow former = previous.former();
@@ -277,6 +283,7 @@ final class BatchTransaction implements AutoCloseable {
 
     private void change(UnitState unitState, @Nullable UnitRow row) {
         unitState.pool().gatewayIds().changed(unitState.unit(), unitState.currentRow(), row);
+        unitState.pool().widePrefixes().changed(unitState.unit(), unitState.currentRow(), row);
         if (unitState.pool().bngs().changed(unitState.unit(), unitState.currentRow(), row)) {
             guard.touchBngs(unitState.pool(), unitState.currentRow());
             guard.touchBngs(unitState.pool(), row);

@@ -43,6 +43,7 @@ final class PoolState {
     private final GatewayIdIndex gatewayIds = new GatewayIdIndex();
     private final BngIndex bngs = new BngIndex();
     private final BngTable bngTable = new BngTable();
+    private final WidePrefixIndex widePrefixes = new WidePrefixIndex();
     private long allocated;
     private boolean sealed;
     private int floor;
@@ -137,6 +138,10 @@ final class PoolState {
         return bngTable;
     }
 
+    WidePrefixIndex widePrefixes() {
+        return widePrefixes;
+    }
+
     boolean isAllocated(long unit) {
         return isInside(unit) && allocatedUnits.contains((int) unit);
     }
@@ -156,11 +161,12 @@ final class PoolState {
      * @param seed the start of the search under policy RANDOM; any number that is the same on every replica
      */
     long nextFree(long seed) {
-        return switch (terms().policy()) {
-            case ROTATE -> units.nextFree(cursor);
-            case LOWEST, LRU -> units.nextFree(0);
-            case RANDOM -> units.nextFree(plan.stayingUnitAt(UnitBitmap.mix(seed)));
+        long from = switch (terms().policy()) {
+            case ROTATE -> cursor;
+            case LOWEST, LRU -> 0;
+            case RANDOM -> plan.stayingUnitAt(UnitBitmap.mix(seed));
         };
+        return widePrefixes.nextFree(units, from);
     }
 
     /** Returns false once the pool instance has used up its generations. */
@@ -303,6 +309,7 @@ final class PoolState {
         allocated++;
         gatewayIds.changed(unit, null, row);
         bngs.changed(unit, null, row);
+        widePrefixes.changed(unit, null, row);
     }
 
     /** Adds a former row for a unit that has no row yet. */

@@ -163,6 +163,13 @@ final class Rejections {
                 pool.plan().prefix(unit));
     }
 
+    static Rejected inWidePrefix(PoolState pool, long unit) {
+        return Rejected.because(
+                Reason.ADDRESS_TAKEN,
+                "%s is part of a wider prefix that a session uses.",
+                pool.plan().prefix(unit));
+    }
+
     static Rejected withheld(PoolState pool, Prefix prefix) {
         return Rejected.because(
                 Reason.NOT_ALLOCATABLE,

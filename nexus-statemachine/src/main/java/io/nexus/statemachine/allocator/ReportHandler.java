@@ -265,7 +265,7 @@ final class ReportHandler {
         } else {
             AccountingSession session = result.session();
             if (timer != null) {
-                session = timer.time(result, reference == Reference.NAMED, tracker.requestedMillis());
+                session = spanning(lease, timer.time(result, reference == Reference.NAMED, tracker.requestedMillis()));
                 sessions.replace(result.session(), session);
             }
             if (!detectSecondBng(lease, sessions, result.previous())) {
@@ -419,20 +419,27 @@ final class ReportHandler {
                 // These reports show that the BNG's accounting works, so a holder whose Stop was lost expires.
                 SessionTracker.Result result =
                         new SessionTracker.Result(session, earlier.isEmpty() ? null : earlier.get(0), earlier);
-                sessions.add(
-                        timer == null
-                                ? session
-                                : timer.time(
-                                        result,
-                                        true,
-                                        command.leaseSeconds()
-                                                * MILLIS_PER_SECOND
-                                                / SessionLiveness.REPORTS_PER_LEASE));
+                long requestedMillis = command.leaseSeconds() * MILLIS_PER_SECOND / SessionLiveness.REPORTS_PER_LEASE;
+                sessions.add(timer == null ? session : spanning(lease, timer.time(result, true, requestedMillis)));
             }
             conflicts.add(conflict(lease, usage.latestUser()));
             rejection = Rejections.taken(pool, lease.unit());
         }
         context.writer.write(lease, sessions.toUsage(usage.binding()));
+    }
+
+    /** Notes in the session's entry the widest reported prefix around the lease; see {@link WidePrefixIndex}. */
+    private AccountingSession spanning(UnitState lease, AccountingSession session) {
+        Prefix own = pool.plan().prefix(lease.unit());
+        int bits = 0;
+        for (Prefix reported : command.named()) {
+            if (reported.length() < own.length() && reported.contains(own)) {
+                int length =
+                        Math.max(reported.length(), pool.entry().spec().cidr().length());
+                bits = Math.max(bits, own.length() - length);
+            }
+        }
+        return bits == 0 ? session : session.withTiming(session.timing().spanning(bits));
     }
 
     /** True if the session has stopped. From feature level 2 on, a later session with the same id does not count. */

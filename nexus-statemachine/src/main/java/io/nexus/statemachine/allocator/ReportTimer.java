@@ -133,7 +133,8 @@ final class ReportTimer {
                         interval,
                         namesAddress || before.namesAddress(),
                         timing.isUpdate() || before.hasUpdated(),
-                        before.hasTwin()));
+                        before.hasTwin(),
+                        before.spannedBits()));
     }
 
     private void record(ReportInterval measured, AccountingSession previous) {

@@ -112,7 +112,8 @@ final class IndexAudit {
                         "%s holds %s and another unit of the same pool",
                         row.holder().subscriber(),
                         pool.describe(RowKeys.unit(key)));
-                if (row instanceof AllocationRow) {
+                // An address that accounting shows in use gets a lease even beyond the limit.
+                if (row instanceof AllocationRow lease && lease.usage().binding() == null) {
                     int count = held.computeIfAbsent(instance, i -> new HashMap<>())
                             .merge(row.holder().subscriber(), 1, Integer::sum);
                     findings.check(

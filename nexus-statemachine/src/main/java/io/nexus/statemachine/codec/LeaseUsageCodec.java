@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * line     | mask of known components: vint | each known component: u64 |
  * session  | flags: u8 | [bng] | id | related | [login: u64] | [attempt: u64] | links | seen at | expires - seen | [timing] |
  *          flags: bits 0-3 state, bit 4 same BNG as the previous session, bit 5 has login, bit 6 has attempt, bit 7 has timing
- * timing   | flags: u8 | login at | clock offset: svint | seen at - measured at: svint | interval |
- *          flags: bit 0 names the address, bit 1 has updated, bit 2 has a twin
+ * timing   | flags: u8 | login at | clock offset: svint | seen at - measured at: svint | interval | [spanned bits] |
+ *          flags: bit 0 names the address, bit 1 has updated, bit 2 has a twin, bit 3 has spanned bits
  * bng      | name | IPv4 | IPv6 | source |
  * </pre>
  */
@@ -35,6 +35,7 @@ public final class LeaseUsageCodec {
     private static final int NAMES_ADDRESS = 0x01;
     private static final int HAS_UPDATED = 0x02;
     private static final int HAS_TWIN = 0x04;
+    private static final int HAS_SPAN = 0x08;
     private static final int LINE_COMPONENTS = 9;
     private static final State[] STATES = State.values();
 
@@ -90,16 +91,20 @@ public final class LeaseUsageCodec {
         if (hasTiming) {
             writer.u8((timing.namesAddress() ? NAMES_ADDRESS : 0)
                             | (timing.hasUpdated() ? HAS_UPDATED : 0)
-                            | (timing.hasTwin() ? HAS_TWIN : 0))
+                            | (timing.hasTwin() ? HAS_TWIN : 0)
+                            | (timing.spannedBits() != 0 ? HAS_SPAN : 0))
                     .vint(timing.loginAtMillis())
                     .svint(timing.clockOffsetMillis())
                     .svint(session.seenAtMillis() - timing.measuredAtMillis())
                     .vint(timing.intervalMillis());
+            if (timing.spannedBits() != 0) {
+                writer.vint31(timing.spannedBits());
+            }
         }
     }
 
     private static SessionTiming readTiming(ByteReader reader, long seenAtMillis) {
-        int flags = reader.vint(NAMES_ADDRESS | HAS_UPDATED | HAS_TWIN);
+        int flags = reader.vint(NAMES_ADDRESS | HAS_UPDATED | HAS_TWIN | HAS_SPAN);
         return new SessionTiming(
                 reader.vint(),
                 reader.svint(),
@@ -107,7 +112,8 @@ public final class LeaseUsageCodec {
                 reader.vint(),
                 (flags & NAMES_ADDRESS) != 0,
                 (flags & HAS_UPDATED) != 0,
-                (flags & HAS_TWIN) != 0);
+                (flags & HAS_TWIN) != 0,
+                (flags & HAS_SPAN) != 0 ? reader.vint(SessionTiming.SPANNED_BITS_MAX) : 0);
     }
 
     private static AccountingSession readSession(ByteReader reader, @Nullable Bng previous) {

@@ -61,7 +61,7 @@ public sealed interface SessionCommand extends Command.Further {
     /**
      * Applies an accounting report to every lease of the pool that its session uses. Returns {@link Outcome.Reported}.
      *
-     * @param named the packet's addresses that lie in the pool
+     * @param named the units that the packet's addresses overlap, and each of its prefixes that spans several units
      * @param taggedUnit the unit that the Class attribute names; {@link #NO_UNIT} if none
      * @param namesOthers the packet names an address of this pool's kind that lies elsewhere
      * @param isOutdated the packet is older than a lease time, so it does not show that an address is in use now

@@ -1,9 +1,11 @@
 package io.nexus.statemachine.model;
 
+import io.nexus.crdt.Internal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.LongStream;
 
 /**
  * Maps between the units of a pool and their prefixes, and computes which units are withheld from allocation. A unit is
@@ -259,6 +261,24 @@ public final class AddressPlan {
             position += size;
         }
         return ranges;
+    }
+
+    /** Returns up to {@code max} of the range's {@link #units} that are not withheld. */
+    @Internal
+    public long[] allocatableUnits(AddressRange range, int max) {
+        List<UnitRange> allocatableRanges = complement(withheld);
+        LongStream.Builder found = LongStream.builder();
+        int count = 0;
+        for (UnitRange covered : units(range)) {
+            for (UnitRange open : allocatableRanges) {
+                long last = Math.min(covered.last(), open.last());
+                for (long unit = Math.max(covered.first(), open.first()); unit <= last && count < max; unit++) {
+                    found.add(unit);
+                    count++;
+                }
+            }
+        }
+        return found.build().toArray();
     }
 
     private long unitNumber(Prefix inside) {

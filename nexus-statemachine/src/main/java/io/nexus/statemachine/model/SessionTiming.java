@@ -12,6 +12,8 @@ import io.nexus.crdt.Internal;
  * @param namesAddress a report has named this lease's address
  * @param hasUpdated an Interim-Update has arrived
  * @param hasTwin the session of another login has reported the same address in turns with this one
+ * @param spannedBits the session reports a prefix of 2 to this power units around the lease, as 16 for a /40 in a pool of /56
+ *     prefixes; 0 if it reports only the lease's own
  */
 @Internal
 public record SessionTiming(
@@ -21,8 +23,10 @@ public record SessionTiming(
         long intervalMillis,
         boolean namesAddress,
         boolean hasUpdated,
-        boolean hasTwin) {
-    public static final SessionTiming NONE = new SessionTiming(0, 0, 0, 0, false, false, false);
+        boolean hasTwin,
+        int spannedBits) {
+    public static final int SPANNED_BITS_MAX = 32;
+    public static final SessionTiming NONE = new SessionTiming(0, 0, 0, 0, false, false, false, 0);
 
     public SessionTiming {
         if (loginAtMillis < 0 || measuredAtMillis < 0 || intervalMillis < 0) {
@@ -32,6 +36,25 @@ public record SessionTiming(
 
     public SessionTiming withTwin() {
         return new SessionTiming(
-                loginAtMillis, clockOffsetMillis, measuredAtMillis, intervalMillis, namesAddress, hasUpdated, true);
+                loginAtMillis,
+                clockOffsetMillis,
+                measuredAtMillis,
+                intervalMillis,
+                namesAddress,
+                hasUpdated,
+                true,
+                spannedBits);
+    }
+
+    public SessionTiming spanning(int bits) {
+        return new SessionTiming(
+                loginAtMillis,
+                clockOffsetMillis,
+                measuredAtMillis,
+                intervalMillis,
+                namesAddress,
+                hasUpdated,
+                hasTwin,
+                Math.max(bits, spannedBits));
     }
 }

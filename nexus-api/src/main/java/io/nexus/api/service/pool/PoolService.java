@@ -25,6 +25,7 @@ import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
@@ -318,6 +319,20 @@ public final class PoolService {
      */
     public Optional<PoolEntry> containing(String space, Prefix prefix, CallContext context) {
         return Optional.ofNullable(context.directory().containing(RequestValidator.space(space), prefix));
+    }
+
+    /** Finds the pools that share an address with a prefix which no pool {@linkplain #containing contains}. */
+    public List<PoolEntry> overlapping(String space, Prefix prefix, CallContext context) {
+        if (prefix.isAddress()) {
+            return List.of();
+        }
+        String spaceName = RequestValidator.space(space);
+        AddressRange range = AddressRange.of(prefix);
+        return context.directory().all().stream()
+                .filter(pool -> pool.spec().space().equals(spaceName)
+                        && pool.spec().cidr().overlaps(prefix)
+                        && pool.spec().addresses().overlaps(range))
+                .toList();
     }
 
     /**

@@ -28,10 +28,10 @@ import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
-import io.nexus.statemachine.model.UnitRange;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.LineKeys;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -46,7 +46,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,7 +63,7 @@ final class ReportDelivery {
     /** A session this new may have leases that the replica lacks, even if it names only a static address outside all pools. */
     private static final long NEW_SESSION_SECONDS = 60;
 
-    /** A /48 in a pool of /56 prefixes names this many. */
+    /** The most units of a pool that a report leases. A /48 in a pool of /56 prefixes has this many. */
     private static final int NAMED_UNITS_MAX = 256;
 
     private final LineLeaseService leases;
@@ -164,30 +163,43 @@ final class ReportDelivery {
                 .forEachOrdered(unit ->
                         known.putIfAbsent(unit.prefix(), unit.pool().spec().id()));
         for (ReportedAddresses.Entry entry : packet.addresses.entries()) {
-            Optional.ofNullable(known.get(entry.prefix()))
+            List<PoolEntry> overlapped = Optional.ofNullable(known.get(entry.prefix()))
                     .map(id -> context.directory().byId(id))
                     .or(() -> pools.containing(space, entry.prefix(), context))
-                    .ifPresentOrElse(pool -> name(pool.spec(), entry.prefix()), () -> observer.uncovered(space, entry));
+                    .map(List::of)
+                    .orElseGet(() -> pools.overlapping(space, entry.prefix(), context));
+            if (overlapped.isEmpty()) {
+                observer.uncovered(space, entry);
+            }
+            for (PoolEntry pool : overlapped) {
+                if (!entry.isSubnetOf(pool.spec())) {
+                    name(pool.spec(), entry.prefix());
+                }
+            }
         }
         return classPoolIds;
     }
 
     /**
-     * Names each unit that shares an address with the reported prefix, so that no other line gets it. In a pool of /56
-     * prefixes, a /60 names the /56 around it, and a /52 names sixteen.
+     * Names the units that share an address with the reported prefix, so that no other line gets them. In a pool of /56
+     * prefixes, a /60 names the /56 around it, and a /52 names sixteen. A /40 names its first 256 and itself, which keeps the
+     * rest from other lines without a lease for each.
      */
     private void name(PoolSpec pool, Prefix reported) {
         List<Prefix> named = namedByPool.computeIfAbsent(pool.id(), key -> new ArrayList<>());
-        int extraBits = pool.unitLength() - reported.length();
-        if (extraBits <= 0) {
+        if (reported.length() >= pool.unitLength()) {
             named.add(Prefix.masked(reported.family(), reported.hi(), reported.lo(), pool.unitLength()));
-        } else if (extraBits < Integer.SIZE && named.size() + (1L << extraBits) <= NAMED_UNITS_MAX) {
-            AddressPlan plan = AddressPlan.of(pool);
-            for (UnitRange units : plan.units(AddressRange.of(reported))) {
-                LongStream.rangeClosed(units.first(), units.last()).forEach(unit -> named.add(plan.prefix(unit)));
-            }
-        } else {
-            named.add(reported); // It gets no lease, so the observer counts it as unrecorded.
+            return;
+        }
+        AddressPlan plan = AddressPlan.of(pool);
+        int room = Math.max(1, NAMED_UNITS_MAX - named.size());
+        long[] units = plan.allocatableUnits(AddressRange.of(reported).within(pool.cidr()), room + 1);
+        Arrays.stream(units).limit(room).forEach(unit -> named.add(plan.prefix(unit)));
+        if (units.length > 0) {
+            named.add(reported);
+        }
+        if (units.length > room) {
+            observer.tooWide(pool, reported);
         }
     }
 

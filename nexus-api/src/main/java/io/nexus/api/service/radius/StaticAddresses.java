@@ -14,7 +14,6 @@ import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;
 import io.nexus.statemachine.model.Reason;
-import io.nexus.statemachine.model.UnitRange;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -51,9 +50,7 @@ record StaticAddresses(PoolService pools) {
             String spaceName = space.isEmpty() ? PoolSpec.DEFAULT_SPACE : space;
             context.scope()
                     .requireNoForeignPool(spaceName, prefix); // no lease could keep the address from another line
-            if (!prefix.isAddress()) {
-                requireNoOverlap(prefix, spaceName, context);
-            }
+            requireNoOverlap(prefix, space, context);
             return Optional.empty();
         }
         PoolSpec spec = pool.spec();
@@ -70,9 +67,9 @@ record StaticAddresses(PoolService pools) {
     }
 
     private void requireNoOverlap(Prefix prefix, String space, CallContext context) {
-        for (PoolEntry pool : context.directory().all()) {
+        for (PoolEntry pool : pools.overlapping(space, prefix, context)) {
             PoolSpec spec = pool.spec();
-            if (spec.space().equals(space) && spec.cidr().overlaps(prefix) && handsOutPartOf(spec, prefix)) {
+            if (handsOutPartOf(spec, prefix)) {
                 throw Problem.of(
                                 Reason.NOT_ALLOCATABLE,
                                 "The static or routed prefix %s covers several prefixes that pool %s hands out. Exclude it from the pool.",
@@ -84,17 +81,6 @@ record StaticAddresses(PoolService pools) {
     }
 
     private static boolean handsOutPartOf(PoolSpec spec, Prefix prefix) {
-        AddressPlan plan = AddressPlan.of(spec);
-        for (UnitRange covered : plan.units(AddressRange.of(prefix).within(spec.cidr()))) {
-            long withheld = 0;
-            for (UnitRange range : plan.withheld()) {
-                withheld += Math.max(
-                        0, Math.min(range.last(), covered.last()) - Math.max(range.first(), covered.first()) + 1);
-            }
-            if (withheld < covered.count()) {
-                return true;
-            }
-        }
-        return false;
+        return AddressPlan.of(spec).allocatableUnits(AddressRange.of(prefix).within(spec.cidr()), 1).length > 0;
     }
 }

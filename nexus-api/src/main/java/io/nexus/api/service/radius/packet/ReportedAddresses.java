@@ -17,7 +17,15 @@ public record ReportedAddresses(List<Entry> entries) {
     /** RFC 2865, section 5.8: the BNG or the user selects the address. */
     private static final List<String> UNASSIGNED = List.of("255.255.255.254", "255.255.255.255");
 
-    public record Entry(RadiusAttribute attribute, Prefix prefix) {}
+    public record Entry(RadiusAttribute attribute, Prefix prefix) {
+        /** True for the prefix of a link that has a whole pool of single addresses. All subscribers on the link share it. */
+        public boolean isSubnetOf(PoolSpec pool) {
+            return attribute == RadiusAttribute.FRAMED_IPV6_PREFIX
+                    && !prefix.isAddress()
+                    && pool.unitLength() == pool.cidr().family().bits()
+                    && prefix.contains(pool.cidr());
+        }
+    }
 
     public static ReportedAddresses of(RadiusPacket packet) {
         List<Entry> entries = new ArrayList<>();

@@ -12,8 +12,6 @@ import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 
 /** Tells the {@link RadiusCounters} what became of one Start, Interim-Update or Stop. Thread-safe; never blocks. */
 public final class ReportObserver {
@@ -43,6 +41,16 @@ public final class ReportObserver {
         }
     }
 
+    /** Notes a prefix with too many units to lease each, so that a conflict in the rest would go unnoticed. */
+    public void tooWide(PoolSpec pool, Prefix reported) {
+        if (!isStop) {
+            counters.unrecorded(
+                    bng,
+                    "The BNG reports " + reported + ", but pool " + pool.id() + " allocates /" + pool.unitLength()
+                            + ". Exclude the prefix from the pool.");
+        }
+    }
+
     /**
      * Notes the outcome in one pool.
      *
@@ -54,15 +62,11 @@ public final class ReportObserver {
         if (isStop || outcome.isLate()) {
             return;
         }
-        Optional<Prefix> tooLarge = named.stream()
-                .filter(prefix -> prefix.length() != pool.unitLength())
-                .findFirst();
-        if (tooLarge.isPresent()) {
-            counters.unrecorded(
-                    bng,
-                    "The BNG reports " + tooLarge.get() + ", but pool " + pool.id() + " allocates /" + pool.unitLength()
-                            + ".");
-        } else if (isOutdated && outcome.matches().size() < Set.copyOf(named).size()) {
+        long units = named.stream()
+                .filter(prefix -> prefix.length() == pool.unitLength())
+                .distinct()
+                .count();
+        if (isOutdated && outcome.matches().size() < units) {
             counters.unrecorded(bng, "The Acct-Delay-Time exceeds the ttl of pool " + pool.id() + ".");
         }
     }

@@ -1,0 +1,54 @@
+package io.nexus.api.transport.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A session reports an address that the pool would not have given to it. No other line may get that address. */
+final class RadiusReportedUseHttpTest {
+    private static final String ADDRESS = "10.0.0.9";
+
+    private final HttpFixture http = new HttpFixture();
+
+    @AfterEach
+    void close() {
+        http.close();
+    }
+
+    @Test
+    void addressBeyondTheSubscriberLimit_getsALease() {
+        http.pool("homes", "10.0.0.0/28", "\"subscriber_limit\":1");
+        assertThat(report("first", "10.0.0.5")).isEqualTo(204);
+
+        assertThat(report("second", ADDRESS)).isEqualTo(204);
+
+        assertThat(http.allocate("bob", "homes", "\"ip\":\"" + ADDRESS + "\"").status())
+                .isEqualTo(409);
+    }
+
+    @Test
+    void addressThatIsReservedForAnother_isKeptFromThatSubscriberWhileTheSessionReports() {
+        http.pool("homes", "10.0.0.0/28", "\"ttl\":180");
+        http.post("/api/v1/pools/homes/reservations", "{\"ip\":\"" + ADDRESS + "\",\"subscriber_id\":\"bob\"}");
+
+        for (int i = 0; i < 5; i++) {
+            assertThat(report("first", ADDRESS)).isEqualTo(409);
+            http.cluster.passSeconds(60);
+        }
+        assertThat(http.allocate("bob", "homes").text("ip")).isNotEqualTo(ADDRESS);
+
+        http.delete("/api/v1/allocations/bob?pool_id=homes");
+        http.cluster.passSeconds(180);
+        assertThat(http.allocate("bob", "homes").text("ip")).isEqualTo(ADDRESS);
+    }
+
+    private int report(String session, String address) {
+        String packet = "{'User-Name':'ann','Acct-Session-Id':'%1$s','NAS-Port-Id':'%1$s','NAS-Identifier':'edge',"
+                + "'Acct-Status-Type':'Interim-Update','Framed-IP-Address':'%2$s'}";
+        return http.post(
+                        "/api/v1/radius/accounting",
+                        packet.formatted(session, address).replace('\'', '"'))
+                .status();
+    }
+}

@@ -1,0 +1,79 @@
+package io.nexus.statemachine.allocator;
+
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.AccountingSession.State;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.UnitRow;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The units of one pool that lie in a <em>wide prefix</em>: a prefix that a session reports and that spans several units, such
+ * as a /40 in a pool of /56 prefixes. Such a prefix may have too many units to lease each. The session leases the first ones,
+ * and its entries in those leases keep the whole prefix from other lines. Derived from the rows; single-threaded.
+ */
+final class WidePrefixIndex {
+    /** By the bits that a prefix spans, widest first, and then by its units shifted right: the number of its leases. */
+    private final Map<Integer, Map<Long, Integer>> leases = new TreeMap<>(Comparator.reverseOrder());
+
+    void changed(long unit, @Nullable UnitRow before, @Nullable UnitRow after) {
+        int was = spannedBits(before);
+        int is = spannedBits(after);
+        if (was != is) {
+            count(unit, was, -1);
+            count(unit, is, 1);
+        }
+    }
+
+    boolean covers(long unit) {
+        return lastCovered(unit) != UnitBitmap.NONE;
+    }
+
+    /** Returns the first free unit at or after {@code from} that no prefix covers, wrapping around, or {@link UnitBitmap#NONE}. */
+    long nextFree(UnitBitmap units, long from) {
+        long passed = 0;
+        for (long start = from; passed < units.units(); start = (from + passed) % units.units()) {
+            long free = units.nextFree(start);
+            long last = free == UnitBitmap.NONE ? UnitBitmap.NONE : lastCovered(free);
+            if (last == UnitBitmap.NONE) {
+                return free;
+            }
+            passed += Math.floorMod(free - start, units.units()) + last - free + 1;
+        }
+        return UnitBitmap.NONE;
+    }
+
+    /** Returns the last unit of the widest prefix that covers the unit, or {@link UnitBitmap#NONE}. */
+    private long lastCovered(long unit) {
+        for (Map.Entry<Integer, Map<Long, Integer>> ofWidth : leases.entrySet()) {
+            int bits = ofWidth.getKey();
+            if (ofWidth.getValue().containsKey(unit >>> bits)) {
+                return unit | ((1L << bits) - 1);
+            }
+        }
+        return UnitBitmap.NONE;
+    }
+
+    private void count(long unit, int bits, int change) {
+        if (bits != 0) {
+            Map<Long, Integer> ofWidth = leases.computeIfAbsent(bits, key -> new HashMap<>());
+            ofWidth.merge(unit >>> bits, change, (a, b) -> a + b == 0 ? null : a + b);
+            leases.values().removeIf(Map::isEmpty);
+        }
+    }
+
+    private static int spannedBits(@Nullable UnitRow row) {
+        int bits = 0;
+        if (row instanceof AllocationRow lease) {
+            for (AccountingSession session : lease.usage().sessions()) {
+                bits = Math.max(
+                        bits,
+                        session.state() == State.STOPPED ? 0 : session.timing().spannedBits());
+            }
+        }
+        return bits;
+    }
+}
