@@ -14,7 +14,7 @@ public interface TableDialect {
     List<TableColumn> columns(RowKind kind);
 
     /**
-     * Converts a row and reports it with exactly one call to the sink.
+     * Converts a row and reports it to the sink. A row may yield several allocations, and a dialect may report it later.
      *
      * @param row has a mutable map with one cell, possibly empty, for each column that the header has
      */
