@@ -146,13 +146,15 @@ final class AddressSelector {
         if (next != UnitBitmap.NONE) {
             return new Selected(Prospect.NEXT_FREE, next);
         }
-        FormerRow yielding = formerRow(pool, pool.holds().firstYielding());
+        long yieldingUnit = pool.holds().firstYielding(pool.widePrefixes()::covers);
+        FormerRow yielding = formerRow(pool, yieldingUnit);
         if (yielding != null && yielding.restedAtMillis() <= transaction.clockMillis()) {
-            return new Selected(Prospect.YIELDED, pool.holds().firstYielding());
+            return new Selected(Prospect.YIELDED, yieldingUnit);
         }
-        FormerRow kept = formerRow(pool, pool.holds().firstKept());
+        long keptUnit = pool.holds().firstKept(pool.widePrefixes()::covers);
+        FormerRow kept = formerRow(pool, keptUnit);
         if (kept != null && kept.freeAtMillis() <= transaction.clockMillis()) {
-            return new Selected(Prospect.YIELDED, pool.holds().firstKept());
+            return new Selected(Prospect.YIELDED, keptUnit);
         }
         long expiredUnit = firstExpired(pool, request.holder);
         if (expiredUnit != UnitBitmap.NONE) {
@@ -184,9 +186,7 @@ final class AddressSelector {
     }
 
     private @Nullable FormerRow formerRow(PoolState pool, long unit) {
-        return unit == UnitBitmap.NONE || pool.widePrefixes().covers(unit)
-                ? null
-                : transaction.unit(pool, unit).former();
+        return unit == UnitBitmap.NONE ? null : transaction.unit(pool, unit).former();
     }
 
     /** Returns why the subscriber may not have this unit, or null. The unit is in the pool and is not withheld. */

@@ -4,6 +4,7 @@ import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.model.UnitRange;
 import io.nexus.statemachine.rows.FormerRow;
+import java.util.function.LongPredicate;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
@@ -30,13 +31,19 @@ final class HoldIndex {
     }
 
     /** Of the units that any subscriber may get if the pool needs them, returns the one whose quarantine ends first. */
-    long firstYielding() {
-        return yielding.first();
+    long firstYielding(LongPredicate isInUse) {
+        return yielding.first(isInUse);
     }
 
     /** Of the units that are kept for their last holder, returns the one that becomes free first. */
-    long firstKept() {
-        return kept.first();
+    long firstKept(LongPredicate isInUse) {
+        return kept.first(isInUse);
+    }
+
+    /** Tells {@link #firstYielding} and {@link #firstKept} that these units may no longer be in use. */
+    void stopSkipping(UnitRange range) {
+        yielding.stopSkipping(range);
+        kept.stopSkipping(range);
     }
 
     /** Excludes the units that the plan withholds from {@link #firstYielding} and {@link #firstKept}. */

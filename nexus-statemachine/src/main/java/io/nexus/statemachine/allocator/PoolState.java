@@ -43,7 +43,7 @@ final class PoolState {
     private final GatewayIdIndex gatewayIds = new GatewayIdIndex();
     private final BngIndex bngs = new BngIndex();
     private final BngTable bngTable = new BngTable();
-    private final WidePrefixIndex widePrefixes = new WidePrefixIndex();
+    private final WidePrefixIndex widePrefixes = new WidePrefixIndex(holds::stopSkipping);
     private long allocated;
     private boolean sealed;
     private int floor;

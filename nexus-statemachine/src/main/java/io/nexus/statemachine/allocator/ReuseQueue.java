@@ -1,10 +1,12 @@
 package io.nexus.statemachine.allocator;
 
 import io.nexus.statemachine.model.Invariant;
+import io.nexus.statemachine.model.UnitRange;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
@@ -15,10 +17,12 @@ final class ReuseQueue {
     private static final long MILLIS_PER_SECOND = 1_000;
 
     private NavigableMap<Long, RoaringBitmap> bySecond = new TreeMap<>();
-    /** Withheld units. They are never first, and return to their place when they are no longer withheld. */
+    /** Withheld and skipped units. They are never first, and return to their place when they may be allocated again. */
     private NavigableMap<Long, RoaringBitmap> withheldBySecond = new TreeMap<>();
 
     private RoaringBitmap withheld = new RoaringBitmap();
+    /** The units that {@link #first} has found in use. This is a cache, so replicas may differ in it. */
+    private final RoaringBitmap skipped = new RoaringBitmap();
 
     void add(long unit, long millis) {
         boolean added = queueOf(unit)
@@ -38,13 +42,33 @@ final class ReuseQueue {
     }
 
     private NavigableMap<Long, RoaringBitmap> queueOf(long unit) {
-        return withheld.contains((int) unit) ? withheldBySecond : bySecond;
+        return withheld.contains((int) unit) || skipped.contains((int) unit) ? withheldBySecond : bySecond;
     }
 
-    /** Returns the first unit that is not withheld, or {@link UnitBitmap#NONE}. */
-    long first() {
-        Map.Entry<Long, RoaringBitmap> oldest = bySecond.firstEntry();
-        return oldest == null ? UnitBitmap.NONE : oldest.getValue().first() & 0xffff_ffffL;
+    /**
+     * Returns the first unit that is neither withheld nor in use, or {@link UnitBitmap#NONE}. The queue tests a unit in use
+     * only once, so the caller must call {@link #stopSkipping} when that use ends.
+     */
+    long first(LongPredicate isInUse) {
+        while (!bySecond.isEmpty()) {
+            Map.Entry<Long, RoaringBitmap> oldest = bySecond.firstEntry();
+            long unit = oldest.getValue().first() & 0xffff_ffffL;
+            if (!isInUse.test(unit)) {
+                return unit;
+            }
+            long millis = oldest.getKey() * MILLIS_PER_SECOND;
+            remove(unit, millis);
+            skipped.add((int) unit);
+            add(unit, millis);
+        }
+        return UnitBitmap.NONE;
+    }
+
+    /** Returns all skipped units to their places if one of them is in the range. */
+    void stopSkipping(UnitRange range) {
+        if (skipped.rangeCardinality(range.first(), range.last() + 1) > 0) {
+            withhold(withheld);
+        }
     }
 
     /**
@@ -57,6 +81,7 @@ final class ReuseQueue {
         bySecond = new TreeMap<>();
         withheldBySecond = new TreeMap<>();
         withheld = units;
+        skipped.clear();
         for (NavigableMap<Long, RoaringBitmap> order : before) {
             order.forEach((second, queued) -> {
                 put(bySecond, second, RoaringBitmap.andNot(queued, units));

@@ -2,12 +2,14 @@ package io.nexus.statemachine.allocator;
 
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
+import io.nexus.statemachine.model.UnitRange;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.UnitRow;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +20,13 @@ import org.jspecify.annotations.Nullable;
 final class WidePrefixIndex {
     /** By the bits that a prefix spans, widest first, and then by its units shifted right: the number of its leases. */
     private final Map<Integer, Map<Long, Integer>> leases = new TreeMap<>(Comparator.reverseOrder());
+
+    private final Consumer<UnitRange> onEnd;
+
+    /** @param onEnd receives the units of a prefix that has lost its last lease */
+    WidePrefixIndex(Consumer<UnitRange> onEnd) {
+        this.onEnd = onEnd;
+    }
 
     void changed(long unit, @Nullable UnitRow before, @Nullable UnitRow after) {
         int was = spannedBits(before);
@@ -60,8 +69,11 @@ final class WidePrefixIndex {
     private void count(long unit, int bits, int change) {
         if (bits != 0) {
             Map<Long, Integer> ofWidth = leases.computeIfAbsent(bits, key -> new HashMap<>());
-            ofWidth.merge(unit >>> bits, change, (a, b) -> a + b == 0 ? null : a + b);
-            leases.values().removeIf(Map::isEmpty);
+            if (ofWidth.merge(unit >>> bits, change, (a, b) -> a + b == 0 ? null : a + b) == null) {
+                leases.values().removeIf(Map::isEmpty);
+                long mask = (1L << bits) - 1;
+                onEnd.accept(new UnitRange(unit & ~mask, unit | mask));
+            }
         }
     }
 

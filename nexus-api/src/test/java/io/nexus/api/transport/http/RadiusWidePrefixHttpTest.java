@@ -100,6 +100,23 @@ final class RadiusWidePrefixHttpTest {
         assertThat(http.allocate("bob", "link").status()).isEqualTo(201);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"'policy':'lru'", "'hold_seconds':3600"})
+    void aHeldPrefixInsideIt_doesNotBlockTheReuseOfOthers(String options) {
+        pool("wide", "2001:db8::/54", options + ",'exclusions':[" + UPPER_EXCLUSION + "]");
+        request("inside", "2001:db8:0:1f0::/64");
+        release("inside");
+        http.cluster.passSeconds(2);
+        report("Start", "Delegated-IPv6-Prefix", LOWER_HALF);
+        assertThat(fill("wide")).hasSize(8);
+
+        release("s0");
+        assertThat(fill("wide")).containsExactly("2001:db8:0:200::");
+
+        report("Stop", "Delegated-IPv6-Prefix", LOWER_HALF);
+        assertThat(fill("wide")).hasSize(512).contains("2001:db8:0:1f0::");
+    }
+
     private void pool(String id, String cidr, String options) {
         http.pool(id, cidr, ("'prefix_length':64," + options).replace('\'', '"'));
     }
