@@ -94,8 +94,10 @@ final class AddressSelector {
         }
         Rejected rejection = rejection(pool, unit, request.holder, request.mac);
         if (rejection != null) {
-            boolean isOnHold = request.requestedUnit == UnitBitmap.NONE && rejection.reason() != Reason.ADDRESS_TAKEN;
-            return isOnHold ? selectAny(pool, request) : notSelected(rejection);
+            boolean takesAnother = request.requestedUnit == UnitBitmap.NONE
+                    && (rejection.reason() != Reason.ADDRESS_TAKEN
+                            || pool.widePrefixes().covers(unit));
+            return takesAnother ? selectAny(pool, request) : notSelected(rejection);
         }
         boolean isReturn = request.current != null && request.current.unit() == unit;
         Prospect prospect = isReturn ? Prospect.RETURNED : Prospect.REQUESTED;

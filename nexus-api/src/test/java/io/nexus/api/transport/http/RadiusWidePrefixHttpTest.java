@@ -117,6 +117,21 @@ final class RadiusWidePrefixHttpTest {
         assertThat(fill("wide")).hasSize(512).contains("2001:db8:0:1f0::");
     }
 
+    @Test
+    void aSubscriberWithAReservationInsideIt_getsAnotherPrefix() {
+        pool("wide", "2001:db8::/54", "'policy':'lowest'");
+        reserve("bob", "2001:db8:0:1f0::/64");
+
+        report("Start", "Delegated-IPv6-Prefix", LOWER_HALF);
+
+        assertThat(http.allocate("bob", "wide").text("ip")).isEqualTo("2001:db8:0:200::");
+    }
+
+    private void reserve(String subscriber, String prefix) {
+        String body = "{\"ip\":\"%s\",\"subscriber_id\":\"%s\"}".formatted(prefix, subscriber);
+        assertThat(http.post("/api/v1/pools/wide/reservations", body).status()).isEqualTo(201);
+    }
+
     private void pool(String id, String cidr, String options) {
         http.pool(id, cidr, ("'prefix_length':64," + options).replace('\'', '"'));
     }
