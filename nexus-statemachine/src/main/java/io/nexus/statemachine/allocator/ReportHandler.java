@@ -430,15 +430,7 @@ final class ReportHandler {
 
     /** Notes in the session's entry the widest reported prefix around the lease; see {@link WidePrefixIndex}. */
     private AccountingSession spanning(UnitState lease, AccountingSession session) {
-        Prefix own = pool.plan().prefix(lease.unit());
-        int bits = 0;
-        for (Prefix reported : command.named()) {
-            if (reported.length() < own.length() && reported.contains(own)) {
-                int length =
-                        Math.max(reported.length(), pool.entry().spec().cidr().length());
-                bits = Math.max(bits, own.length() - length);
-            }
-        }
+        int bits = WidePrefixReports.spannedBits(pool.plan().prefix(lease.unit()), command.named());
         return bits == 0 ? session : session.withTiming(session.timing().spanning(bits));
     }
 

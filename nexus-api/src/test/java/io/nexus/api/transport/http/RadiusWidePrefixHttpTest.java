@@ -127,6 +127,18 @@ final class RadiusWidePrefixHttpTest {
         assertThat(http.allocate("bob", "wide").text("ip")).isEqualTo("2001:db8:0:200::");
     }
 
+    @Test
+    void itCoversWhatAPoolGainsByGrowing() {
+        pool("wide", "2001:db8:0:c::/62", "'policy':'lowest'");
+        report("Start", "Delegated-IPv6-Prefix", "2001:db8:0:8::/61");
+
+        assertThat(http.send("PATCH", "/api/v1/pools/wide", "{\"cidr\":\"2001:db8::/60\"}")
+                        .status())
+                .isEqualTo(200);
+
+        assertThat(fill("wide")).hasSize(8).allMatch(prefix -> prefix.matches("2001:db8(:0:[1-7])?::"));
+    }
+
     private void reserve(String subscriber, String prefix) {
         String body = "{\"ip\":\"%s\",\"subscriber_id\":\"%s\"}".formatted(prefix, subscriber);
         assertThat(http.post("/api/v1/pools/wide/reservations", body).status()).isEqualTo(201);
