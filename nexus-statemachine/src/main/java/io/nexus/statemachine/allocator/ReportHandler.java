@@ -63,6 +63,7 @@ final class ReportHandler {
     private final SessionReport report;
     private final ReportMatcher matcher;
     private final PoolState pool;
+    private final List<Prefix> named;
     private final long stopKey;
     private final boolean hasStopped;
     /** The session began after the remembered Stop of its id, as far as its packet shows. */
@@ -97,6 +98,7 @@ final class ReportHandler {
         this.pool = pool;
         ReportTiming timing = report.timing();
         this.timer = timing == null ? null : new ReportTimer(transaction, pool, command, timing);
+        this.named = timing == null ? command.named() : WidePrefixReports.withUnreservedUnits(pool, command.named());
         this.stopKey = report.sessionKey() + pool.instance() * GOLDEN_RATIO;
         RecentRow.Entry stop = report.sessionKey() == 0 ? null : context.deduplicator.find(stopKey);
         this.hasStopped = stop != null;
@@ -150,7 +152,7 @@ final class ReportHandler {
     /** Returns the units that the report may concern, in ascending order. */
     private Map<Long, Reference> candidates() {
         Map<Long, Reference> candidates = new TreeMap<>();
-        for (Prefix prefix : command.named()) {
+        for (Prefix prefix : named) {
             pool.plan().unitContaining(prefix).ifPresent(unit -> candidates.put(unit, Reference.NAMED));
         }
         boolean isReplaced = command.namesOthers() || !candidates.isEmpty();
@@ -365,7 +367,7 @@ final class ReportHandler {
             return;
         }
         Prefix prefix = pool.plan().prefix(unit.unit());
-        if (!command.named().contains(prefix) || pool.plan().isWithheld(unit.unit())) {
+        if (!named.contains(prefix) || pool.plan().isWithheld(unit.unit())) {
             return; // a part of a prefix, or a static address that the pool leaves out
         }
         Rejected refused = context.reclaimer.reclaim(commandId, unit, report, reclaimSeconds(unit));
@@ -430,7 +432,7 @@ final class ReportHandler {
 
     /** Notes in the session's entry the widest reported prefix around the lease; see {@link WidePrefixIndex}. */
     private AccountingSession spanning(UnitState lease, AccountingSession session) {
-        int bits = WidePrefixReports.spannedBits(pool.plan().prefix(lease.unit()), command.named());
+        int bits = WidePrefixReports.spannedBits(pool.plan().prefix(lease.unit()), named);
         return bits == 0 ? session : session.withTiming(session.timing().spanning(bits));
     }
 

@@ -128,6 +128,18 @@ final class RadiusWidePrefixHttpTest {
     }
 
     @Test
+    void itIsCovered_whenItsFirstPrefixesAreAllReserved() {
+        pool("wide", "2001:db8::/54", "'policy':'lowest'");
+        IntStream.range(0, 260).forEach(i -> reserve("fixed" + i, "2001:db8:0:%x::/64".formatted(i)));
+
+        report("Start", "Delegated-IPv6-Prefix", LOWER_HALF);
+        assertThat(http.allocate("bob", "wide").text("ip")).isEqualTo("2001:db8:0:200::");
+
+        report("Stop", "Delegated-IPv6-Prefix", LOWER_HALF);
+        assertThat(request("other", "2001:db8:0:1f1::/64")).isEqualTo(201);
+    }
+
+    @Test
     void itCoversWhatAPoolGainsByGrowing() {
         pool("wide", "2001:db8:0:c::/62", "'policy':'lowest'");
         report("Start", "Delegated-IPv6-Prefix", "2001:db8:0:8::/61");
