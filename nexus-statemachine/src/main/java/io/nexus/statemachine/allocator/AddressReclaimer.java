@@ -34,9 +34,13 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
     /** Allocates the unit to the reporting subscriber. Returns the rejection, or null if the unit has a lease now. */
     @Nullable
     Rejected reclaim(long commandId, UnitState unit, SessionReport report, long leaseSeconds) {
-        if (report.timing() == null) { // feature level 1
-            return allocate(allocateHandler, commandId, unit, report, leaseSeconds);
-        }
+        return report.timing() == null // feature level 1
+                ? allocate(allocateHandler, commandId, unit, report, leaseSeconds)
+                : allocateOrQuarantine(commandId, unit, report, leaseSeconds);
+    }
+
+    private @Nullable Rejected allocateOrQuarantine(
+            long commandId, UnitState unit, SessionReport report, long leaseSeconds) {
         Rejected rejected = allocate(allocateHandler.forReports(), commandId, unit, report, leaseSeconds);
         if (rejected != null && rejected.reason() == Reason.ADDRESS_RESERVED) {
             quarantine(unit, identity(unit, report), leaseSeconds);
@@ -57,7 +61,7 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
                 0,
                 TimeUnit.SECONDS.toMillis(seconds));
         if (before == null) {
-            transaction.quarantineFree(unit, after);
+            transaction.addFormer(unit, after);
         } else if (before.freeAtMillis() < after.freeAtMillis()) {
             transaction.setFormer(unit, before, after);
         }
@@ -91,8 +95,8 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
     }
 
     /**
-     * Leases a disputed address to the other line's session when the holder's lease has ended. A quarantine would not do,
-     * because it ends by the clock, even during an outage.
+     * Leases a disputed address to the other line's session when the holder's lease has ended. A quarantine ends by the clock,
+     * even during an outage, so only an address that is reserved for another subscriber gets one.
      */
     void handOver(BatchTransaction.DisputedUnit disputed) {
         List<AccountingSession> sessions = new ArrayList<>(disputed.sessions());
@@ -118,8 +122,7 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
         UnitState unit = transaction.unit(disputed.pool(), disputed.unit());
         long leaseSeconds = Math.max(1, TimeUnit.MILLISECONDS.toSeconds(heir.expiresAtMillis() - heir.seenAtMillis()));
         if (unit.isAllocated()
-                || allocate(allocateHandler.forReports(), ~disputed.ended().commandId(), unit, report, leaseSeconds)
-                        != null) {
+                || allocateOrQuarantine(~disputed.ended().commandId(), unit, report, leaseSeconds) != null) {
             return;
         }
         sessions.add(new AccountingSession(

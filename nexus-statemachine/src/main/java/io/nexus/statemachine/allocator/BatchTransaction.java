@@ -235,12 +235,6 @@ final class BatchTransaction implements AutoCloseable {
         setFormer(unitState, after);
     }
 
-    /** Quarantines a unit that has no row. */
-    void quarantineFree(UnitState unitState, FormerRow former) {
-        unitState.pool().load(unitState.unit(), former);
-        setFormer(unitState, former);
-    }
-
     /** Removes a subscriber's right to return to a unit, because the subscriber gets another unit. */
     void dropRightToReturn(UnitState previous) {
         FormerRow former = previous.former();

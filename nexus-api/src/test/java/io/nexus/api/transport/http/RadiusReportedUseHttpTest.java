@@ -43,6 +43,21 @@ final class RadiusReportedUseHttpTest {
         assertThat(http.allocate("bob", "homes").text("ip")).isEqualTo(ADDRESS);
     }
 
+    @Test
+    void reservedAddressThatAnotherLineReports_isNotGivenBackAfterARelease() {
+        http.pool("homes", "10.0.0.0/28", "\"ttl\":180");
+        http.post("/api/v1/pools/homes/reservations", "{\"ip\":\"" + ADDRESS + "\",\"subscriber_id\":\"bob\"}");
+        assertThat(http.allocate("bob", "homes").text("ip")).isEqualTo(ADDRESS);
+        http.cluster.passSeconds(5);
+        assertThat(report("first", ADDRESS)).isEqualTo(409);
+
+        http.delete("/api/v1/allocations/bob?pool_id=homes");
+
+        assertThat(http.allocate("bob", "homes").text("ip"))
+                .startsWith("10.0.0.")
+                .isNotEqualTo(ADDRESS);
+    }
+
     private int report(String session, String address) {
         String packet = "{'User-Name':'ann','Acct-Session-Id':'%1$s','NAS-Port-Id':'%1$s','NAS-Identifier':'edge',"
                 + "'Acct-Status-Type':'Interim-Update','Framed-IP-Address':'%2$s'}";
