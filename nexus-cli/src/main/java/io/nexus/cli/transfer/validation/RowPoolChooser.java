@@ -85,8 +85,9 @@ final class RowPoolChooser {
     private String space(SourceRow row) {
         String space = space(cell(row, "space"));
         // A guessed column that names a Nexus pool keeps the row in that pool's space.
+        String name = cell(row, "pool_id");
         List<KnownPool> named = space.isEmpty() && row.guessedFields().contains("pool_id")
-                ? pools.members(cell(row, "pool_id"))
+                ? pools.members(pools.has(name) ? name : ForeignNames.toId(name))
                 : List.of();
         return named.isEmpty() ? space : named.get(0).space();
     }

@@ -121,6 +121,10 @@ final class UnimportedAddressesTest {
         assertThat(known.rows()).isEmpty();
         assertThat(known.uncovered()).hasSize(1);
 
+        ImportFile respelled = ImportFiles.read(SETTINGS, pools, "subscriber,ip,pool\nann,10.7.0.5,[blue]\n");
+        assertThat(respelled.rows()).isEmpty();
+        assertThat(respelled.uncovered()).hasSize(1);
+
         ImportFile unknown = ImportFiles.read(SETTINGS, pools, "subscriber,ip,pool\nann,10.7.0.5,red\n");
         assertThat(unknown.rows()).hasSize(1);
         assertThat(unknown.warnings()).singleElement().asString().contains("Column pool", "--space");
