@@ -169,6 +169,11 @@ final class PoolState {
         return widePrefixes.nextFree(units, from);
     }
 
+    /** Returns true if a unit is neither allocated, held, reserved nor withheld. A wide prefix may still cover it. */
+    boolean hasFreeUnit() {
+        return units.free() > 0;
+    }
+
     /** Returns false once the pool instance has used up its generations. */
     boolean hasCausalLengthLeft() {
         return floor < FLOOR_MAX;

@@ -110,6 +110,12 @@ final class Rejections {
                     "Pool %s has used up its allocation generations. Delete it and create it again.",
                     poolId);
         }
+        if (pool.hasFreeUnit()) {
+            return Rejected.because(
+                    Reason.POOL_EXHAUSTED,
+                    "Pool %s is exhausted: its free addresses are part of a wider prefix that a session uses.",
+                    poolId);
+        }
         int reserved = pool.reservations().size();
         return pool.holds().count() == 0 && reserved == 0
                 ? Rejected.because(

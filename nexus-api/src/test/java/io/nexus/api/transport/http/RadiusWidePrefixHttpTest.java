@@ -77,6 +77,7 @@ final class RadiusWidePrefixHttpTest {
 
         assertThat(fill("small")).isEmpty();
         assertThat(fill("large")).isEmpty();
+        assertThat(http.allocate("bob", "large").text("error")).contains("a wider prefix that a session uses");
         assertThat(fill("beside")).hasSize(4);
     }
 
