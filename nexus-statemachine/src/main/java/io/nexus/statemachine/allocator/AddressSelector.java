@@ -34,7 +34,7 @@ final class AddressSelector {
 
     private final boolean isForReports;
 
-    /** @param isForReports the requested units are in use already, so neither a wide prefix nor the limit for one subscriber refuses them */
+    /** @param isForReports the requested units are in use already, so no wide prefix, drain or limit for one subscriber refuses them */
     AddressSelector(BatchTransaction transaction, boolean isForReports) {
         this.transaction = transaction;
         this.isForReports = isForReports;
@@ -74,7 +74,7 @@ final class AddressSelector {
                     ? new Selected(Prospect.HELD_ALREADY, current.unit())
                     : notSelected(Rejections.holdsAnother(current));
         }
-        if (pool.terms().draining()) {
+        if (pool.terms().draining() && !isForReports) {
             return notSelected(Rejections.draining(pool));
         }
         int limit = pool.terms().subscriberLimit();

@@ -155,9 +155,9 @@ final class RadiusReportHttpTest {
         send("", "ann", START, "'Delegated-IPv6-Prefix':'2001:db8:100::/40'");
         assertThat(report("1h").findValue("last_failure").asText()).contains("pool wide allocates /56");
 
-        http.pool("old", "10.9.0.0/24", "\"draining\":true");
-        account("bob", START, "10.9.0.5");
-        assertThat(report("1h").findValue("last_failure").asText()).contains("draining");
+        http.post("/api/v1/pools/homes/reservations", "{\"ip\":\"10.0.0.5\",\"subscriber_id\":\"carol\"}");
+        account("bob", START, "10.0.0.5");
+        assertThat(report("1h").findValue("last_failure").asText()).contains("reserved");
         assertThat(report("1h").findValue("unrecorded").asInt()).isEqualTo(2);
         assertThat(obstacles("1h")).contains("UNRECORDED_REPORTS");
     }

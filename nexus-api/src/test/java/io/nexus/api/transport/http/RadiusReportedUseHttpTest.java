@@ -58,6 +58,16 @@ final class RadiusReportedUseHttpTest {
                 .isNotEqualTo(ADDRESS);
     }
 
+    @Test
+    void addressInADrainingPool_getsALease() {
+        http.pool("homes", "10.0.0.0/28", "\"draining\":true");
+
+        assertThat(report("first", ADDRESS)).isEqualTo(204);
+
+        assertThat(http.get("/api/v1/allocations/ann").text("ip")).isEqualTo(ADDRESS);
+        assertThat(http.allocate("bob", "homes").text("reason")).isEqualTo("POOL_DRAINING");
+    }
+
     private int report(String session, String address) {
         String packet = "{'User-Name':'ann','Acct-Session-Id':'%1$s','NAS-Port-Id':'%1$s','NAS-Identifier':'edge',"
                 + "'Acct-Status-Type':'Interim-Update','Framed-IP-Address':'%2$s'}";
