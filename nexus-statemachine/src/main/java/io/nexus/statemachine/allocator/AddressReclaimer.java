@@ -8,11 +8,14 @@ import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Claimant;
+import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionTiming;
+import io.nexus.statemachine.rows.ExpiryGuardRow;
 import io.nexus.statemachine.rows.FormerRow;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -43,15 +46,40 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
             long commandId, UnitState unit, SessionReport report, long leaseSeconds) {
         Rejected rejected = allocate(allocateHandler.forReports(), commandId, unit, report, leaseSeconds);
         if (rejected != null && rejected.reason() == Reason.ADDRESS_RESERVED) {
-            quarantine(unit, identity(unit, report), leaseSeconds);
+            // Like the lease of a silent BNG, the quarantine outlasts an outage. The session's Stop shortens it.
+            ExpiryGuardRow guard = transaction.guard().row();
+            long silenceMillis = (guard == null ? ExpiryLimits.DEFAULT : guard.limits()).silenceMillis();
+            FormerRow before = unit.former();
+            FormerRow after =
+                    quarantine(unit, identity(unit, report), TimeUnit.SECONDS.toMillis(leaseSeconds) + silenceMillis);
+            if (before == null) {
+                transaction.addFormer(unit, after);
+            } else if (before.freeAtMillis() < after.freeAtMillis()) {
+                transaction.setFormer(unit, before, after);
+            }
         }
         return rejected;
     }
 
-    /** A unit that is reserved for another subscriber can have no lease, so a quarantine keeps it from that subscriber. */
-    private void quarantine(UnitState unit, Identity user, long seconds) {
+    /** Shortens the quarantine that the session caused to one lease time, within which any other user of the unit reports. */
+    void stopped(UnitState unit, SessionReport report, long leaseSeconds) {
         FormerRow before = unit.former();
-        FormerRow after = new FormerRow(
+        Claimant claimant = unit.pool().reservations().claimantOf(unit.unit());
+        if (before != null
+                && before.kind() == FormerRow.Kind.DECLINED
+                && claimant != null
+                && !claimant.is(before.holder(), mac(report))
+                && ReportMatcher.areRelated(before.holder().subscriber(), report.subscriber())) {
+            FormerRow after = quarantine(unit, before.holder(), TimeUnit.SECONDS.toMillis(leaseSeconds));
+            if (after.freeAtMillis() < before.freeAtMillis()) {
+                transaction.setFormer(unit, before, after);
+            }
+        }
+    }
+
+    /** A unit that is reserved for another subscriber can have no lease, so a quarantine keeps it from that subscriber. */
+    private FormerRow quarantine(UnitState unit, Identity user, long millis) {
+        return new FormerRow(
                 FormerRow.Kind.DECLINED,
                 user,
                 unit.pool().nextCausalLength() - 1,
@@ -59,12 +87,7 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
                 transaction.seq(),
                 transaction.clockMillis(),
                 0,
-                TimeUnit.SECONDS.toMillis(seconds));
-        if (before == null) {
-            transaction.addFormer(unit, after);
-        } else if (before.freeAtMillis() < after.freeAtMillis()) {
-            transaction.setFormer(unit, before, after);
-        }
+                millis);
     }
 
     private @Nullable Rejected allocate(

@@ -363,6 +363,9 @@ final class ReportHandler {
 
     /** Allocates the reported address, whose lease ended during the session or never existed. */
     private void reclaim(long commandId, UnitState unit) {
+        if (timer != null && report.is(Flag.STOP) && !hasStopped && !command.isOutdated()) {
+            context.reclaimer.stopped(unit, report, command.leaseSeconds());
+        }
         if (report.is(Flag.STOP) || command.isOutdated() || isLate()) {
             return;
         }

@@ -28,7 +28,7 @@ final class RadiusReportedUseHttpTest {
     }
 
     @Test
-    void addressThatIsReservedForAnother_isKeptFromThatSubscriberWhileTheSessionReports() {
+    void addressThatIsReservedForAnother_isKeptFromThatSubscriberUntilTheSessionStops() {
         http.pool("homes", "10.0.0.0/28", "\"ttl\":180");
         http.post("/api/v1/pools/homes/reservations", "{\"ip\":\"" + ADDRESS + "\",\"subscriber_id\":\"bob\"}");
 
@@ -39,6 +39,13 @@ final class RadiusReportedUseHttpTest {
         assertThat(http.allocate("bob", "homes").text("ip")).isNotEqualTo(ADDRESS);
 
         http.delete("/api/v1/allocations/bob?pool_id=homes");
+        http.cluster.passSeconds(3_600); // an accounting outage of twenty lease times
+        assertThat(http.allocate("bob", "homes").text("ip"))
+                .startsWith("10.0.0.")
+                .isNotEqualTo(ADDRESS);
+
+        http.delete("/api/v1/allocations/bob?pool_id=homes");
+        assertThat(report("Stop", "first", ADDRESS)).isEqualTo(204);
         http.cluster.passSeconds(180);
         assertThat(http.allocate("bob", "homes").text("ip")).isEqualTo(ADDRESS);
     }
@@ -69,11 +76,15 @@ final class RadiusReportedUseHttpTest {
     }
 
     private int report(String session, String address) {
+        return report("Interim-Update", session, address);
+    }
+
+    private int report(String type, String session, String address) {
         String packet = "{'User-Name':'ann','Acct-Session-Id':'%1$s','NAS-Port-Id':'%1$s','NAS-Identifier':'edge',"
-                + "'Acct-Status-Type':'Interim-Update','Framed-IP-Address':'%2$s'}";
+                + "'Acct-Status-Type':'%3$s','Framed-IP-Address':'%2$s'}";
         return http.post(
                         "/api/v1/radius/accounting",
-                        packet.formatted(session, address).replace('\'', '"'))
+                        packet.formatted(session, address, type).replace('\'', '"'))
                 .status();
     }
 }
