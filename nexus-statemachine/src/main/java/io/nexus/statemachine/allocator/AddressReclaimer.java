@@ -118,8 +118,8 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
     }
 
     /**
-     * Leases a disputed address to the other line's session when the holder's lease has ended. A quarantine ends by the clock,
-     * even during an outage, so only an address that is reserved for another subscriber gets one.
+     * Leases a disputed address to the other line's session when the holder's lease has ended. An address that is reserved
+     * for another subscriber is quarantined instead.
      */
     void handOver(BatchTransaction.DisputedUnit disputed) {
         List<AccountingSession> sessions = new ArrayList<>(disputed.sessions());

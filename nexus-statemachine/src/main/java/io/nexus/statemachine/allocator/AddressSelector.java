@@ -176,11 +176,7 @@ final class AddressSelector {
             boolean isUnrestricted =
                     !pool.plan().isWithheld(unit) && pool.reservations().claimantOf(unit) == null;
             FormerRow former = Remains.released(lease, transaction.clockMillis(), transaction);
-            if (isOnlyExpired
-                    && isUnrestricted
-                    && !pool.widePrefixes().covers(unit)
-                    && !isKept(lease)
-                    && rejection(pool, unit, former, holder) == null) {
+            if (isOnlyExpired && isUnrestricted && !isKept(lease) && rejection(pool, unit, former, holder) == null) {
                 return unit;
             }
         }
