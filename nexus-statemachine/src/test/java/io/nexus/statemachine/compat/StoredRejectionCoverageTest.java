@@ -67,6 +67,7 @@ class StoredRejectionCoverageTest {
             "%s is on hold",
             "%s was released recently",
             "%s is quarantined",
+            "%s is part of a wider prefix",
             "Subscriber %s has no such allocation",
             "The segment count is",
             // No command is rejected with these texts.
