@@ -29,6 +29,7 @@
     <protobuf.version>4.36.2</protobuf.version>
     <common-protos.version>2.80.0</common-protos.version>
     <javalin.version>7.2.3</javalin.version>
+    <uplot.version>1.6.30</uplot.version>
     <jackson.version>2.21.9</jackson.version>
     <metrics.version>4.2.39</metrics.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
@@ -109,6 +110,7 @@
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId><version>${common-protos.version}</version></dependency>
       <dependency><groupId>io.javalin</groupId><artifactId>javalin</artifactId><version>${javalin.version}</version></dependency>
+      <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>${uplot.version}</version></dependency>
       <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><version>${metrics.version}</version></dependency>
       <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>${snakeyaml-engine.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>

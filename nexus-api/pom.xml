@@ -24,6 +24,7 @@
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-services</artifactId><optional>true</optional></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-util</artifactId><optional>true</optional></dependency>
     <dependency><groupId>io.javalin</groupId><artifactId>javalin</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><scope>runtime</scope><optional>true</optional></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><optional>true</optional></dependency>
     <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><optional>true</optional></dependency>

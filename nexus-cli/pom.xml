@@ -27,6 +27,7 @@
     </dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-util</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.javalin</groupId><artifactId>javalin</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>

@@ -1,12 +1,16 @@
 // Drives the status page in headless Chromium.
 
+import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { chromium } from "playwright-core";
 
-const TIMEOUT_MILLIS = 70_000;
-export const DESKTOP = { width: 1360, height: 900 };
-export const PHONE = { width: 360, height: 740 };
+const TIMEOUT_MILLIS = Number(process.env.PAGE_TIMEOUT_MILLIS ?? 70_000);
+const DESKTOP = { width: 1360, height: 900 };
+const PHONE = { width: 360, height: 740 };
+
+/** @param {string} field Returns a name that would add elements and run a script if the page read it as markup. */
+export const markup = (field) => `"'><img src=x onerror=alert(1)><u>${field}</u>&amp;`;
 
 /** Starts the Chromium on PATH. It resolves no host name, so it can reach only the cluster on loopback. */
 export function launchChromium() {
@@ -84,15 +88,58 @@ export class Tab {
    * @param {string} query
    */
   async search(query) {
-    const input = this.page.getByRole("searchbox", { name: "Subscriber, address or prefix" });
+    const input = this.page.getByRole("searchbox", { name: "Search" });
     await input.fill(query);
     await input.press("Enter");
     return this.results();
   }
 
-  /** Waits for the search in flight, and resolves to the text of its results. */
+  /**
+   * Loads a view by its URL, and resolves to its text.
+   *
+   * @param {Record<string, string>} params
+   */
+  async visit(params) {
+    await this.page.goto(new URL(`?${new URLSearchParams(params)}`, this.page.url()).href);
+    return this.results();
+  }
+
+  /**
+   * Follows a link with the keyboard, and resolves to the text of the view.
+   *
+   * @param {string} name
+   * @param {string} [selector] the part of the page that has the link
+   */
+  async follow(name, selector = "body") {
+    await this.page.locator(selector).getByRole("link", { name, exact: true }).first().press("Enter");
+    return this.results();
+  }
+
+  /** Waits until the current view has loaded, and resolves to its text. */
   async results() {
-    return this.page.locator("#found").filter({ hasNotText: "Searching …", visible: true }).innerText();
+    await this.page.locator("body[data-view]:not(:has([aria-busy]))").waitFor();
+    return this.page.locator("#view").innerText();
+  }
+
+  /** Fails if the page contains an element of the tests' hostile names, or is wider than a phone or a desktop. */
+  async assertIntact() {
+    assert.equal(await this.page.locator("body :is(img, u, script)").count(), 0);
+    for (const viewport of [PHONE, DESKTOP]) {
+      await this.#resize(viewport);
+      assert.equal(await this.overflow(), 0, `overflow at ${viewport.width} px`);
+    }
+  }
+
+  /**
+   * Charts follow the window one frame later.
+   *
+   * @param {{width: number, height: number}} viewport
+   */
+  async #resize(viewport) {
+    await this.page.setViewportSize(viewport);
+    for (let frame = 0; frame < 3; frame++) {
+      await this.page.evaluate(() => new Promise(requestAnimationFrame));
+    }
   }
 
   /** Resolves to the ids in the pool table, sorted. */
@@ -114,7 +161,7 @@ export class Tab {
   async screenshot(name) {
     const dir = process.env.PAGE_SCREENSHOTS;
     for (const viewport of dir ? [PHONE, DESKTOP] : []) {
-      await this.page.setViewportSize(viewport);
+      await this.#resize(viewport);
       await this.page.screenshot({ path: join(dir, `${name}-${viewport.width}.png`), fullPage: true });
     }
   }

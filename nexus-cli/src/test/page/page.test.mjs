@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, afterEach, before, describe, it } from "node:test";
-import { DESKTOP, launchChromium, PHONE, Tab } from "./browser.mjs";
+import { launchChromium, markup, Tab } from "./browser.mjs";
 import { Cluster } from "./cluster.mjs";
 
 const HEALTHY = "All 3 nodes are up, every segment has a leader";
@@ -23,6 +23,20 @@ describe("status page", () => {
   const open = (query = "") => Tab.open(browser, cluster.nodes[0].url + query, faults);
   const allocate = (subscriber, pool, more = {}) => cluster.api("POST", "allocations", { subscriber_id: subscriber, pool_id: pool, ...more });
   const release = (subscriber, pool) => cluster.api("DELETE", `allocations/${encodeURIComponent(subscriber)}?pool_id=${pool}`);
+
+  /** What the suites of the single views share. Each uses pools, names and keys of its own. */
+  const shared = {
+    cluster,
+    allocate,
+    release,
+    /** Opens a tab and signs in, by default as the unlimited reader. */
+    async signedIn(key = keys.reader) {
+      const opened = await open();
+      await opened.signIn(key);
+      await opened.results();
+      return opened;
+    },
+  };
 
   before(async () => {
     browser = await launchChromium();
@@ -54,10 +68,27 @@ describe("status page", () => {
   it("shows the nodes, segments and pools", async () => {
     await tab.sees("#state h2", HEALTHY);
     assert.deepEqual(await tab.poolIds(), ["homes", "homes-v6", "shops"]);
+    await tab.sees("#pools tr:has-text('shops')", "1 of 13");
+    assert.ok(await tab.page.locator("#ring").isHidden());
+    await tab.screenshot("overview");
+
+    await tab.follow("Cluster");
     assert.equal(await tab.page.locator("#nodes li").count(), 3);
     assert.equal(await tab.page.getByRole("option", { name: /^Segment \d, leader n\d/ }).count(), 3);
-    await tab.sees("#pools tr:has-text('shops')", "1 of 13");
-    await tab.screenshot("overview");
+    await tab.screenshot("cluster");
+  });
+
+  it("gives each view a URL, and follows the browser's history", async () => {
+    const visitor = await shared.signedIn();
+    await visitor.visit({ view: "pools", filter: "homes" });
+    assert.deepEqual(await visitor.poolIds(), ["homes", "homes-v6"]);
+    await visitor.follow("Cluster");
+    assert.equal(new URL(visitor.page.url()).search, "?view=cluster");
+    await visitor.sees("#tabs [aria-current]", "Cluster");
+    await visitor.page.goBack();
+    await visitor.sees("#tabs [aria-current]", "Pools");
+    assert.match(await visitor.visit({ view: "constructor" }), /no such view/);
+    await visitor.page.close();
   });
 
   it("rejects a wrong key, keeps the right one for the tab, and forgets it on sign-out", async () => {
@@ -90,6 +121,7 @@ describe("status page", () => {
     assert.match(await tenant.search("jane@isp.example"), /has no allocations/);
     assert.match(await tenant.search("100.64.0.7"), /No pool in the scope/);
     assert.match(await tenant.search("100.64.1.5"), /Allocated to bakery[^]*cannot read the history/);
+    await tenant.follow("Overview");
     await allocate("outsider", "homes");
     await allocate("florist", "shops");
     await tenant.sees("#changes li", "florist");
@@ -127,14 +159,13 @@ describe("status page", () => {
     assert.match(await tab.search("192.0.2.1"), /No pool contains this address/);
     assert.match(await tab.search("100.64.0.7"), /allocated[^]*jane@isp\.example/);
 
-    await tab.page.locator("#found article").getByRole("button", { name: "jane@isp.example" }).click();
-    assert.match(await tab.results(), /2001:db8:0:700::\/56/);
+    assert.match(await tab.follow("jane@isp.example", "#found article"), /2001:db8:0:700::\/56/);
   });
 
   it("links a subscriber id that also occurs in a word of the explanation", async () => {
     const { ip } = await allocate("cat", "homes");
     await tab.search(ip);
-    const link = tab.page.locator("#found article").getByRole("button", { name: "cat", exact: true });
+    const link = tab.page.locator("#found article").getByRole("link", { name: "cat", exact: true });
     assert.match(await link.evaluate((button) => button.previousSibling.textContent), /allocated to $/);
   });
 
@@ -144,7 +175,6 @@ describe("status page", () => {
     assert.match(await tab.search("100.64.0.0/16"), /2 pools in this prefix: homes and shops/);
     await tab.page.locator("#found").getByRole("button", { name: "Show pools" }).click();
     assert.deepEqual(await tab.poolIds(), ["homes", "shops"]);
-    await tab.page.getByLabel("Filter pools").clear();
   });
 
   it("finds an address in a pool that is newer than its pool list", async () => {
@@ -154,6 +184,7 @@ describe("status page", () => {
   });
 
   it("lists changes as they happen", async () => {
+    await tab.follow("Overview");
     const { ip } = await allocate("newcomer", "homes");
     await tab.sees("#changes li", new RegExp(`${ip}\\s*allocated to\\s*newcomer`));
     await release("newcomer", "homes");
@@ -163,7 +194,6 @@ describe("status page", () => {
   });
 
   it("shows markup in names as text, and fits long names on a phone", async () => {
-    const markup = (field) => `"'><img src=x onerror=alert(1)><u>${field}</u>&amp;`;
     const subscriber = `</script>${markup("id")}${"W".repeat(150)}`;
     const id = encodeURIComponent(subscriber);
     const pool = `pool-${"W".repeat(150)}`;
@@ -172,9 +202,12 @@ describe("status page", () => {
     await cluster.api("PUT", `subscribers/${id}`, { name: markup("name"), service_plan: markup("plan"), status: markup("status") });
     await cluster.api("PUT", `subscribers/${id}/session`, { bng_id: markup("session") });
     await allocate(subscriber, pool, { gateway_id: markup("bng"), circuit_id: markup("circuit") });
+    await tab.follow("Overview");
     for (const text of [subscriber, pool]) {
       await tab.sees("#changes li", text);
     }
+    await tab.sees("#pools", pool);
+    await tab.assertIntact();
 
     const shownFields = new Map([["10.8.0.3", []], [subscriber, ["name", "plan", "status", "session"]]]);
     for (const [query, fields] of shownFields) {
@@ -182,17 +215,13 @@ describe("status page", () => {
       for (const field of ["id", "bng", "circuit", ...fields]) {
         assert.ok(found.includes(markup(field)), `${field} is missing in: ${found}`);
       }
-      await tab.sees("#pools", pool);
-      assert.equal(await tab.page.locator("body :is(img, u, script)").count(), 0);
       await tab.screenshot(`markup-${fields.length}`);
-      for (const viewport of [PHONE, DESKTOP]) {
-        await tab.page.setViewportSize(viewport);
-        assert.equal(await tab.overflow(), 0, `overflow at ${viewport.width} px`);
-      }
+      await tab.assertIntact();
     }
   });
 
   it("reports a lost quorum, still searches, and recovers", async () => {
+    await tab.follow("Overview");
     cluster.pauseMajority();
     try {
       await tab.sees("#state.bad h2", "n1 can reach no other node");
@@ -203,6 +232,7 @@ describe("status page", () => {
     } finally {
       cluster.resumeMajority();
     }
+    await tab.follow("Overview");
     await tab.sees("#state h2", HEALTHY);
     await allocate("latecomer", "homes");
     await tab.sees("#changes li", "latecomer");

@@ -3,50 +3,20 @@
 import { contains, overlap, owned, parse } from "./address.js";
 import { el } from "./dom.js";
 import { moment, names, percent, plural } from "./format.js";
+import { go } from "./navigation.js";
 import { get, Refused } from "./source.js";
+import { findLink, heading, section } from "./ui.js";
 
 const SPACES_MAX = 8;
 const TENURES_SHOWN = 50;
 const LABELS = { gateway_id: "BNG", bng_id: "BNG", isp_id: "ISP", mac: "MAC", duid: "DUID" };
 
-/**
- * @param model returns what is known of the cluster, or null
- * @param filter shows pools in the table
- * @param identity the response of /api/v1/whoami
- * @param reloadPools brings the model's pools up to date
- */
-export function finder(form, place, model, filter, identity, reloadPools) {
+/** @param context see views.js */
+export function searchView({ identity, model, reloadPools, params }) {
   const mayReadHistory = identity.permissions.includes("history");
-  const input = form.querySelector("input");
-  let latest = 0;
-
-  async function find(wanted, focus = true) {
-    input.value = wanted;
-    history.replaceState(null, "", wanted === "" ? location.pathname : `?find=${encodeURIComponent(wanted)}`);
-    const mine = ++latest;
-    if (wanted === "") {
-      place.hidden = true;
-      return;
-    }
-    show(wanted, [el("p", { class: "note" }, "Searching …")]);
-    const prefix = parse(wanted);
-    const parts = prefix ? await address(wanted, prefix) : await subscriber(wanted);
-    if (mine === latest) {
-      show(wanted, parts);
-      if (focus) {
-        place.focus({ preventScroll: true });
-        place.scrollIntoView({ block: "nearest" });
-      }
-    }
-  }
-
-  function show(title, parts) {
-    const close = el("button", { type: "button", class: "quiet", click: () => find("") }, "Close");
-    place.replaceChildren(el("h2", {}, title), close, ...parts.flat(3).filter(Boolean));
-    place.hidden = false;
-  }
-
-  const link = (text) => el("button", { type: "button", class: "link", click: () => find(text) }, text);
+  const wanted = params.get("find") ?? "";
+  const link = findLink;
+  const filter = (words) => go({ view: "pools", filter: words });
 
   async function subscriber(id) {
     const name = encodeURIComponent(id);
@@ -107,9 +77,9 @@ export function finder(form, place, model, filter, identity, reloadPools) {
   async function one(text, space, named) {
     const where = space ? `&space=${encodeURIComponent(space)}` : "";
     const current = ask(`api/v1/allocations/by-ip/${encodeURIComponent(text)}?${where.slice(1)}`);
-    const heading = named && el("h3", {}, `Address space ${space || "default"}`);
+    const title = named && el("h3", {}, `Address space ${space || "default"}`);
     if (!mayReadHistory) {
-      return [heading, ...withoutHistory(await current)];
+      return [title, ...withoutHistory(await current)];
     }
     const [explained, past, now] = await Promise.all([
       ask(`api/v1/explain?ip=${encodeURIComponent(text)}${where}`),
@@ -118,7 +88,7 @@ export function finder(form, place, model, filter, identity, reloadPools) {
     ]);
     const units = explained.answer?.units ?? [];
     return [
-      heading,
+      title,
       explained.problem && failed(explained.problem),
       units.length === 0 && !explained.problem && el("p", {}, "No pool contains this address."),
       units.map((unit) => card(unit.ip, unit.prefix_length, unit.pool_id, unit,
@@ -179,11 +149,8 @@ export function finder(form, place, model, filter, identity, reloadPools) {
     ];
   }
 
-  form.addEventListener("submit", (event) => {
-    event.preventDefault();
-    find(input.value.trim());
-  });
-  return find;
+  const prefix = parse(wanted);
+  return el("div", { id: "found" }, heading(wanted), section("", () => (prefix ? address(wanted, prefix) : subscriber(wanted))));
 }
 
 /** Never rejects: an answer, a problem, or neither where there is no such thing. */

@@ -2,16 +2,17 @@
 
 import { activity } from "./activity.js";
 import { el, keep, mark, say } from "./dom.js";
-import { finder } from "./find.js";
 import { clock, span } from "./format.js";
 import { health } from "./health.js";
 import { cluster, isUp } from "./model.js";
+import { go } from "./navigation.js";
 import { nodes, pageOf } from "./nodes.js";
 import { pools } from "./pools.js";
 import { ring } from "./ring.js";
 import { signIn } from "./signin.js";
 import { get, poll } from "./source.js";
 import { tail } from "./tail.js";
+import { startViews } from "./views.js";
 
 const STATUS_SECONDS = 2;
 /** Keeps the status current over a slow link and on a busy node, when an operator needs it most. */
@@ -29,11 +30,11 @@ let poolList = null;
 let busy = new Map();
 let model = null;
 
+const showPools = (filter) => go({ view: "pools", filter });
 const table = pools(part("pools"), Boolean(identity.scope));
-const drawRing = ring(part("ring"), table.show);
+const drawRing = ring(part("ring"), showPools);
 const drawNodes = nodes(part("nodes"));
 const drawActivity = identity.scope ? () => {} : activity(part("activity"));
-const find = finder(part("find"), part("found"), () => model, table.show, identity, reloadPools);
 part("find").hidden = !mayRead;
 part("limited").hidden = !identity.scope;
 
@@ -42,7 +43,6 @@ function draw() {
     return;
   }
   model = cluster(status, poolList, busy);
-  document.title = `${model.self.name} – Nexus`;
   drawState();
   part("cluster").hidden = status.cluster_id === "";
   drawRing(model);
@@ -72,7 +72,7 @@ function drawState() {
   mark(state, "class", level);
   mark(document.body, "class", silent ? "old" : "");
   keep(state.querySelector("ul"), findings, (finding) => `${finding.text.replace(/\d+ (s|min|h)\b/g, "")} ${finding.filter ?? ""}`, (finding) => el("li", {}, el("span"),
-    finding.filter ? el("button", { type: "button", class: "link", click: () => table.show(finding.filter) }, "Show pools") : ""),
+    finding.filter ? el("button", { type: "button", class: "link", click: () => showPools(finding.filter) }, "Show pools") : ""),
   (item, finding) => {
     mark(item, "class", finding.level);
     say(item.firstChild, finding.text);
@@ -104,17 +104,20 @@ const heard = poll("cluster/status", STATUS_SECONDS, (answer) => {
   draw();
 }, STATUS_SECONDS_MAX);
 poll("api/v1/pools", POOLS_SECONDS, (answer) => {
-  const first = poolList === null;
   poolList = answer.pools;
   draw();
-  const asked = new URLSearchParams(location.search).get("find");
-  if (first && asked && mayRead) {
-    find(asked, false);
-  }
 });
 poll("api/v1/activity", ACTIVITY_SECONDS, (answer) => {
   busy = new Map(answer.pools.map((pool) => [pool.id, pool.begun_per_second]));
   drawActivity(answer);
 });
 setInterval(drawAge, 1000);
-tail(part("changes"), find, identity);
+tail(part("changes"), (text) => go({ find: text }), identity);
+part("find").addEventListener("submit", (event) => {
+  event.preventDefault();
+  go({ find: event.target.elements.find.value.trim() });
+});
+startViews({ identity, model: () => model, reloadPools }, (name, params) => {
+  part("find").elements.find.value = params.get("find") ?? "";
+  table.show(params.get("filter") ?? "");
+});

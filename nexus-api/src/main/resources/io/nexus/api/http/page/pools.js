@@ -4,6 +4,7 @@ import { overlap, owned, parse } from "./address.js";
 import { el, keep, mark, say } from "./dom.js";
 import { percent, plural, rate, size, span } from "./format.js";
 import { pressure } from "./model.js";
+import { poolLink } from "./ui.js";
 
 const FIRST_ROWS = 50;
 const MORE_ROWS = 200;
@@ -69,13 +70,11 @@ export function pools(section, isLimited) {
       all = model.pools;
       draw();
     },
-    /** Shows those that match, and brings the table into view. */
+    /** Shows those that match. */
     show(words) {
       filter.value = words;
       rows = FIRST_ROWS;
       draw();
-      section.focus({ preventScroll: true });
-      section.scrollIntoView({ block: "start" });
     },
   };
 }
@@ -105,7 +104,7 @@ function make(pool) {
   const ticks = (pool.thresholds ?? []).map((percents) => el("s", { "data-at": percents }));
   const bar = el("span", { class: "bar" }, el("i"), el("i", { class: "resting" }), ticks);
   const cells = {
-    pool: [el("b", {}, pool.id), el("span", { class: "cidr" })],
+    pool: [el("b", {}, poolLink(pool.id)), el("span", { class: "cidr" })],
     use: [bar, el("span", { class: "share" })],
     count: [], begun: [], net: [], full: [],
     owner: [el("i", { class: "swatch" }), el("span")],

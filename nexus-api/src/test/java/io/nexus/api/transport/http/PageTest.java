@@ -112,6 +112,10 @@ final class PageTest {
                     .as(name)
                     .doesNotContain("http:", "https:", "url(", "@import");
         });
+        for (String library : PageRoutes.LIBRARY_FILES.keySet()) {
+            assertThat(referenced.remove(library)).as(library).isTrue();
+            assertThat(http.get("/page/" + library).body()).containsIgnoringCase("uplot");
+        }
         assertThat(referenced).isEqualTo(files.keySet());
         referenced.remove("index.html");
         for (String name : referenced) {

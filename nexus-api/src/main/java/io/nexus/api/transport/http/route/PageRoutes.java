@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
@@ -22,6 +23,10 @@ public final class PageRoutes {
     public static final String FOLDER = "/io/nexus/api/http/page/";
     private static final String INDEX_FILE = "index.html";
     private static final Pattern ASSET_NAME = Pattern.compile("[a-z]{1,30}\\.(css|js|svg)");
+    /** The files of the chart library, with their paths in its WebJar. */
+    public static final Map<String, String> LIBRARY_FILES =
+            Map.of("uplot.js", "dist/uPlot.iife.min.js", "uplot.css", "dist/uPlot.min.css");
+
     private static final Map<String, String> CONTENT_TYPES = Map.of(
             "html", "text/html;charset=utf-8",
             "css", "text/css;charset=utf-8",
@@ -72,8 +77,21 @@ public final class PageRoutes {
         }
     }
 
+    private static String resource(String name) throws IOException {
+        String inLibrary = LIBRARY_FILES.get(name);
+        if (inLibrary == null) {
+            return FOLDER + name;
+        }
+        try (InputStream in =
+                PageRoutes.class.getResourceAsStream("/META-INF/maven/org.webjars.npm/uplot/pom.properties")) {
+            Properties library = new Properties();
+            library.load(Objects.requireNonNull(in, "The WebJar of uPlot is not on the class path."));
+            return "/META-INF/resources/webjars/uplot/" + library.getProperty("version") + "/" + inLibrary;
+        }
+    }
+
     private static @Nullable PageFile read(String name) {
-        try (InputStream in = PageRoutes.class.getResourceAsStream(FOLDER + name)) {
+        try (InputStream in = PageRoutes.class.getResourceAsStream(resource(name))) {
             if (in == null) {
                 return null;
             }
