@@ -44,14 +44,32 @@ final class CalendarText {
 
     private CalendarText() {}
 
+    /** A date and a time of day with their zone. A clock change may repeat or skip this time. */
+    record ClockTime(LocalDateTime local, ZoneId zone) {}
+
     static Instant parse(String text, @Nullable ZoneId zone, @Nullable DateOrder order, boolean endOfDay) {
+        ClockTime time = clockTime(text, zone, order, null);
+        return time == null
+                ? dateAlone(text, clean(text), zone, order, endOfDay)
+                : TimeText.resolve(time.local(), time.zone());
+    }
+
+    private static String clean(String text) {
         String clean = SPACES.matcher(text).replaceAll(" ").strip().replace('\u2212', '-');
-        if (ENCLOSED.matcher(clean).matches()) {
-            clean = clean.substring(1, clean.length() - 1);
-        }
+        return ENCLOSED.matcher(clean).matches() ? clean.substring(1, clean.length() - 1) : clean;
+    }
+
+    /**
+     * Parses a text with a time of day, and returns null for any other text.
+     *
+     * @param defaultYear the year of a text that names none, or null to refuse such a text
+     */
+    static @Nullable ClockTime clockTime(
+            String text, @Nullable ZoneId zone, @Nullable DateOrder order, @Nullable Integer defaultYear) {
+        String clean = clean(text);
         Matcher time = BASIC.matcher(clean);
         if (!time.matches() && !time.usePattern(CLOCK).matches()) {
-            return dateAlone(text, clean, zone, order, endOfDay);
+            return null;
         }
         String date = DATE_END.matcher(time.group("date")).replaceFirst("");
         String rest = time.group("rest");
@@ -76,15 +94,18 @@ final class CalendarText {
             }
         } else if (DateText.lacksYear(date)) {
             Matcher year = LATE_YEAR.matcher(rest);
-            if (!year.matches()) {
+            if (year.matches()) {
+                date += " " + year.group(2);
+                rest = year.group(1) + year.group(3);
+            } else if (defaultYear != null) {
+                date += " " + defaultYear;
+            } else {
                 throw new TimeText.InvalidTimeException(TimeText.Kind.MALFORMED, text, "has no year.");
             }
-            date += " " + year.group(2);
-            rest = year.group(1) + year.group(3);
         }
         LocalDateTime local = at(DateText.parse(text, date, order), hour, time);
         boolean mailDate = MAIL_DATE.matcher(clean).matches();
-        return TimeText.resolve(local, ZoneText.parse(text, rest, zone, mailDate));
+        return new ClockTime(local, ZoneText.parse(text, rest, zone, mailDate));
     }
 
     private static LocalDateTime at(LocalDate date, int hour, Matcher time) {

@@ -39,7 +39,7 @@ public final class TimeText {
             this.kind = kind;
         }
 
-        private InvalidTimeException(InvalidTimeException refusal, String advice) {
+        InvalidTimeException(InvalidTimeException refusal, String advice) {
             super(refusal.getMessage() + " " + advice);
             this.kind = refusal.kind;
         }
@@ -81,8 +81,8 @@ public final class TimeText {
     }
 
     /**
-     * Parses a time that must name its time of day and its zone by itself, as a history query needs it. No option can
-     * settle a refusal, so the message says how to write the time.
+     * Parses a time that must name its time of day and its zone by itself. No option can settle a refusal, so the
+     * message says how to write the time.
      */
     public static Instant parseExact(String text) {
         if (isDate(text)) {

@@ -126,7 +126,7 @@ final class ZoneText {
         throw TimeText.malformed(text);
     }
 
-    private static boolean uses(ZoneId zone, String abbreviation) {
+    static boolean uses(ZoneId zone, String abbreviation) {
         TimeZone names = TimeZone.getTimeZone(zone);
         return abbreviation.equals(names.getDisplayName(false, TimeZone.SHORT, Locale.US))
                 || abbreviation.equals(names.getDisplayName(true, TimeZone.SHORT, Locale.US));

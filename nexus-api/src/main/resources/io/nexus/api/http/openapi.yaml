@@ -425,9 +425,10 @@ paths:
       tags: [allocations]
       summary: Get the allocation and reservation history of an address
       description: >-
-        A time must name its zone. Besides RFC 3339, the route reads other ISO 8601 forms, mail and web log dates, and
-        Unix seconds or milliseconds. An unknown parameter, a repeated or empty time, and `at` together with `from` or
-        `to` are refused with 400.
+        The address may have a port or be defanged, as in `203.0.113[.]7:51234`. Besides RFC 3339, the route reads other
+        ISO 8601 forms, mail, web log and syslog dates, and Unix seconds or milliseconds. A time with several readings is
+        refused with 400, and the message ends with `It can mean A or B.` An unknown parameter, a repeated or empty
+        time, and `at` together with `from` or `to` are refused too.
       parameters:
         - $ref: '#/components/parameters/Ip'
         - name: at
@@ -439,6 +440,10 @@ paths:
           in: query
           schema: {type: string, format: date-time}
           description: End of the time range, exclusive.
+        - name: zone
+          in: query
+          schema: {type: string}
+          description: The zone of a time that names none, such as `Europe/Berlin`, `UTC` or `+01:00`.
         - $ref: '#/components/parameters/Space'
         - {name: format, in: query, schema: {type: string, enum: [json, csv]}, description: Response format.}
         - name: reservations
@@ -3291,6 +3296,10 @@ components:
       type: object
       required: [tenures, reservations, count, truncated, as_of, answered_by]
       properties:
+        ip: {type: string, description: The requested address without its port or brackets.}
+        zone: {type: string, description: 'The parameter `zone` as a region, `UTC` or an offset.'}
+        at: {type: string, format: date-time, description: The parameter `at` in UTC.}
+        time_warnings: {type: array, items: {type: string}, description: 'Doubts about `at`, such as an assumed year.'}
         tenures: {type: array, items: {$ref: '#/components/schemas/TenureV1'}}
         reservations: {type: array, items: {$ref: '#/components/schemas/ReservedTimeV1'}}
         count: {type: integer}

@@ -14,6 +14,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -85,6 +86,15 @@ class TypedValuesTest {
                 .contains(circuit);
         assertThat(run(ExitCode.USAGE, "whohad", "10.0.0.30", "--at", "2026-03-01 10:00"))
                 .contains("has no time zone");
+        String local = Instant.now()
+                .plusSeconds(60)
+                .atOffset(ZoneOffset.ofHours(9))
+                .toLocalDateTime()
+                .toString();
+        assertThat(run(ExitCode.OK, "whohad", "10.0.0[.]30:51234", "--at", local, "--zone", "Asia/Tokyo"))
+                .contains("anna");
+        assertThat(run(ExitCode.USAGE, "whohad", "10.0.0.30", "--at", "2025-10-26 02:30", "--zone", "Europe/Berlin"))
+                .contains("occurs twice");
     }
 
     @Test

@@ -49,6 +49,7 @@ import io.nexus.api.watch.Watches;
 import io.nexus.api.watch.keyspace.Keyspace;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -219,7 +220,8 @@ public final class HttpServer implements AutoCloseable {
         new BngRoutes(services.bngs(), services.radiusReports()).register(routes);
         new ApiV1Routes(services.allocations(), services.lookups(), services.pools(), services.cluster(), queries)
                 .register(routes);
-        new HistoryRoutes(services.lookups(), services.allocations().dryRuns()).register(routes);
+        new HistoryRoutes(services.lookups(), services.allocations().dryRuns(), InstantSource.system())
+                .register(routes);
         new RecordRoutes(services.records()).register(routes);
         new CatalogueRoutes(services.catalogue()).register(routes);
         new RadiusRoutes(services.radius().access(), services.radius().accounting()).register(routes);

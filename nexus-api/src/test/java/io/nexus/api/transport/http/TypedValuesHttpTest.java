@@ -69,6 +69,7 @@ class TypedValuesHttpTest {
             history/10.0.0.2?at=1772359200&from=1772359100 | at   | cannot be combined
             history/10.0.0.2?to=2026-03-01+10:00           | to   | has no time zone
             history/10.0.0.2?at=2026-03-01+10:00+IST       | at   | several zones
+            history/10.0.0.2?at=1772359200&zone=CET        | zone | is not a time zone
             explain?ip=10.0.0.2&at=1772359200              | at   | the known parameters are
             allocations?within=500ms                       | within | must be a duration
             """)
@@ -77,6 +78,28 @@ class TypedValuesHttpTest {
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.text("field")).isEqualTo(field);
         assertThat(answer.text("error")).contains(message);
+    }
+
+    @Test
+    void historyReadsAnAbuseReport_andSaysHowItUnderstoodIt() {
+        String local = duringFirstLease
+                .atOffset(ZoneOffset.ofHours(2))
+                .toLocalDateTime()
+                .toString();
+        for (String zone : List.of("%2B02:00", "+02:00", "UTC+2")) {
+            var answer = nexus.get("/api/v1/history/10.0.0%5B.%5D2:51234?at=" + local + "&zone=" + zone);
+            assertThat(answer.json().findValuesAsText("subscriber_id"))
+                    .as(answer.body())
+                    .containsExactly("first");
+            assertThat(answer.text("ip")).isEqualTo("10.0.0.2");
+            assertThat(answer.text("at")).isEqualTo(duringFirstLease.toString());
+            assertThat(answer.text("zone")).isEqualTo("+02:00");
+        }
+        assertThat(nexus.get("/api/v1/history/10.0.0.2?at=2025-07-01+14:05+CET")
+                        .json()
+                        .at("/time_warnings/0")
+                        .asText())
+                .contains("off by an hour");
     }
 
     @Test

@@ -1,15 +1,17 @@
 package io.nexus.cli.command.allocation;
 
+import io.nexus.api.common.ReportedAddress;
+import io.nexus.api.common.ReportedTime;
+import io.nexus.api.common.TimeText;
 import io.nexus.api.mapping.HistoryTable;
 import io.nexus.api.v1.ReservedTime;
 import io.nexus.api.v1.Tenure;
 import io.nexus.api.v1.WhoHadRequest;
 import io.nexus.api.v1.WhoHadResponse;
-import io.nexus.cli.command.option.AddressConverter;
 import io.nexus.cli.command.option.FreshnessOptions;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
-import io.nexus.cli.command.option.TimeConverter;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.Table;
 import java.time.Instant;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,39 +33,43 @@ import picocli.CommandLine.Parameters;
             "Show who held an address at a time or during a period.",
             "Reservations are listed separately, because a reserved address may never have been"
                     + " allocated. Any node answers from its own replicas.",
-            "A TIME needs its zone: 2026-03-01T10:00Z, '2026-03-01 11:00:30 +0100', a mail or web log"
-                    + " date, or Unix seconds."
+            "A TIME is 2026-03-01T10:00Z, '2026-03-01 11:00:30 +0100', a mail, web log or syslog date, or Unix"
+                    + " seconds. It needs a zone of its own or --zone."
         },
         footerHeading = "%nExamples:%n",
         footer = {
             "  nexus whohad 100.64.0.2 --at 2026-03-01T10:00Z",
+            "  nexus whohad 100.64.0.2:51234 --at 'Mar 1 11:00:30' --zone Europe/Berlin",
             "  nexus whohad 100.64.0.2 --from 2026-03-01T00:00Z --csv"
         })
 public final class WhoHadCommand implements Callable<Integer> {
+    /** The clock of a report's sender may be this far off. */
+    private static final int CLOSE_MINUTES = 5;
+
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(
-            converter = AddressConverter.class,
-            paramLabel = "ADDRESS",
-            description = "IPv4 or IPv6 address, or prefix.")
+    @Parameters(paramLabel = "ADDRESS", description = "IPv4 or IPv6 address, or prefix. A port is ignored.")
     String address = "";
 
-    @Option(names = "--at", paramLabel = "TIME", converter = TimeConverter.class, description = "Point in time.")
+    @Option(names = "--at", paramLabel = "TIME", description = "Point in time.")
     @Nullable
-    Instant at;
+    String at;
+
+    @Option(names = "--from", paramLabel = "TIME", description = "Start of the period.")
+    @Nullable
+    String from;
+
+    @Option(names = "--to", paramLabel = "TIME", description = "End of the period.")
+    @Nullable
+    String to;
 
     @Option(
-            names = "--from",
-            paramLabel = "TIME",
-            converter = TimeConverter.class,
-            description = "Start of the period.")
+            names = "--zone",
+            paramLabel = "ZONE",
+            description = "Time zone of a TIME that names none, such as Europe/Berlin, UTC or +01:00.")
     @Nullable
-    Instant from;
-
-    @Option(names = "--to", paramLabel = "TIME", converter = TimeConverter.class, description = "End of the period.")
-    @Nullable
-    Instant to;
+    String zone;
 
     @Option(names = "--space", paramLabel = "SPACE", description = "Address space (VRF). Default: default.")
     String space = "";
@@ -86,8 +93,9 @@ public final class WhoHadCommand implements Callable<Integer> {
         } else if (csv) {
             server.warnIgnored("--csv is given", "--output");
         }
-        long first = at != null ? at.toEpochMilli() : from != null ? from.toEpochMilli() : 0;
-        long end = at != null ? first + 1 : to != null ? to.toEpochMilli() : Long.MAX_VALUE;
+        long first = at != null ? millis("--at", at) : from != null ? millis("--from", from) : 0;
+        long end = at != null ? first + 1 : to != null ? millis("--to", to) : Long.MAX_VALUE;
+        address = ReportedAddress.normalize(address);
         WhoHadResponse response = server.call(client -> client.whoHad(WhoHadRequest.newBuilder()
                 .setIp(address)
                 .setSpace(space)
@@ -96,6 +104,10 @@ public final class WhoHadCommand implements Callable<Integer> {
                 .setConsistency(freshness.consistency())
                 .build()));
         boolean predatesHistory = (at != null || from != null) && first < response.getKnownFromMs();
+        if (at != null && response.getTenuresList().stream().anyMatch(entry -> beginsOrEndsNear(entry, first))) {
+            server.warn("The allocation began or ended within " + CLOSE_MINUTES + " minutes of " + time(first)
+                    + ". Check the sender's clock.");
+        }
         if (reservationsCsv || csv) {
             HistoryTable rows = reservationsCsv ? HistoryTable.reservations(response) : HistoryTable.holders(response);
             rows.lines().forEach(server::printExact);
@@ -108,6 +120,23 @@ public final class WhoHadCommand implements Callable<Integer> {
         }
         int found = reservationsCsv ? response.getReservationsCount() : response.getTenuresCount();
         return found == 0 && !predatesHistory ? ExitCode.NOT_FOUND.code() : ExitCode.OK.code();
+    }
+
+    /** Parses a time, and prints the doubts about it as warnings. */
+    private long millis(String option, String text) {
+        try {
+            ReportedTime time =
+                    ReportedTime.parse(text, zone == null ? null : ReportedTime.parseZone(zone), Instant.now());
+            time.warnings().forEach(warning -> server.warn(option + ": " + warning));
+            return time.millis();
+        } catch (TimeText.InvalidTimeException e) {
+            throw new CommandException(ExitCode.USAGE, "Cannot read " + option + ": " + e.getMessage());
+        }
+    }
+
+    private static boolean beginsOrEndsNear(Tenure entry, long millis) {
+        long distance = Math.min(Math.abs(millis - entry.getFromMs()), Math.abs(millis - entry.getToMs()));
+        return distance <= TimeUnit.MINUTES.toMillis(CLOSE_MINUTES);
     }
 
     private void print(WhoHadResponse response, boolean predatesHistory) {

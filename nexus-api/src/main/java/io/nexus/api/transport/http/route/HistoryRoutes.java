@@ -3,6 +3,8 @@ package io.nexus.api.transport.http.route;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.nexus.api.common.ReportedAddress;
+import io.nexus.api.common.ReportedTime;
 import io.nexus.api.common.TimeText;
 import io.nexus.api.common.TimeText.InvalidTimeException;
 import io.nexus.api.error.Problem;
@@ -15,6 +17,8 @@ import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.v1.ExplainRequest;
 import io.nexus.api.v1.WhoHadResponse;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -27,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class HistoryRoutes {
     private static final Map<String, String> FIELD_NAMES = Map.of("from_ms", "from", "to_ms", "to");
     // A misspelt or misplaced time parameter would be ignored, and the response would name today's holder.
-    private static final List<String> HISTORY_PARAMETERS =
-            List.of("at", "from", "to", "space", "format", "reservations", "token", "max_staleness_ms", "owner");
+    private static final List<String> HISTORY_PARAMETERS = List.of(
+            "at", "from", "to", "zone", "space", "format", "reservations", "token", "max_staleness_ms", "owner");
     private static final List<String> EXPLAIN_PARAMETERS = List.of(
             "subscriber_id",
             "ip",
@@ -44,10 +48,12 @@ public final class HistoryRoutes {
 
     private final LookupService lookups;
     private final DryRunService dryRuns;
+    private final InstantSource clock;
 
-    public HistoryRoutes(LookupService lookups, DryRunService dryRuns) {
+    public HistoryRoutes(LookupService lookups, DryRunService dryRuns, InstantSource clock) {
         this.lookups = lookups;
         this.dryRuns = dryRuns;
+        this.clock = clock;
     }
 
     public void register(Routes baseRoutes) {
@@ -88,18 +94,20 @@ public final class HistoryRoutes {
 
     private void history(Exchange exchange) {
         exchange.rejectUnknownParameters(HISTORY_PARAMETERS);
-        Long at = time(exchange, "at");
-        Long from = time(exchange, "from");
-        Long to = time(exchange, "to");
+        ZoneId zone = zone(exchange);
+        ReportedTime at = time(exchange, "at", zone);
+        ReportedTime from = time(exchange, "from", zone);
+        ReportedTime to = time(exchange, "to", zone);
         if (at != null && (from != null || to != null)) {
             throw Problem.field("at", "cannot be combined with from or to").exception();
         }
         String space = exchange.queryOrEmpty("space");
         boolean csv = exchange.format("csv").equals("csv");
         boolean reservations = exchange.flag("reservations");
-        long fromMillis = at != null ? at : from != null ? from : 0;
-        long toMillis = at != null ? fromMillis + 1 : to != null ? to : Long.MAX_VALUE;
-        Requests.HistoryRequest query = new Requests.HistoryRequest(exchange.path("ip"), space, fromMillis, toMillis);
+        long fromMillis = at != null ? at.millis() : from != null ? from.millis() : 0;
+        long toMillis = at != null ? fromMillis + 1 : to != null ? to.millis() : Long.MAX_VALUE;
+        String ip = ReportedAddress.normalize(exchange.path("ip"));
+        Requests.HistoryRequest query = new Requests.HistoryRequest(ip, space, fromMillis, toMillis);
         exchange.respond(lookups.history(query, exchange.freshness(), exchange.context()), found -> {
             WhoHadResponse history = HistoryMapper.response(found);
             exchange.asOf(found.asOf());
@@ -109,29 +117,40 @@ public final class HistoryRoutes {
                 exchange.text(
                         200, AllocationCsv.CONTENT_TYPE, table.lines().collect(Collectors.joining("\r\n", "", "\r\n")));
             } else {
-                exchange.json(200, json(history));
+                exchange.json(200, withInterpretation(json(history), ip, zone, at));
             }
         });
     }
 
-    private static @Nullable Long time(Exchange exchange, String name) {
+    private static @Nullable ZoneId zone(Exchange exchange) {
+        String text = exchange.queryOrEmpty("zone");
+        try {
+            // A plus sign that the client did not percent-encode arrives as a space.
+            return text.isBlank() ? null : ReportedTime.parseZone(text.replaceFirst(" (?=\\d)", "+"));
+        } catch (InvalidTimeException e) {
+            throw Problem.field("zone", "%s", String.valueOf(e.getMessage())).exception();
+        }
+    }
+
+    private @Nullable ReportedTime time(Exchange exchange, String name, @Nullable ZoneId zone) {
         String text = exchange.singleQuery(name);
         try {
-            return text == null ? null : parseTime(text).toEpochMilli();
+            return text == null ? null : parseTime(text, zone, clock.instant());
         } catch (InvalidTimeException e) {
             throw Problem.field(name, "%s", String.valueOf(e.getMessage())).exception();
         }
     }
 
     /** A plus sign that the client did not percent-encode arrives as a space, so any one space may have been one. */
-    private static Instant parseTime(String text) {
+    private static ReportedTime parseTime(String text, @Nullable ZoneId zone, Instant now) {
         try {
-            return TimeText.parseExact(text);
+            return ReportedTime.parse(text, zone, now);
         } catch (InvalidTimeException refusal) {
             if (refusal.kind() == TimeText.Kind.MALFORMED && text.length() <= TimeText.LENGTH_MAX) {
                 for (int space = text.lastIndexOf(' '); space >= 0; space = text.lastIndexOf(' ', space - 1)) {
                     try {
-                        return TimeText.parseExact(text.substring(0, space) + '+' + text.substring(space + 1));
+                        return ReportedTime.parse(
+                                text.substring(0, space) + '+' + text.substring(space + 1), zone, now);
                     } catch (InvalidTimeException e) {
                         refusal.addSuppressed(e);
                     }
@@ -139,6 +158,20 @@ public final class HistoryRoutes {
             }
             throw refusal;
         }
+    }
+
+    /** Adds how the node understood the request, so that a person can check it. */
+    private static ObjectNode withInterpretation(
+            ObjectNode json, String ip, @Nullable ZoneId zone, @Nullable ReportedTime at) {
+        json.put("ip", ip);
+        if (zone != null) {
+            json.put("zone", zone.getId());
+        }
+        if (at != null) {
+            json.put("at", at.instant().toString());
+            at.warnings().forEach(json.putArray("time_warnings")::add);
+        }
+        return json;
     }
 
     private static ObjectNode json(WhoHadResponse history) {
