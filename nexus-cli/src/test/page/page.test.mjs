@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { after, afterEach, before, describe, it } from "node:test";
 import { launchChromium, markup, Tab } from "./browser.mjs";
 import { Cluster } from "./cluster.mjs";
+import { historySuite } from "./history.suite.mjs";
 
 const HEALTHY = "All 3 nodes are up, every segment has a leader";
 
@@ -219,6 +220,8 @@ describe("status page", () => {
       await tab.assertIntact();
     }
   });
+
+  historySuite(shared);
 
   it("reports a lost quorum, still searches, and recovers", async () => {
     await tab.follow("Overview");

@@ -3,6 +3,7 @@
 
 import { el, mark } from "./dom.js";
 import { searchView } from "./find.js";
+import { historyView } from "./history.js";
 import { href, onNavigate } from "./navigation.js";
 import { overview } from "./overview.js";
 import { note } from "./ui.js";
@@ -33,6 +34,8 @@ const VIEWS = new Map(Object.entries({
   overview: { title: "Overview", tab: "overview", render: overview },
 
   pools: { title: "Pools", tab: "pools" },
+
+  history: { title: "History", tab: "history", needs: "history", render: historyView },
 
   cluster: { title: "Cluster", tab: "cluster" },
 

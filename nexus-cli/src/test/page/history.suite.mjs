@@ -1,0 +1,83 @@
+// Tests the view that answers "who had this address at that time?".
+
+import assert from "node:assert/strict";
+import { text } from "node:stream/consumers";
+import { after, before, describe, it } from "node:test";
+import { markup } from "./browser.mjs";
+
+const IP = "203.0.113.7";
+const FIRST = `=${markup("first")}`;
+
+/** @param {any} shared see page.test.mjs */
+export function historySuite({ cluster, allocate, release, signedIn }) {
+  describe("history view", () => {
+    /** @type {import("./browser.mjs").Tab} */
+    let tab;
+    /** An instant at which the first subscriber had the address. */
+    let during = "";
+    const ask = (/** @type {Record<string, string>} */ params) => tab.visit({ view: "history", ip: IP, ...params });
+
+    before(async () => {
+      await cluster.api("POST", "pools", { id: "reported", cidr: "203.0.113.0/28", hold_seconds: 0 });
+      await cluster.api("POST", "pools", { id: "reported-vpn", cidr: "203.0.113.16/28", space: "reported" });
+      await allocate(FIRST, "reported", { ip: IP, gateway_id: "bng-reported", circuit_id: markup("circuit") });
+      await release(FIRST, "reported");
+      await allocate("successor", "reported", { ip: IP });
+      during = (await cluster.api("GET", `history/${IP}`)).tenures[0].from;
+      tab = await signedIn();
+    });
+
+    after(() => tab?.page.close());
+
+    it("names the holder for a pasted address and a local time, and warns of a close change", async () => {
+      const tokyo = new Date(Date.parse(during) + 9 * 3_600_000).toISOString().replace("T", " ").replace("Z", "");
+      await tab.follow("History");
+      await tab.page.getByLabel("Address", { exact: true }).fill("203.0.113[.]7:51234");
+      await tab.page.getByLabel("Time", { exact: true }).fill(tokyo);
+      await tab.page.getByLabel("Time zone").fill("Asia/Tokyo");
+      await tab.page.keyboard.press("Enter");
+      const shown = await tab.results();
+      assert.equal(await tab.page.innerText(".verdict"), `${FIRST} had ${IP}`);
+      assert.ok(shown.includes(`${during.slice(0, 19).replace("T", " ")} UTC, which is ${tokyo.slice(0, 19)} +09:00 in Asia/Tokyo`), shown);
+      assert.match(shown, /The holder changed within 5 min.*successor got it/);
+      assert.equal(await tab.page.locator("#history tbody tr").count(), 2);
+      await tab.screenshot("history");
+      await tab.assertIntact();
+
+      const [, ...words] = (await tab.page.locator(".command code").first().innerText()).split(" ");
+      assert.ok((await cluster.nexus(...words)).includes(FIRST), "the command gives the same answer");
+    });
+
+    it("downloads the holders as CSV without formulas", async () => {
+      await ask({});
+      const started = tab.page.waitForEvent("download");
+      await tab.page.getByRole("button", { name: "Download CSV" }).press("Enter");
+      const download = await started;
+      assert.equal(download.suggestedFilename(), `history-${IP}.csv`);
+      assert.match(await text(await download.createReadStream()), /^ip,prefix,.*\r\n.*,"'=.*\r\n.*,successor,.*\r\n$/);
+    });
+
+    it("offers the readings of an ambiguous time", async () => {
+      assert.match(await ask({ at: "03/04/2021 2:05 PM", zone: "UTC" }), /either the day or the month/);
+      assert.match(await tab.follow("Read it as 2021-03-04T14:05:00Z"), /no longer known[^]*2021-03-04 14:05:00 UTC[^]*outside the retention/);
+      assert.match(await ask({ at: "2021-10-31 02:30", zone: "Europe/Berlin" }), /occurs twice/);
+      assert.match(await tab.follow("Read it as 2021-10-31T02:30:00+02:00"), /2021-10-31 00:30:00 UTC/);
+      assert.match(await ask({ at: "2021-10-31 02:30" }), /has no time zone/);
+      assert.match(await tab.follow("Read it in UTC"), /2021-10-31 02:30:00 UTC/);
+      assert.match(await ask({ at: "2021-10-31 02:30 IST" }), /IST stands for several zones/);
+    });
+
+    it("points to the address space that contains the address", async () => {
+      assert.match(await ask({ ip: "203.0.113.20", at: during }), /no record of a holder[^]*No current pool in the address space default/);
+      assert.doesNotMatch(await tab.follow("Look in reported"), /No current pool/);
+    });
+
+    it("shows a scoped key nothing of another pool", async () => {
+      const tenant = await signedIn(await cluster.nexus("key", "create", "reported-tenant", "--role", "reader", "--pool", "reported-vpn"));
+      const shown = await tenant.visit({ view: "history", ip: IP, at: during });
+      assert.match(shown, /no record of a holder[^]*this credential's scope/);
+      assert.doesNotMatch(shown, /first|successor|bng-reported/);
+      await tenant.page.close();
+    });
+  });
+}
