@@ -36,7 +36,7 @@ public final class RadiusCounters {
     private final BoundedTable<String, SenderRow> unknownSenders = new BoundedTable<>(SenderRow::new);
 
     private final BoundedTable<BlockKey, BitSet> uncovered = new BoundedTable<>(BitSet::new);
-    private final BoundedTable<ConflictKey, Boolean> conflicts = new BoundedTable<>(() -> true);
+    private final BoundedTable<ConflictKey, Boolean> conflicts = new BoundedTable<>(() -> true, ConflictKey::poolId);
 
     private static final class BngRow {
         final Set<String> sources = new TreeSet<>();

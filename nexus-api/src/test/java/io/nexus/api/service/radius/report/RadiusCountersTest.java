@@ -47,6 +47,19 @@ final class RadiusCountersTest {
     }
 
     @Test
+    void floodOfOneOwner_evictsOnlyItsOwnRows() {
+        BoundedTable<String, Boolean> table = new BoundedTable<>(() -> true, key -> key.substring(0, 1));
+        table.update("a", 1, present -> {});
+        for (int i = 0; i < 2 * BoundedTable.ROWS_MAX; i++) {
+            table.update("b" + i, 2, present -> {});
+        }
+
+        assertThat(table.contains("a")).isTrue();
+        assertThat(table.contains("b" + BoundedTable.ROWS_MAX)).isFalse();
+        assertThat(table.contains("b" + (BoundedTable.ROWS_MAX + 1))).isTrue();
+    }
+
+    @Test
     void count_followsAChangeOfTheRate_andIsZeroOnlyWithoutEvents() {
         EventCounter counter = new EventCounter();
         for (long second = 0; second < 86_400; second++) {
