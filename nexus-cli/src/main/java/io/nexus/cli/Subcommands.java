@@ -19,6 +19,7 @@ import io.nexus.cli.command.bench.BenchCheckCommand;
 import io.nexus.cli.command.bench.BenchCommand;
 import io.nexus.cli.command.bench.BenchEchoCommand;
 import io.nexus.cli.command.bench.BenchPeersCommand;
+import io.nexus.cli.command.cluster.AlertsCommand;
 import io.nexus.cli.command.cluster.ArchiveCommand;
 import io.nexus.cli.command.cluster.DemoCommand;
 import io.nexus.cli.command.cluster.DoctorCommand;
@@ -112,6 +113,7 @@ public final class Subcommands {
                         new KeyCommand(),
                         new ServeCommand(),
                         new StatusCommand(),
+                        new AlertsCommand(),
                         new DoctorCommand(),
                         new RingCommand(),
                         new VerifyCommand()),

@@ -54,6 +54,8 @@ public final class AccessRules {
                 "nexus.v1.UpgradeService/GetUpgradeStatus",
                 "GET /cluster/status",
                 "GET /hashring",
+                "nexus.v1.AlertService/ListAlerts",
+                "GET /api/v1/alerts",
                 "GET /api/v1/nodes",
                 "GET /api/v1/activity",
                 "GET /api/v1/whoami");

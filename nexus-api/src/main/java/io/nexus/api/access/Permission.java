@@ -1,7 +1,9 @@
 package io.nexus.api.access;
 
+import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Role;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A class of operations, and the roles that may call them. */
 @SuppressWarnings("ImmutableEnumChecker") // the list of roles is unmodifiable
@@ -25,5 +27,10 @@ public enum Permission {
 
     public List<Role> roles() {
         return roles;
+    }
+
+    /** Tells whether an admitted caller has this permission. One that was admitted without a credential has all. */
+    public boolean isGrantedTo(@Nullable Credential credential) {
+        return credential == null || roles.contains(credential.role());
     }
 }

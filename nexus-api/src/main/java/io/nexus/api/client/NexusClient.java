@@ -12,6 +12,7 @@ import io.nexus.api.client.node.NodeSet;
 import io.nexus.api.client.route.RingCache;
 import io.nexus.api.client.watch.WatchFeed;
 import io.nexus.api.client.watch.WatchListener;
+import io.nexus.api.v1.AlertServiceGrpc;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.AllocateResponse;
 import io.nexus.api.v1.AllocationServiceGrpc;
@@ -31,6 +32,8 @@ import io.nexus.api.v1.HashringRequest;
 import io.nexus.api.v1.HashringResponse;
 import io.nexus.api.v1.HistoryServiceGrpc;
 import io.nexus.api.v1.KeyspaceServiceGrpc;
+import io.nexus.api.v1.ListAlertsRequest;
+import io.nexus.api.v1.ListAlertsResponse;
 import io.nexus.api.v1.ListBngsRequest;
 import io.nexus.api.v1.ListBngsResponse;
 import io.nexus.api.v1.ListKeysRequest;
@@ -318,6 +321,11 @@ public final class NexusClient implements AutoCloseable {
     /** Lists the BNGs that have RADIUS sessions, with the state of their accounting, from the responding node's replicas. */
     public CompletableFuture<ListBngsResponse> listBngs(ListBngsRequest request) {
         return read(BngServiceGrpc.getListBngsMethod(), request);
+    }
+
+    /** Lists what needs an operator's action now, such as address conflicts and full pool groups. */
+    public CompletableFuture<ListAlertsResponse> listAlerts() {
+        return read(AlertServiceGrpc.getListAlertsMethod(), ListAlertsRequest.getDefaultInstance());
     }
 
     /** Reports what all nodes have seen of RADIUS traffic, and whether it is safe to cut over from shadow mode. */

@@ -14,6 +14,7 @@ import io.nexus.api.common.concurrent.ShutdownSequence;
 import io.nexus.api.peer.tls.PeerTls;
 import io.nexus.api.service.Readiness;
 import io.nexus.api.transport.grpc.AccessInterceptor;
+import io.nexus.api.transport.grpc.AlertEndpoint;
 import io.nexus.api.transport.grpc.AllocationEndpoint;
 import io.nexus.api.transport.grpc.BngEndpoint;
 import io.nexus.api.transport.grpc.ClusterEndpoint;
@@ -81,6 +82,7 @@ final class Endpoints implements AutoCloseable {
                         ? () -> clusterEndpoint
                         : () -> ServerInterceptors.intercept(clusterEndpoint, new JoinAuthorizer(peerTls, "grpc")),
                 new UpgradeEndpoint(services.upgrades),
+                new AlertEndpoint(services.alerts),
                 new DiagnosticsEndpoint(services.diagnostics),
                 new GroupEndpoint(services.catalogue.groups(), services.pools),
                 new IspEndpoint(services.catalogue.isps()),
@@ -108,6 +110,7 @@ final class Endpoints implements AutoCloseable {
                 services.lookups,
                 services.pools,
                 services.cluster,
+                services.alerts,
                 services.records,
                 services.keyspace,
                 services.queries,

@@ -16,8 +16,11 @@ import io.nexus.api.peer.tls.Members;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.Readiness;
 import io.nexus.api.service.access.CatalogueCalls;
+import io.nexus.api.service.access.CredentialExpiry;
 import io.nexus.api.service.access.CredentialService;
 import io.nexus.api.service.access.ReplicationConfirmation;
+import io.nexus.api.service.alert.AlertService;
+import io.nexus.api.service.alert.NodeAlerts;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.BindingSweeper;
 import io.nexus.api.service.allocation.BngReleaseService;
@@ -45,6 +48,7 @@ import io.nexus.api.service.radius.disconnect.DisconnectPlanner;
 import io.nexus.api.service.radius.disconnect.DisconnectService;
 import io.nexus.api.service.radius.disconnect.SessionFinder;
 import io.nexus.api.service.radius.report.CounterCollector;
+import io.nexus.api.service.radius.report.CurrentConflicts;
 import io.nexus.api.service.radius.report.RadiusCounters;
 import io.nexus.api.service.radius.report.RadiusReportService;
 import io.nexus.api.service.read.LookupThreads;
@@ -113,6 +117,7 @@ final class Services implements AutoCloseable {
     final RadiusCounters radiusCounters;
     final CounterCollector counterCollector;
     final RadiusReportService radiusReports;
+    final AlertService alerts;
     final CredentialService credentials;
     final UpgradeService upgrades;
     final RadiusSettingsProbe radiusSettings;
@@ -162,6 +167,7 @@ final class Services implements AutoCloseable {
                 keyspaceThreads);
         radiusReports = new RadiusReportService(
                 counterCollector, bngs, base.store(), DropCause.adviceByLabel(), clock, keyspaceThreads);
+        alerts = newAlertService(readiness);
         credentials = newCredentialService();
         disconnectSender = new DisconnectSender(radiusAddress(), DisconnectSender.WAITS, System::nanoTime);
         disconnects = newDisconnectService();
@@ -179,6 +185,22 @@ final class Services implements AutoCloseable {
         catalogueRestorer = new CatalogueRestorer(router, groupReader);
         recordRestorer = new RecordRestorer(base.records(), router, recordThreads);
         registerMetrics();
+    }
+
+    private AlertService newAlertService(Readiness readiness) {
+        CurrentConflicts conflicts = new CurrentConflicts(
+                counterCollector, base.store(), base.pools(), clock, System::nanoTime, keyspaceThreads);
+        AlertService.Sources sources = new AlertService.Sources(
+                catalogueDirectory,
+                () -> gate.whenOpen(running -> conflicts.survey()),
+                bngMonitor,
+                new CredentialExpiry(base.credentials()::credentials, clock),
+                new NodeAlerts(
+                        self,
+                        () -> gate.cluster().plan().nodes(),
+                        readiness::warnings,
+                        () -> gate.groups().diskStalled()));
+        return new AlertService(sources, clock, keyspaceThreads);
     }
 
     private DisconnectService newDisconnectService() {

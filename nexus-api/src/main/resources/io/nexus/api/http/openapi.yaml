@@ -1559,6 +1559,22 @@ paths:
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
 
+  /api/v1/alerts:
+    get:
+      operationId: listAlerts
+      tags: [operations]
+      summary: List what needs an operator's action now
+      description: Needs no quorum. A limited credential learns of its own pools and of itself.
+      responses:
+        '200':
+          description: The alerts, worst first. Address conflicts and BNGs may be five seconds old.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ListAlertsResponse'}}}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/RateLimited'}
+        '503': {$ref: '#/components/responses/ReadUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
   /api/v1/activity:
     get:
       operationId: activity
@@ -2567,6 +2583,27 @@ components:
         next_page_token: {type: string}
         as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
         answered_by: {type: string}
+
+    ListAlertsResponse:
+      type: object
+      required: [alerts, totals, full_pools, nearly_full_pools, unreachable_nodes]
+      properties:
+        alerts: {type: array, items: {$ref: '#/components/schemas/Alert'}, description: 'Worst first; at most 100 of each kind.'}
+        totals: {type: object, additionalProperties: {type: integer}, description: 'The number of alerts by kind, including those beyond the limit.'}
+        full_pools: {type: array, items: {type: string}, description: 'The pools of all POOL_FULL and GROUP_FULL alerts.'}
+        nearly_full_pools: {type: array, items: {type: string}, description: 'The pools of all POOL_NEARLY_FULL and GROUP_NEARLY_FULL alerts.'}
+        unreachable_nodes: {type: array, items: {type: string}, description: 'The names of the nodes whose address conflicts are missing.'}
+
+    Alert:
+      type: object
+      required: [kind, severity, subject, summary, advice, commands]
+      properties:
+        kind: {type: string, description: 'ADDRESS_CONFLICT, POOL_CONFLICTS, DISK_STALLED, GROUP_FULL, POOL_FULL, BNG_SILENT, GROUP_NEARLY_FULL, POOL_NEARLY_FULL, CREDENTIAL_EXPIRY, CERTIFICATE_EXPIRY, BNG_NO_INTERIM_UPDATES or BNG_SLOW_REPORTS. Releases may add kinds.'}
+        severity: {type: string, description: 'CRITICAL if subscribers are affected or about to be, else WARNING.'}
+        subject: {type: string, description: 'The address, or the name of the pool, group, BNG, node or credential.'}
+        summary: {type: string, description: A headline. The wording may change.}
+        advice: {type: string}
+        commands: {type: array, items: {type: string}, description: 'POSIX shell commands for the remedy. The operator replaces a word such as NEW_POOL.'}
 
     ListBngsResponse:
       type: object

@@ -24,7 +24,10 @@ import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Readiness;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.access.CallContextFactory;
+import io.nexus.api.service.access.CredentialExpiry;
 import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.alert.AlertService;
+import io.nexus.api.service.alert.NodeAlerts;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.bng.BngMonitor;
@@ -43,6 +46,7 @@ import io.nexus.api.service.pool.PoolShrinking;
 import io.nexus.api.service.pool.SingleReplicaPools;
 import io.nexus.api.service.query.AllocationQueryService;
 import io.nexus.api.service.radius.report.CounterCollector;
+import io.nexus.api.service.radius.report.CurrentConflicts;
 import io.nexus.api.service.radius.report.RadiusCounters;
 import io.nexus.api.service.radius.report.RadiusReportService;
 import io.nexus.api.service.read.ReplicaFreshness;
@@ -132,6 +136,8 @@ public final class LocalCluster implements AutoCloseable {
     public final BngMonitor bngMonitor;
 
     public final Watches watches;
+    public final AlertService alerts;
+
     public final Verifications verifications;
 
     public final RecordService records;
@@ -171,6 +177,21 @@ public final class LocalCluster implements AutoCloseable {
                 leaseClock,
                 threads);
         bngMonitor = new BngMonitor(bngs, directory, meters, () -> true);
+        alerts = new AlertService(
+                new AlertService.Sources(
+                        catalogueDirectory.catalogueDirectory(),
+                        new CurrentConflicts(
+                                new CounterCollector(radiusCounters, NODE, () -> plan().nodes(), id -> null, threads),
+                                store,
+                                directory,
+                                leaseClock,
+                                () -> TimeUnit.MILLISECONDS.toNanos(clockMillis.get()),
+                                threads)::survey,
+                        bngMonitor,
+                        new CredentialExpiry(access::credentials, leaseClock),
+                        new NodeAlerts(NODE, () -> plan().nodes(), List::of, () -> false)),
+                leaseClock,
+                threads);
         allocations = new AllocationService(
                 new PoolGroupReader(store, threads), router, lookups, meters, bngMonitor::silentLeases);
         pools = new PoolService(router, ages, new SingleReplicaPools(new SteadyCluster(NODE, plan()), 3), lookups);

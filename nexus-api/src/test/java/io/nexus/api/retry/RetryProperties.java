@@ -51,6 +51,7 @@ final class RetryProperties {
             "ListDevices",
             "ListConflicts",
             "ListBngs",
+            "ListAlerts",
             "GetRadiusReport",
             "PlanDisconnect",
             "Inspect",

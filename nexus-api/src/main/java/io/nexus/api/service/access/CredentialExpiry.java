@@ -51,10 +51,7 @@ public final class CredentialExpiry {
     /** Returns a warning for each of the first credentials to expire, and one that counts the others. */
     public List<Warning> warnings() {
         Instant now = clock.instant();
-        List<Credential> due = earliestFirst(now)
-                .filter(credential ->
-                        ExpiryNotice.isDue(Instant.ofEpochMilli(credential.createdMillis()), expiry(credential), now))
-                .toList();
+        List<Credential> due = due(now);
         List<Warning> warnings = new ArrayList<>();
         due.stream().limit(NAMED_IN_WARNINGS_MAX).forEach(credential -> warnings.add(warning(credential, now)));
         if (due.size() > NAMED_IN_WARNINGS_MAX) {
@@ -64,10 +61,23 @@ public final class CredentialExpiry {
         return warnings;
     }
 
-    private static Warning warning(Credential credential, Instant now) {
-        return Kind.CREDENTIAL_EXPIRY.of("The " + role(credential) + " credential '" + credential.name()
+    /** Returns the credentials that expire soon or have recently expired, earliest first. */
+    public List<Credential> due(Instant now) {
+        return earliestFirst(now)
+                .filter(credential ->
+                        ExpiryNotice.isDue(Instant.ofEpochMilli(credential.createdMillis()), expiry(credential), now))
+                .toList();
+    }
+
+    /** Returns a sentence, without its period, that says when the credential expires. */
+    public static String describe(Credential credential, Instant now) {
+        return "The " + role(credential) + " credential '" + credential.name()
                 + (credential.isExpired(now.toEpochMilli()) ? "' expired at " : "' expires at ")
-                + expiry(credential).truncatedTo(ChronoUnit.SECONDS)
+                + expiry(credential).truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    private static Warning warning(Credential credential, Instant now) {
+        return Kind.CREDENTIAL_EXPIRY.of(describe(credential, now)
                 + ". Extend it with `nexus key expire --in`, or revoke it once no client uses it.");
     }
 

@@ -3,6 +3,7 @@ package io.nexus.api.service.bng;
 import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.bng.BngStatus.State;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.statemachine.model.Bng;
@@ -163,6 +164,11 @@ public final class BngMonitor implements AutoCloseable {
             escaped.append(isUnsafe ? "\\u" + HexFormat.of().toHexDigits(c) : String.valueOf(c));
         }
         return escaped.toString();
+    }
+
+    /** Returns the latest survey. A limited caller gets a new one of its own pools, because others must not affect it. */
+    public List<BngStatus> recent(CallContext context) {
+        return context.scope().isUnlimited() ? bngs : queries.survey(context.directory());
     }
 
     /** Returns the number of the pool's leases that silent BNGs hold. */

@@ -13,6 +13,7 @@ import io.nexus.api.error.Problems;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.metrics.RadiusMeters;
+import io.nexus.api.service.alert.AlertService;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.bng.BngQueryService;
@@ -26,6 +27,7 @@ import io.nexus.api.service.radius.report.RadiusReportService;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.api.tls.NodeTls;
 import io.nexus.api.transport.http.route.ActivityRoutes;
+import io.nexus.api.transport.http.route.AlertRoutes;
 import io.nexus.api.transport.http.route.ApiV1Routes;
 import io.nexus.api.transport.http.route.BngRoutes;
 import io.nexus.api.transport.http.route.BodyReader;
@@ -112,6 +114,7 @@ public final class HttpServer implements AutoCloseable {
             LookupService lookups,
             PoolService pools,
             ClusterService cluster,
+            AlertService alerts,
             RecordService records,
             Keyspace keyspace,
             AllocationQueryService queries,
@@ -217,6 +220,7 @@ public final class HttpServer implements AutoCloseable {
         new ShortRoutes(services.allocations(), services.lookups()).register(routes);
         QueryRoutes queries = new QueryRoutes(services.queries(), services.bngReleases(), services.pools());
         queries.register(routes);
+        new AlertRoutes(services.alerts()).register(routes);
         new BngRoutes(services.bngs(), services.radiusReports()).register(routes);
         new ApiV1Routes(services.allocations(), services.lookups(), services.pools(), services.cluster(), queries)
                 .register(routes);

@@ -64,8 +64,8 @@ class AccessMatrixIntegrationTest {
     private static final String JOIN = "nexus.v1.ClusterService/Join";
 
     private static final String MONITORING =
-            "grpc.reflection.*|.*/(Status|GetHashring|GetUpgradeStatus|(Get|List)(Pool|Group)s?)"
-                    + "|GET /(metrics|hashring|cluster/status|openapi.json|api/v1/(nodes|activity|whoami|(pools|groups)(/\\{id})?))";
+            "grpc.reflection.*|.*/(Status|ListAlerts|GetHashring|GetUpgradeStatus|(Get|List)(Pool|Group)s?)"
+                    + "|GET /(metrics|hashring|cluster/status|openapi.json|api/v1/(nodes|alerts|activity|whoami|(pools|groups)(/\\{id})?))";
     private static final String HISTORY = ".*HistoryService/.*|GET /api/v1/(history/.*|explain)";
     private static final String READING =
             ".*(Allocation|Bng|Query|Pool|Isp|Record|Keyspace|Watch|Stream)Service/(Get|List|Lookup|Stream|Watch|Calls).*"

@@ -56,6 +56,7 @@ final class HttpFixture implements AutoCloseable {
                         cluster.lookupService,
                         cluster.pools,
                         cluster.cluster,
+                        cluster.alerts,
                         cluster.records,
                         cluster.keyspace,
                         cluster.queries,

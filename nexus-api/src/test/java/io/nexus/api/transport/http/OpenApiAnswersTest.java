@@ -240,6 +240,7 @@ final class OpenApiAnswersTest {
     private void radius() {
         String packet = "{\"User-Name\":{\"type\":\"string\",\"value\":[\"r\"]},\"NAS-Identifier\":\"bng\"";
         post("/api/v1/radius/access?pool_id=p", packet + "}");
+        get("/api/v1/alerts");
         get("/api/v1/bngs");
         get("/api/v1/radius/report?since=5m");
         get("/api/v1/bngs?name_or_address=bng");

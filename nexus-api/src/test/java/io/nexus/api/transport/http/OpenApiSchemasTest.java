@@ -14,6 +14,7 @@ import io.nexus.api.transport.http.json.OpenApiDocument;
 import io.nexus.api.v1.AllocateResponse;
 import io.nexus.api.v1.ExplainResponse;
 import io.nexus.api.v1.HashringResponse;
+import io.nexus.api.v1.ListAlertsResponse;
 import io.nexus.api.v1.ListBngsResponse;
 import io.nexus.api.v1.ListReservationsResponse;
 import io.nexus.api.v1.LookupResponse;
@@ -82,6 +83,7 @@ final class OpenApiSchemasTest {
     void messageSchemas_matchTheProtobufDescriptors() {
         List.of(
                         AllocateResponse.getDescriptor(),
+                        ListAlertsResponse.getDescriptor(),
                         ExplainResponse.getDescriptor(),
                         HashringResponse.getDescriptor(),
                         ListBngsResponse.getDescriptor(),

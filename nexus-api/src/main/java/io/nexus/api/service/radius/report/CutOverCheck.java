@@ -189,7 +189,7 @@ final class CutOverCheck {
                 .build());
     }
 
-    private static String name(RadiusNodeStatus node) {
+    static String name(RadiusNodeStatus node) {
         return node.getName().isEmpty() ? node.getNodeId() : node.getName();
     }
 }

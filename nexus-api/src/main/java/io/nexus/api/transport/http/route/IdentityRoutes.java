@@ -31,8 +31,7 @@ public final class IdentityRoutes {
         }
         ArrayNode permissions = json.putArray("permissions");
         for (Permission permission : Permission.values()) {
-            if (permission != Permission.PUBLIC
-                    && (credential == null || permission.roles().contains(credential.role()))) {
+            if (permission != Permission.PUBLIC && permission.isGrantedTo(credential)) {
                 permissions.add(permission.name().toLowerCase(Locale.ROOT));
             }
         }

@@ -1,0 +1,35 @@
+package io.nexus.api.service.alert;
+
+import io.nexus.api.v1.Alert;
+
+/** The kinds of alerts, in the order in which alerts of one severity are listed. The names are part of the API. */
+enum AlertKind {
+    ADDRESS_CONFLICT,
+    /** Replaces a pool's {@link #ADDRESS_CONFLICT} alerts for a caller that may not read allocations. */
+    POOL_CONFLICTS,
+    DISK_STALLED,
+    GROUP_FULL,
+    POOL_FULL,
+    BNG_SILENT,
+    GROUP_NEARLY_FULL,
+    POOL_NEARLY_FULL,
+    CREDENTIAL_EXPIRY,
+    CERTIFICATE_EXPIRY,
+    BNG_NO_INTERIM_UPDATES,
+    BNG_SLOW_REPORTS;
+
+    /** The severities, worst first. The names are part of the API. */
+    enum Severity {
+        /** Subscribers are affected, or about to be. */
+        CRITICAL,
+        WARNING
+    }
+
+    Alert.Builder alert(Severity severity, String subject, String summary) {
+        return Alert.newBuilder()
+                .setKind(name())
+                .setSeverity(severity.name())
+                .setSubject(subject)
+                .setSummary(summary);
+    }
+}

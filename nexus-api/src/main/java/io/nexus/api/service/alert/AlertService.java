@@ -1,0 +1,106 @@
+package io.nexus.api.service.alert;
+
+import io.nexus.api.common.concurrent.Futures;
+import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.access.CredentialExpiry;
+import io.nexus.api.service.alert.AlertKind.Severity;
+import io.nexus.api.service.bng.BngMonitor;
+import io.nexus.api.service.directory.CatalogueDirectory;
+import io.nexus.api.service.radius.report.CurrentConflicts;
+import io.nexus.api.service.radius.report.CurrentConflicts.Conflict;
+import io.nexus.api.v1.Alert;
+import io.nexus.api.v1.ListAlertsResponse;
+import io.nexus.statemachine.model.Credential;
+import io.nexus.statemachine.model.GroupEntry;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists the <em>alerts</em>: the conditions that need an operator's action now. It reads counters and cached surveys, so
+ * it needs no quorum, and its cost does not depend on the number of allocations.
+ *
+ * <p>A caller without a scope learns of all BNGs, credentials and nodes, as it does from the metrics. A limited caller
+ * learns of its own pools and its own credential. Thread-safe; never blocks.
+ */
+public final class AlertService {
+    private static final int PER_KIND_MAX = 100;
+
+    private static final Comparator<Alert> WORST_FIRST = Comparator.comparing(
+                    (Alert alert) -> Severity.valueOf(alert.getSeverity()))
+            .thenComparing(alert -> AlertKind.valueOf(alert.getKind()));
+
+    private final Sources sources;
+    private final InstantSource clock;
+    private final Executor executor;
+
+    public record Sources(
+            CatalogueDirectory catalogue,
+            Supplier<CompletableFuture<CurrentConflicts.Survey>> conflicts,
+            BngMonitor bngs,
+            CredentialExpiry credentials,
+            NodeAlerts nodes) {}
+
+    /**
+     * Who asks for the alerts.
+     *
+     * @param credential null for an anonymous caller
+     * @param mayRead whether the caller may read allocations
+     */
+    public record Caller(@Nullable Credential credential, boolean mayRead) {
+        private boolean owns(Credential other) {
+            return credential != null && credential.name().equals(other.name());
+        }
+    }
+
+    public AlertService(Sources sources, InstantSource clock, Executor executor) {
+        this.sources = sources;
+        this.clock = clock;
+        this.executor = executor;
+    }
+
+    public CompletableFuture<ListAlertsResponse> list(Caller caller, CallContext context) {
+        return Futures.guarded(
+                () -> sources.conflicts.get().thenApplyAsync(conflicts -> list(conflicts, caller, context), executor));
+    }
+
+    private ListAlertsResponse list(CurrentConflicts.Survey survey, Caller caller, CallContext context) {
+        boolean isUnlimited = context.scope().isUnlimited();
+        ListAlertsResponse.Builder response =
+                ListAlertsResponse.newBuilder().addAllUnreachableNodes(survey.unreachableNodes());
+        List<Conflict> conflicts = survey.conflicts().stream()
+                .filter(conflict ->
+                        context.directory().byInstance(conflict.pool().instance()) != null)
+                .toList();
+        List<GroupEntry> groups = sources.catalogue.groups().stream()
+                .filter(context.scope()::allowsGroup)
+                .toList();
+
+        List<Alert> alerts = new ArrayList<>(CapacityAlerts.of(context.directory(), groups, response));
+        alerts.addAll(
+                caller.mayRead ? ConflictAlerts.byAddress(conflicts, isUnlimited) : ConflictAlerts.byPool(conflicts));
+        alerts.addAll(CredentialAlerts.of(
+                sources.credentials, credential -> isUnlimited || caller.owns(credential), clock.instant()));
+        if (isUnlimited || caller.mayRead) {
+            alerts.addAll(BngAlerts.of(sources.bngs.recent(context)));
+        }
+        if (isUnlimited) {
+            alerts.addAll(sources.nodes.alerts());
+        }
+
+        alerts.sort(WORST_FIRST);
+        for (Alert alert : alerts) {
+            int earlier = response.getTotalsOrDefault(alert.getKind(), 0);
+            response.putTotals(alert.getKind(), earlier + 1);
+            if (earlier < PER_KIND_MAX) {
+                response.addAlerts(alert);
+            }
+        }
+        return response.build();
+    }
+}

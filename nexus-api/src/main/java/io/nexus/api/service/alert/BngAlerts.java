@@ -1,0 +1,72 @@
+package io.nexus.api.service.alert;
+
+import io.nexus.api.service.alert.AlertKind.Severity;
+import io.nexus.api.service.bng.BngStatus;
+import io.nexus.api.v1.Alert;
+import io.nexus.statemachine.model.Bng;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Finds the BNGs whose accounting is missing or late. */
+final class BngAlerts {
+    private BngAlerts() {}
+
+    static List<Alert> of(List<BngStatus> bngs) {
+        Map<String, Long> countByName = bngs.stream()
+                .collect(Collectors.groupingBy(bng -> bng.identities().get(0).name(), Collectors.counting()));
+        List<Alert> alerts = new ArrayList<>();
+        for (BngStatus bng : bngs) {
+            Bng identity = bng.identities().get(0);
+            String label = label(identity, countByName.getOrDefault(identity.name(), 0L) > 1);
+            String name = "BNG " + (identity.isAnonymous() ? "at " + identity.source() : identity.describe());
+            if (bng.state() == BngStatus.State.SILENT) {
+                alerts.add(silent(bng, name, label));
+            } else if (bng.state() == BngStatus.State.NO_INTERIM_UPDATES) {
+                alerts.add(warning(AlertKind.BNG_NO_INTERIM_UPDATES, label, name + " sends no Interim-Updates")
+                        .setAdvice("Its leases cannot expire. Enable interim accounting on the BNG.")
+                        .build());
+            } else if (bng.isIntervalTooLong()) {
+                alerts.add(warning(AlertKind.BNG_SLOW_REPORTS, label, name + " reports less often than requested")
+                        .setAdvice("Its leases expire late. Shorten its interim interval, or raise the pool's ttl.")
+                        .build());
+            }
+        }
+        return alerts;
+    }
+
+    /** Returns the text that selects the BNG in a command. A release by name would cover all BNGs that share it. */
+    private static String label(Bng bng, boolean isNameShared) {
+        return Stream.of(isNameShared ? "" : bng.name(), bng.ipv4(), bng.ipv6(), bng.name())
+                .filter(text -> !text.isEmpty())
+                .findFirst()
+                .orElse(bng.source());
+    }
+
+    private static Alert silent(BngStatus bng, String name, String label) {
+        Alert.Builder alert = warning(AlertKind.BNG_SILENT, label, name + " is silent");
+        String advice = (bng.reportedAtMillis() == 0
+                        ? "It has never reported"
+                        : "It last reported at " + Instant.ofEpochSecond(bng.reportedAtMillis() / 1_000))
+                + ", and keeps " + bng.leases() + (bng.leases() == 1 ? " lease." : " leases.")
+                + " If it is running, repair its accounting.";
+        if (bng.identities().get(0).isAnonymous()) {
+            return alert.setAdvice(advice).build();
+        }
+        return alert.setAdvice(advice + " Release its leases only if its sessions have ended.")
+                .addCommands(Remedy.nexus("release")
+                        .option("--all-of-gateway", label)
+                        .text())
+                .build();
+    }
+
+    private static Alert.Builder warning(AlertKind kind, String label, String summary) {
+        Remedy show = label.isEmpty()
+                ? Remedy.nexus("bng list")
+                : Remedy.nexus("bng show").operand(label);
+        return kind.alert(Severity.WARNING, label, summary).addCommands(show.text());
+    }
+}

@@ -1,0 +1,114 @@
+package io.nexus.api.service.alert;
+
+import io.nexus.api.service.alert.AlertKind.Severity;
+import io.nexus.api.service.directory.Capacity;
+import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.v1.Alert;
+import io.nexus.api.v1.ListAlertsResponse;
+import io.nexus.statemachine.model.Family;
+import io.nexus.statemachine.model.GroupEntry;
+import io.nexus.statemachine.model.PoolSpec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Finds each {@link Capacity} that is full or nearly full. It is nearly full from 90%, or if the forecast gives it less
+ * than a day. For a pool outside every group, the pool's own thresholds replace the 90%.
+ */
+final class CapacityAlerts {
+    private static final double NEARLY_FULL = 0.9;
+    private static final Duration FULL_SOON = Duration.ofDays(1);
+
+    private CapacityAlerts() {}
+
+    /** Returns the alerts, fullest first, and lists their pools in the response. */
+    static List<Alert> of(PoolDirectory directory, List<GroupEntry> groups, ListAlertsResponse.Builder response) {
+        List<Capacity> capacities = new ArrayList<>(Capacity.all(directory, groups));
+        capacities.sort(Comparator.comparingDouble(Capacity::utilization).reversed());
+        List<Alert> alerts = new ArrayList<>();
+        Set<String> full = new TreeSet<>();
+        Set<String> nearlyFull = new TreeSet<>();
+        for (Capacity capacity : capacities) {
+            long secondsToFull = capacity.forecast(directory).secondsToFull();
+            boolean isFullSoon = secondsToFull >= 0 && secondsToFull < FULL_SOON.toSeconds();
+            if (capacity.isFull() || isFullSoon || isHigh(capacity)) {
+                alerts.add(alert(capacity, isFullSoon ? forecast(secondsToFull) : ""));
+                Set<String> ids = capacity.isFull() ? full : nearlyFull;
+                capacity.pools().forEach(pool -> ids.add(pool.spec().id()));
+            }
+        }
+        nearlyFull.removeAll(full);
+        response.addAllFullPools(full).addAllNearlyFullPools(nearlyFull);
+        return alerts;
+    }
+
+    private static boolean isHigh(Capacity capacity) {
+        boolean hasThresholds = capacity.group() == null
+                && !capacity.pools()
+                        .get(0)
+                        .spec()
+                        .terms()
+                        .thresholds()
+                        .percents()
+                        .isEmpty();
+        return hasThresholds ? capacity.crossedThreshold() > 0 : capacity.utilization() >= NEARLY_FULL;
+    }
+
+    private static String forecast(long seconds) {
+        return " and will be full within " + (seconds / 3_600 + 1) + " h at the current rate";
+    }
+
+    private static Alert alert(Capacity capacity, String forecast) {
+        GroupEntry group = capacity.group();
+        String name = (group == null ? "Pool " : "Group ") + capacity.id();
+        Alert.Builder alert = capacity.isFull()
+                ? (group == null ? AlertKind.POOL_FULL : AlertKind.GROUP_FULL)
+                        .alert(Severity.CRITICAL, capacity.id(), name + " is full and cannot serve new subscribers")
+                : (group == null ? AlertKind.POOL_NEARLY_FULL : AlertKind.GROUP_NEARLY_FULL)
+                        .alert(
+                                Severity.WARNING,
+                                capacity.id(),
+                                name + " is " + (int) (100 * capacity.allocated() / capacity.size()) + "% allocated"
+                                        + forecast);
+        String free = capacity.isFull()
+                ? ""
+                : String.format(Locale.ROOT, "It has room for %,.0f more. ", capacity.size() - capacity.allocated());
+        PoolSpec last = capacity.pools().get(capacity.pools().size() - 1).spec();
+        return (group == null
+                        ? alert.setAdvice(free + "Grow the pool.").addCommands(grow(last))
+                        : alert.setAdvice(free + "Add a pool to the group, with the settings of " + last.id() + ".")
+                                .addCommands(createLike(last))
+                                .addCommands(extend(group)))
+                .build();
+    }
+
+    private static String grow(PoolSpec pool) {
+        Remedy update = Remedy.nexus("pool update").operand(pool.id());
+        return (pool.range() == null ? update.option("--cidr", "WIDER_CIDR") : update.option("--range", "FIRST-LAST"))
+                .text();
+    }
+
+    private static String createLike(PoolSpec pool) {
+        Remedy create = Remedy.nexus("pool create").operand("NEW_POOL").option("--cidr", "CIDR");
+        if (!pool.space().equals(PoolSpec.DEFAULT_SPACE)) {
+            create.option("--space", pool.space());
+        }
+        if (pool.cidr().family() == Family.IPV6) {
+            create.option("--prefix-length", pool.unitLength());
+        }
+        return create.text();
+    }
+
+    private static String extend(GroupEntry group) {
+        Remedy update = Remedy.nexus("group update").operand(group.id());
+        group.pools().forEach(update::operand);
+        return update.operand("NEW_POOL")
+                .option("--if-revision", group.revision())
+                .text();
+    }
+}

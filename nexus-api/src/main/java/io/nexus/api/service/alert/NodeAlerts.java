@@ -1,0 +1,65 @@
+package io.nexus.api.service.alert;
+
+import io.nexus.api.common.Warning;
+import io.nexus.api.service.alert.AlertKind.Severity;
+import io.nexus.api.v1.Alert;
+import io.nexus.statemachine.model.NodeEntry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Finds the stalled disks of all nodes, and this node's expiring certificates. Heartbeats report a peer's stalled disk.
+ *
+ * @param warnings this node's warnings
+ * @param isDiskStalled tells whether this node's disk is stalled
+ */
+public record NodeAlerts(
+        String selfId,
+        Supplier<List<NodeEntry>> members,
+        Supplier<List<Warning>> warnings,
+        BooleanSupplier isDiskStalled) {
+
+    List<Alert> alerts() {
+        List<Alert> alerts = new ArrayList<>();
+        if (isDiskStalled.getAsBoolean()) {
+            alerts.add(stalledDisk(name(selfId)));
+        }
+        for (Warning warning : warnings.get()) {
+            if (warning.kind() == Warning.Kind.DISK_STALLED) {
+                alerts.add(stalledDisk(name(warning.nodeId())));
+            } else if (warning.kind() == Warning.Kind.CERTIFICATE_EXPIRY) {
+                alerts.add(certificate(name(warning.nodeId()), warning));
+            }
+        }
+        return alerts;
+    }
+
+    private static Alert stalledDisk(String node) {
+        return AlertKind.DISK_STALLED
+                .alert(Severity.CRITICAL, node, "The disk of node " + node + " is stalled")
+                .setAdvice("Read the node's kernel log, and restore the disk. The node rejoins by itself, and a restart"
+                        + " does not help.")
+                .addCommands(Remedy.nexus("doctor").text())
+                .build();
+    }
+
+    private static Alert certificate(String node, Warning warning) {
+        return AlertKind.CERTIFICATE_EXPIRY
+                .alert(Severity.WARNING, node, "A certificate of node " + node + " needs renewal")
+                .setAdvice(warning.message())
+                .addCommands(Remedy.nexus("cert renew")
+                        .option("--dir", "CLUSTER_DIRECTORY")
+                        .text())
+                .build();
+    }
+
+    private String name(String nodeId) {
+        return members.get().stream()
+                .filter(node -> node.nodeId().equals(nodeId) && !node.name().isEmpty())
+                .map(NodeEntry::name)
+                .findFirst()
+                .orElse(nodeId);
+    }
+}

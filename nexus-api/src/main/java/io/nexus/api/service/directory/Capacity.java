@@ -1,0 +1,93 @@
+package io.nexus.api.service.directory;
+
+import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
+import io.nexus.statemachine.model.GroupEntry;
+import io.nexus.statemachine.model.PoolEntry;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The room for new subscribers in a pool group, or in a pool outside every group. A group fills its pools in order, so
+ * a full member is normal and only the group's total matters. Draining and sealed pools accept no allocations, and do
+ * not count.
+ *
+ * @param group null for a pool outside every group
+ * @param pools the pools that count; not empty
+ * @param crossedThreshold the highest utilization threshold that one of the pools has crossed, in percent; 0 for none
+ */
+public record Capacity(
+        @Nullable GroupEntry group, List<PoolEntry> pools, double allocated, double size, int crossedThreshold) {
+
+    /** Returns the capacity of each of these groups, and of each pool of the directory that none of them contains. */
+    public static List<Capacity> all(PoolDirectory directory, List<GroupEntry> groups) {
+        List<Capacity> all = new ArrayList<>();
+        Set<String> grouped = new HashSet<>();
+        for (GroupEntry group : groups) {
+            grouped.addAll(group.pools());
+            List<PoolEntry> members = group.pools().stream()
+                    .map(directory::byId)
+                    .filter(Objects::nonNull)
+                    .toList();
+            all.add(of(group, members, directory));
+        }
+        for (PoolEntry pool : directory.all()) {
+            if (!grouped.contains(pool.spec().id())) {
+                all.add(of(null, List.of(pool), directory));
+            }
+        }
+        all.removeIf(capacity -> capacity.size == 0);
+        return all;
+    }
+
+    private static Capacity of(@Nullable GroupEntry group, List<PoolEntry> members, PoolDirectory directory) {
+        List<PoolEntry> open = new ArrayList<>();
+        double allocated = 0;
+        double size = 0;
+        int crossedThreshold = 0;
+        for (PoolEntry pool : members) {
+            PoolUsage usage = directory.usage(pool.instance());
+            if (usage != null && !usage.sealed() && !pool.spec().terms().draining()) {
+                open.add(pool);
+                // The excess of a pool that is above 100% takes no room from the next pool.
+                long used = Math.max(0, usage.allocated() - usage.toVacate());
+                allocated += (double) (members.size() > 1 ? Math.min(used, usage.size()) : used);
+                size += (double) usage.size();
+                crossedThreshold = Math.max(crossedThreshold, usage.crossedThreshold());
+            }
+        }
+        return new Capacity(group, open, allocated, size, crossedThreshold);
+    }
+
+    /** Returns the id of the group or pool. */
+    public String id() {
+        return group == null ? pools.get(0).spec().id() : group.id();
+    }
+
+    public double utilization() {
+        return allocated / size;
+    }
+
+    public boolean isFull() {
+        return allocated >= size;
+    }
+
+    /** Returns the forecast of all pools together. */
+    public PoolForecast forecast(PoolDirectory directory) {
+        double perHourNow = 0;
+        double perHourDay = 0;
+        long observedSeconds = 0;
+        for (PoolEntry pool : pools) {
+            PoolForecast forecast = directory.forecast(pool.instance());
+            if (forecast.isKnown()) {
+                perHourNow += forecast.perHourNow();
+                perHourDay += forecast.perHourDay();
+                observedSeconds = Math.max(observedSeconds, forecast.observedSeconds());
+            }
+        }
+        return PoolForecast.of((long) (size - allocated), perHourNow / 3_600, perHourDay / 3_600, observedSeconds);
+    }
+}

@@ -1,0 +1,194 @@
+package io.nexus.api.transport.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.nexus.statemachine.model.Credential;
+import io.nexus.statemachine.model.Credential.Limits;
+import io.nexus.statemachine.model.Role;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The alerts after real allocations and RADIUS accounting, as each role and scope sees them. */
+final class AlertHttpTest {
+    private static final String ALL_ADDRESSES = "\"all_addresses\":true";
+
+    private final HttpFixture http = new HttpFixture();
+
+    @AfterEach
+    void close() {
+        http.close();
+    }
+
+    @Test
+    void group_isJudgedAsAWhole() {
+        http.pool("first", "10.0.0.0/29", ALL_ADDRESSES);
+        http.pool("second", "10.0.1.0/30", ALL_ADDRESSES);
+        http.post("/api/v1/groups", "{\"id\":\"town\",\"pools\":[\"first\",\"second\"]}");
+
+        fill("town", 0, 8);
+        assertThat(headlines(alerts())).isEmpty();
+        assertThat(alerts().get("full_pools")).isEmpty();
+
+        fill("town", 8, 11);
+        assertThat(headlines(alerts())).containsExactly("WARNING GROUP_NEARLY_FULL town");
+        assertThat(alerts().get("nearly_full_pools")).map(JsonNode::asText).containsExactly("first", "second");
+
+        fill("town", 11, 12);
+        assertThat(headlines(alerts())).containsExactly("CRITICAL GROUP_FULL town");
+        assertThat(commands(alerts()))
+                .containsExactly(
+                        "nexus pool create NEW_POOL --cidr=CIDR",
+                        "nexus group update town first second NEW_POOL --if-revision=0");
+        assertThat(headlines(alertsOf(Role.READER, "town"))).containsExactly("CRITICAL GROUP_FULL town");
+        assertThat(alertsOf(Role.READER, "first").toString())
+                .contains("POOL_FULL")
+                .doesNotContain("town", "second");
+    }
+
+    @Test
+    void drainingPool_givesAGroupNoRoom_andRaisesNoAlertOfItsOwn() {
+        http.pool("open", "10.0.0.0/31", ALL_ADDRESSES);
+        http.pool("old", "10.0.1.0/24", "\"draining\":true");
+        http.post("/api/v1/groups", "{\"id\":\"town\",\"pools\":[\"old\",\"open\"]}");
+        fill("town", 0, 2);
+
+        assertThat(headlines(alerts())).containsExactly("CRITICAL GROUP_FULL town");
+        assertThat(alerts().get("full_pools")).map(JsonNode::asText).containsExactly("open");
+    }
+
+    @Test
+    void poolOutsideGroups_usesItsOwnThreshold_andTheWorstComesFirst() {
+        http.pool("early", "10.0.0.0/30", ALL_ADDRESSES + ",\"thresholds\":[50]");
+        http.pool("full", "10.0.1.0/31", ALL_ADDRESSES);
+        fill("early", 0, 3);
+        fill("full", 0, 2);
+
+        assertThat(headlines(alerts())).containsExactly("CRITICAL POOL_FULL full", "WARNING POOL_NEARLY_FULL early");
+    }
+
+    @Test
+    void list_isLimitedPerKind_butNamesEveryFullPool() {
+        for (int i = 0; i < 101; i++) {
+            http.pool("p" + i, "10.0." + i + ".0/31", ALL_ADDRESSES);
+            fill("p" + i, 0, 2);
+        }
+
+        JsonNode alerts = alerts();
+        assertThat(alerts.get("alerts")).hasSize(100);
+        assertThat(alerts.get("totals").get("POOL_FULL").asInt()).isEqualTo(101);
+        assertThat(alerts.get("full_pools")).hasSize(101);
+    }
+
+    @Test
+    void conflict_isCriticalWhileBothSessionsReport_andShowsEachCallerOnlyItsShare() {
+        http.pool("homes", "10.0.0.0/24", "\"ttl\":180");
+        http.pool("shops", "10.0.1.0/24");
+        account("ann", "edge", "Start", "10.0.0.5");
+        http.cluster.passSeconds(10);
+        account("bob", "core", "Start", "10.0.0.5");
+        assertThat(headlines(alerts())).containsExactly("WARNING ADDRESS_CONFLICT 10.0.0.5");
+
+        http.cluster.passSeconds(50);
+        account("ann", "edge", "Interim-Update", "10.0.0.5");
+        assertThat(headlines(alerts())).containsExactly("CRITICAL ADDRESS_CONFLICT 10.0.0.5");
+        assertThat(alerts().toString()).contains("ann at edge", "bob at core");
+        assertThat(commands(alerts())).contains("nexus disconnect 10.0.0.5 --in-conflict");
+        assertThat(alertsOf(Role.READER, "homes").toString())
+                .contains("10.0.0.5")
+                .doesNotContain("bob", "core");
+        assertThat(alertsOf(Role.READER, "shops").toString()).doesNotContain("CONFLICT", "homes");
+        assertThat(alertsOf(Role.MONITOR).toString())
+                .contains("Pool homes has 1 address conflict")
+                .doesNotContain("10.0.0.5", "bob");
+
+        account("bob", "core", "Stop", "10.0.0.5");
+        http.cluster.passSeconds(5);
+        assertThat(headlines(alerts())).isEmpty();
+    }
+
+    @Test
+    void silentBng_isAWarningForThoseWhoMayListIt() {
+        http.pool("homes", "10.0.0.0/24", "\"ttl\":180");
+        http.pool("shops", "10.0.1.0/24");
+        account("ann", "-x $y", "Start", "10.0.0.5");
+        http.cluster.passSeconds(600);
+        http.cluster.bngMonitor.check();
+
+        assertThat(headlines(alerts())).containsExactly("WARNING BNG_SILENT -x $y");
+        assertThat(commands(alerts()))
+                .containsExactly("nexus bng show -- '-x $y'", "nexus release '--all-of-gateway=-x $y'");
+        assertThat(headlines(alertsOf(Role.READER, "homes"))).hasSize(1);
+        assertThat(headlines(alertsOf(Role.READER, "shops"))).isEmpty();
+        assertThat(headlines(alertsOf(Role.MONITOR, "homes"))).isEmpty();
+    }
+
+    @Test
+    void limitedCredential_learnsOnlyOfItsOwnExpiry() {
+        String tenant = expiringKey("tenant", Role.READER, "homes");
+        expiringKey("edge", Role.BNG, "shops");
+
+        assertThat(headlines(alerts()))
+                .containsExactly("CRITICAL CREDENTIAL_EXPIRY edge", "WARNING CREDENTIAL_EXPIRY tenant");
+        assertThat(headlines(alertsWith(tenant))).containsExactly("WARNING CREDENTIAL_EXPIRY tenant");
+        assertThat(alertsWith(tenant).get("totals").get("CREDENTIAL_EXPIRY").asInt())
+                .isEqualTo(1);
+    }
+
+    private String expiringKey(String name, Role role, String pool) {
+        String key = http.cluster.access.key(name, role, new Limits(List.of(pool), List.of(), List.of()));
+        Credential created = http.cluster.access.credentials().stream()
+                .filter(credential -> credential.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+        // Access control in these tests reads the system clock, and the alerts read the lease clock.
+        long now = http.cluster.clockMillis.updateAndGet(lease -> Math.max(lease, System.currentTimeMillis()));
+        http.cluster.access.put(created.withTimes(1, now + Duration.ofDays(1).toMillis(), 0));
+        return key;
+    }
+
+    private void fill(String pool, int from, int to) {
+        for (int i = from; i < to; i++) {
+            assertThat(http.allocate("user" + i, pool).status()).isLessThan(300);
+        }
+    }
+
+    private void account(String user, String bng, String type, String address) {
+        String packet = "{'User-Name':'%1$s','Acct-Session-Id':'%1$s','NAS-Identifier':'%2$s',"
+                + "'Acct-Status-Type':'%3$s','Framed-IP-Address':'%4$s'}";
+        String json = packet.formatted(user, bng, type, address).replace('\'', '"');
+        assertThat(http.post("/api/v1/radius/accounting", json).status()).isIn(204, 409);
+    }
+
+    private JsonNode alerts() {
+        return http.get("/api/v1/alerts").json();
+    }
+
+    private JsonNode alertsOf(Role role, String... pools) {
+        return alertsWith(http.cluster.access.key("caller", role, new Limits(List.of(pools), List.of(), List.of())));
+    }
+
+    private JsonNode alertsWith(String key) {
+        HttpFixture.Answer answer = http.get("/api/v1/alerts", "Authorization", "Bearer " + key);
+        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
+        return answer.json();
+    }
+
+    private static List<String> headlines(JsonNode list) {
+        List<String> headlines = new ArrayList<>();
+        for (JsonNode alert : list.get("alerts")) {
+            headlines.add(alert.get("severity").asText() + " "
+                    + alert.get("kind").asText() + " " + alert.get("subject").asText());
+        }
+        return headlines;
+    }
+
+    private static List<String> commands(JsonNode list) {
+        List<String> commands = new ArrayList<>();
+        list.findValues("commands").forEach(lines -> lines.forEach(line -> commands.add(line.asText())));
+        return commands;
+    }
+}
