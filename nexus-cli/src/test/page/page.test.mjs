@@ -5,6 +5,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, afterEach, before, describe, it } from "node:test";
+import { alertsSuite } from "./alerts.suite.mjs";
 import { launchChromium, markup, Tab } from "./browser.mjs";
 import { Cluster } from "./cluster.mjs";
 import { historySuite } from "./history.suite.mjs";
@@ -221,6 +222,7 @@ describe("status page", () => {
     }
   });
 
+  alertsSuite(shared);
   historySuite(shared);
 
   it("reports a lost quorum, still searches, and recovers", async () => {

@@ -1,7 +1,8 @@
 // What is degraded, in plain words. Looks at the model only.
 
-import { names, percent, plural, span } from "./format.js";
-import { isUp, pressure } from "./model.js";
+import { alertFindings, CLUSTER_LINK } from "./alerts.js";
+import { names, plural, span } from "./format.js";
+import { isUp } from "./model.js";
 
 const STANDINGS = {
   JOINING: "is joining and must first replicate every segment",
@@ -10,6 +11,8 @@ const STANDINGS = {
   REMOVED: "was removed from the cluster",
 };
 const SILENT = "does not answer: ";
+/** The kinds of the status's warnings that the alerts cover in more detail. */
+const ALERTED = ["DISK_STALLED", "BNG_REPORTS", "CREDENTIAL_EXPIRY", "CERTIFICATE_EXPIRY"];
 const CONDITIONS = {
   stopped: "stopped on this node. See the node's log for the cause",
   suspect: "the local replica differs from the Raft log and is being repaired",
@@ -20,19 +23,16 @@ const CONDITIONS = {
 };
 
 /**
- * @returns the worst problem as a headline, or that there is none, and findings `{level, text, filter}`, the worst first;
- * a filter finds their pools
+ * @returns the worst problem as a headline, or that there is none, and the findings of alerts.js, the worst first
  */
 export function health(cluster) {
   // A single-replica segment without pools needs no leader.
   const model = { ...cluster, segments: cluster.segments.filter((segment) => segment.condition !== "unused") };
   const order = { bad: 0, warn: 1, note: 2 };
   const findings = [
-    ...ownNode(model),
-    ...nodes(model),
-    ...owners(model),
-    ...copies(model),
-    ...pools(model),
+    ...[...ownNode(model), ...owners(model), ...copies(model)].map(aboutCluster),
+    ...alerts(model),
+    ...nodes(model).map(aboutCluster),
     ...told(model),
   ].sort((a, b) => order[a.level] - order[b.level]);
   const level = findings[0]?.level ?? "good";
@@ -40,13 +40,12 @@ export function health(cluster) {
     return { level: level === "warn" || !model.status.ready ? "warn" : "good", headline: headline(model), findings };
   }
   const [first, ...rest] = findings;
-  const end = first.text.indexOf(". ");
-  const more = { ...first, level: "note", text: end < 0 ? "" : first.text.slice(end + 2) };
-  return {
-    level,
-    headline: end < 0 ? first.text.replace(/\.$/, "") : first.text.slice(0, end),
-    findings: more.text || more.filter ? [more, ...rest] : rest,
-  };
+  const [title, text = ""] = first.title ? [first.title, first.text] : first.text.split(/\. (.*)/s);
+  return { level, headline: title.replace(/\.$/, ""), findings: [{ ...first, level: "note", title: "", text }, ...rest] };
+}
+
+function aboutCluster(finding) {
+  return finding.level === "note" ? finding : { ...finding, link: CLUSTER_LINK, commands: ["nexus doctor"] };
 }
 
 function headline({ status, nodes, segments }) {
@@ -131,30 +130,16 @@ function copies({ status, segments, meta }) {
   });
 }
 
-function pools({ pools }) {
-  const findings = [];
-  const full = (pools ?? []).filter((pool) => pressure(pool) === "bad");
-  if (full.length > 0) {
-    findings.push({
-      level: "bad",
-      text: `${names(full.map((pool) => pool.id))} ${full.length === 1 ? "is" : "are"} full and cannot serve new subscribers.`,
-      filter: "full",
-    });
-  }
-  const soon = (pools ?? []).filter((pool) => pressure(pool) === "warn").sort((a, b) => a.fullIn - b.fullIn);
-  if (soon.length === 1) {
-    const when = soon[0].fullIn < Infinity ? ` and will be full in ${span(soon[0].fullIn)} at the current rate` : "";
-    findings.push({ level: "warn", text: `${soon[0].id} is ${percent(soon[0].utilization)} allocated${when}.`, filter: soon[0].id });
-  } else if (soon.length > 1) {
-    const first = soon[0].fullIn < Infinity ? ` The first will be full in ${span(soon[0].fullIn)} at the current rate.` : "";
-    findings.push({ level: "warn", text: `${names(soon.map((pool) => pool.id))} are nearly full.${first}`, filter: "nearly full" });
-  }
-  return findings;
+function alerts({ alerts: list, alertsFailed, status }) {
+  const failure = alertsFailed && status.ready ? [{ level: "warn", text: "The node does not answer the request for alerts, so they may be missing or out of date." }] : [];
+  return [...(list === null ? [] : alertFindings(list)), ...failure];
 }
 
-/** What the node says by itself, but for what is said of its peers already. */
-function told({ status }) {
-  const warnings = status.warnings.filter((text) => !text.includes(SILENT)).map((text) => ({ level: "warn", text: sentence(text) }));
+/** The node's own warnings, except those that another finding repeats. */
+function told({ status, alerts: list, alertsFailed }) {
+  const warnings = status.warning_details
+    .filter(({ kind, message }) => !message.includes(SILENT) && (list === null || alertsFailed || !ALERTED.includes(kind)))
+    .map(({ message }) => ({ level: "warn", text: sentence(message) }));
   const moves = status.moves.length;
   return moves === 0 ? warnings : [...warnings, { level: "note", text: `${plural(moves, "replica move")} in progress.` }];
 }

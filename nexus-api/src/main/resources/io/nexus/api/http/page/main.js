@@ -1,6 +1,7 @@
 // The page: asks its node for the cluster, the pools and what went on, and shows each answer with its age.
 
 import { activity } from "./activity.js";
+import { drawFindings } from "./alerts.js";
 import { el, keep, mark, say } from "./dom.js";
 import { clock, span } from "./format.js";
 import { health } from "./health.js";
@@ -18,6 +19,8 @@ const STATUS_SECONDS = 2;
 /** Keeps the status current over a slow link and on a busy node, when an operator needs it most. */
 const STATUS_SECONDS_MAX = 4;
 const POOLS_SECONDS = 10;
+const ALERTS_SECONDS = 5;
+const ALERTS_SECONDS_MAX = 10;
 const ACTIVITY_SECONDS = 10;
 const SILENT_MILLIS = 5000;
 
@@ -27,6 +30,7 @@ const part = (id) => document.getElementById(id);
 const state = part("state");
 let status = null;
 let poolList = null;
+let alerts = null;
 let busy = new Map();
 let model = null;
 
@@ -42,7 +46,7 @@ function draw() {
   if (status === null) {
     return;
   }
-  model = cluster(status, poolList, busy);
+  model = cluster(status, poolList, busy, alerts);
   drawState();
   part("cluster").hidden = status.cluster_id === "";
   drawRing(model);
@@ -67,16 +71,11 @@ function drawState() {
   }
   const { level, headline, findings } = silent
     ? { level: "bad", headline: `${model?.self.name ?? "This node"} ${heard.refusal ? "refuses this page" : "is not responding"}`, findings: [{ level: "note", text: silence() }] }
-    : health(model);
+    : health({ ...model, alertsFailed: alertsHeard.silentSince > 0 });
   say(state.querySelector("h2"), headline);
   mark(state, "class", level);
   mark(document.body, "class", silent ? "old" : "");
-  keep(state.querySelector("ul"), findings, (finding) => `${finding.text.replace(/\d+ (s|min|h)\b/g, "")} ${finding.filter ?? ""}`, (finding) => el("li", {}, el("span"),
-    finding.filter ? el("button", { type: "button", class: "link", click: () => showPools(finding.filter) }, "Show pools") : ""),
-  (item, finding) => {
-    mark(item, "class", finding.level);
-    say(item.firstChild, finding.text);
-  });
+  drawFindings(state.querySelector("ul"), findings);
   const others = silent && model ? model.nodes.filter((node) => !node.self && isUp(node) && pageOf(node)) : [];
   keep(state.querySelector("nav"), others, (node) => node.node_id, (node) => el("a", { href: pageOf(node) }, `Open ${node.name}`));
 }
@@ -103,6 +102,10 @@ const heard = poll("cluster/status", STATUS_SECONDS, (answer) => {
   status = answer;
   draw();
 }, STATUS_SECONDS_MAX);
+const alertsHeard = poll("api/v1/alerts", ALERTS_SECONDS, (answer) => {
+  alerts = answer;
+  draw();
+}, ALERTS_SECONDS_MAX);
 poll("api/v1/pools", POOLS_SECONDS, (answer) => {
   poolList = answer.pools;
   draw();

@@ -4,8 +4,13 @@
  * @param status of /cluster/status
  * @param pools of /api/v1/pools; null: not heard of yet
  * @param busy allocations that begin a second, by pool
+ * @param alerts the last response of /api/v1/alerts, or null
  */
-export function cluster(status, pools, busy) {
+export function cluster(status, pools, busy, alerts) {
+  const pressures = new Map([
+    ...(alerts?.nearly_full_pools ?? []).map((id) => [id, "warn"]),
+    ...(alerts?.full_pools ?? []).map((id) => [id, "bad"]),
+  ]);
   const nodes = [...status.nodes]
     .sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }))
     .map((node, color) => ({ ...node, color, self: node.node_id === status.node_id, name: node.name || node.node_id }));
@@ -17,10 +22,11 @@ export function cluster(status, pools, busy) {
     poolList: [],
   }));
   const bySegment = new Map(all.map((segment) => [segment.segment, segment]));
-  const shown = (pools ?? []).map((pool) => shownPool(pool, bySegment.get(pool.segment), busy));
+  const shown = (pools ?? []).map((pool) => shownPool(pool, bySegment.get(pool.segment), busy, pressures));
   shown.forEach((pool) => bySegment.get(pool.segment)?.poolList.push(pool));
   return {
     status,
+    alerts,
     nodes,
     self: byId.get(status.node_id) ?? { name: status.node_id, self: true },
     meta: bySegment.get(0),
@@ -29,29 +35,26 @@ export function cluster(status, pools, busy) {
   };
 }
 
-function shownPool(pool, segment, busy) {
+function shownPool(pool, segment, busy, pressures) {
   const left = pool.size - pool.allocated;
   return {
     ...pool,
     owner: segment?.owner ?? null,
     begun: busy.get(pool.id) ?? 0,
     net: pool.forecast.net_per_hour_1h ?? 0, // missing: not known yet
+    pressure: pressures.get(pool.id) ?? "",
     full: left <= 0 && pool.size > 0,
     fullIn: left <= 0 ? 0 : (pool.forecast.full_in_seconds ?? Infinity),
     space: pool.space === "default" ? "" : pool.space,
   };
 }
 
-const SOON = 86400;
-const HIGH = 0.9;
-
-/** "bad": nobody new gets anything; "warn": soon; "": neither. */
+/**
+ * Returns how the node's alerts judge a pool of the model: "bad" if full, "warn" if nearly full, or "". A pool in a group
+ * takes the group's state, so a full first pool of a group with room gives "".
+ */
 export function pressure(pool) {
-  if (pool.full) {
-    return "bad";
-  }
-  const crossed = pool.thresholds ? pool.threshold_crossed > 0 : pool.utilization >= HIGH;
-  return crossed || pool.fullIn < SOON ? "warn" : "";
+  return pool.pressure ?? "";
 }
 
 export function isUp(node) {

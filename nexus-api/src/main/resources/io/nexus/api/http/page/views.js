@@ -1,11 +1,15 @@
 // Shows the view that the URL names. A view consists of the sections of index.html that name it in data-views, and of
 // the content that its `render` function returns.
 
+import { alertsView } from "./alerts.js";
+import { bngView } from "./bng.js";
+import { bngsView } from "./bngs.js";
 import { el, mark } from "./dom.js";
 import { searchView } from "./find.js";
 import { historyView } from "./history.js";
 import { href, onNavigate } from "./navigation.js";
 import { overview } from "./overview.js";
+import { shadowView } from "./shadow.js";
 import { note } from "./ui.js";
 
 /**
@@ -32,8 +36,13 @@ import { note } from "./ui.js";
 /** @type {Map<string, View>} */
 const VIEWS = new Map(Object.entries({
   overview: { title: "Overview", tab: "overview", render: overview },
+  alerts: { title: "Alerts", tab: "overview", render: alertsView },
 
   pools: { title: "Pools", tab: "pools" },
+
+  bngs: { title: "BNGs", tab: "bngs", needs: "read", render: bngsView },
+  bng: { title: "BNG", tab: "bngs", needs: "read", render: bngView },
+  shadow: { title: "Shadow report", tab: "bngs", needs: "read", render: shadowView },
 
   history: { title: "History", tab: "history", needs: "history", render: historyView },
 

@@ -1,0 +1,160 @@
+// The view of one BNG, which RADIUS packets name, or of one gateway id that an API client has used.
+
+import { addressOf, interval, labelOf, lastReport, REFRESH_SECONDS, staleness, stateChip } from "./bngs.js";
+import { el } from "./dom.js";
+import { whole } from "./format.js";
+import { href } from "./navigation.js";
+import { refusalsSection } from "./refusals.js";
+import { conflictTable, describe, dropTable, unreachable } from "./shadow.js";
+import { get, Refused } from "./source.js";
+import { command, facts, findLink, heading, link, note, operand, poolLink, section, table, time } from "./ui.js";
+
+/** @typedef {import("./bngs.js").Bng} Bng */
+/** @typedef {import("./views.js").ViewContext} ViewContext */
+/** @typedef {{subscriber_id: string, ip: string, pool_id: string, circuit_id?: string, expires_at?: string}} Allocation */
+
+const PAGE_ROWS = 25;
+/** No index lists a BNG's allocations. Each request scans a bounded number of rows, and so does one page of this view. */
+const REQUESTS_PER_PAGE = 4;
+
+/** @param {ViewContext} context */
+export function bngView(context) {
+  const id = context.params.get("id");
+  if (!id) {
+    return note(["This BNG has no name or address. See the ", link({ view: "bngs" }, "list of BNGs"), "."]);
+  }
+  return [heading("BNG", id), section(null, async () => {
+    let first = await matches(id);
+    const { bngs } = first;
+    // Leases and refusals name a BNG by its NAS-Identifier, even if the URL has its address.
+    const gateway = bngs.length === 1 ? labelOf(bngs[0].identities[0]) : id;
+    return [
+      section(null, async () => {
+        const list = first ?? await matches(id);
+        first = null;
+        return [staleness(list.as_of), statuses(id, list.bngs)];
+      }, { seconds: REFRESH_SECONDS, signal: context.signal }),
+      bngs.length > 0 && !context.identity.scope
+        && section("Conflicts and dropped packets of the last day", () => traffic(bngs), { seconds: REFRESH_SECONDS, signal: context.signal }),
+      refusalsSection({ bng: gateway }, context),
+      section("Allocations", () => allocations(gateway, bngs, context)),
+    ];
+  })];
+}
+
+/**
+ * Resolves to the BNGs with this name or address. Below feature level 2 there are none, but gateway ids still work.
+ *
+ * @param {string} id
+ */
+function matches(id) {
+  return get(`api/v1/bngs?name_or_address=${encodeURIComponent(id)}`).catch((problem) => {
+    if (problem instanceof Refused && problem.reason === "UPGRADE_REQUIRED") {
+      return { bngs: [], as_of: [] };
+    }
+    throw problem;
+  });
+}
+
+/**
+ * @param {string} id
+ * @param {Bng[]} bngs
+ */
+function statuses(id, bngs) {
+  if (bngs.length === 0) {
+    return [
+      note("No BNG with this name or address has a RADIUS session. An API client that uses it as its gateway id sends no reports."),
+      el("p", {}, "If that gateway has lost its sessions, release all its allocations: ", release(id)),
+    ];
+  }
+  return [
+    bngs.length > 1 && el("p", { class: "warn" }, `${bngs.length} BNGs share this name or address.`),
+    bngs.map((bng) => status(id, bng, bngs.length > 1)),
+    el("p", {}, command(["nexus", "bng", "show", ...operand(id)])),
+  ];
+}
+
+/** @param {string} gateway */
+const release = (gateway) => command(["nexus", "release", `--all-of-gateway=${gateway}`]);
+
+/**
+ * @param {string} id
+ * @param {Bng} bng
+ * @param {boolean} isShared whether the id also selects other BNGs
+ */
+function status(id, bng, isShared) {
+  const [first] = bng.identities;
+  // A release by name covers every BNG of that name, so it needs the name to be this BNG's alone.
+  const releasedBy = first.name === id && !isShared ? id : addressOf(first) || first.name;
+  return [
+    facts([
+      ["State", stateChip(bng)],
+      ["Last report", lastReport(bng)],
+      ["Sessions", `about ${whole(bng.sessions)}`],
+      ["Leases", whole(bng.leases)],
+      ["Reports with a conflict", whole(bng.conflicts)],
+      ["Requested interval", interval(bng.requested_interval_seconds)],
+      ["Observed interval", interval(bng.observed_interval_seconds)],
+      ["Known as", bng.identities.map((identity) => el("div", {}, describe(identity), identity.source && ` from ${identity.source}`))],
+    ]),
+    bng.state === "SILENT" && el("p", { class: "warn" }, "This BNG is silent, so it keeps its leases. If it is running, repair its accounting. ",
+      releasedBy && ["Release its leases only if its sessions have ended: ", release(releasedBy)]),
+    bng.state === "NO_INTERIM_UPDATES" && el("p", { class: "warn" }, "This BNG's leases cannot expire. Enable its interim accounting at the requested interval."),
+    bng.interval_too_long && el("p", { class: "warn" }, "This BNG's leases expire late. Shorten its interim interval, or raise the pool's ttl."),
+    el("section", {}, el("h3", {}, "Pools"), table(bng.pools, [
+      ["Pool", (pool) => poolLink(pool.pool_id)],
+      ["Leases", (pool) => link({ view: "bng", id, pool: pool.pool_id }, whole(pool.leases)), "number"],
+      ["Conflicts", (pool) => pool.conflicts > 0 && whole(pool.conflicts), "number"],
+      ["Last report", lastReport],
+      ["Requested", (pool) => interval(pool.requested_interval_seconds), "number"],
+      ["Observed", (pool) => interval(pool.observed_interval_seconds), "number"],
+    ])),
+  ];
+}
+
+/** @param {Bng[]} bngs */
+async function traffic(bngs) {
+  /** @type {import("./shadow.js").Report} */
+  const report = await get("api/v1/radius/report?since=1d");
+  const identities = bngs.flatMap((bng) => bng.identities);
+  // A packet may carry fewer attributes than the BNG's leases know.
+  const known = new Set(identities.flatMap((identity) => [describe(identity), identity.name, identity.ipv4, identity.ipv6]).filter(Boolean));
+  const senders = report.senders.filter((sender) => identities.some((identity) => identity.source === sender.address));
+  return [
+    unreachable(report),
+    conflictTable(report.conflicts.filter((conflict) => known.has(conflict.holder.bng) || known.has(conflict.reporter.bng))),
+    dropTable(senders),
+  ];
+}
+
+/**
+ * @param {string} gateway
+ * @param {Bng[]} bngs
+ * @param {ViewContext} context
+ */
+async function allocations(gateway, bngs, { params }) {
+  const id = params.get("id") ?? "";
+  const pools = bngs.flatMap((bng) => bng.pools).sort((a, b) => b.leases - a.leases);
+  const pool = params.get("pool") ?? pools[0]?.pool_id;
+  /** @type {Allocation[]} */
+  const rows = [];
+  let token = params.get("page") ?? "";
+  for (let requests = 0; requests < REQUESTS_PER_PAGE && rows.length < PAGE_ROWS && (requests === 0 || token); requests++) {
+    const query = href({ gateway_id: gateway, pool_id: pool, page_size: String(PAGE_ROWS - rows.length), page_token: token });
+    const page = await get(`api/v1/allocations?${query.slice(1)}`);
+    rows.push(...page.allocations);
+    token = page.next_page_token;
+  }
+  return [
+    pool && note(["In pool ", poolLink(pool), ".", pools.length > 1 && " For another pool, select its number of leases above."]),
+    table(rows, [
+      ["Address", (row) => findLink(row.ip)],
+      ["Subscriber", (row) => findLink(row.subscriber_id)],
+      ["Pool", (row) => poolLink(row.pool_id)],
+      ["Circuit", (row) => row.circuit_id],
+      ["Expires", (row) => row.expires_at && time(row.expires_at)],
+    ], token ? "The part that was scanned has none." : "None."),
+    token && el("p", {}, link({ view: "bng", id, pool, page: token }, "Next page")),
+    el("p", {}, command(["nexus", "allocations", `--gateway=${gateway}`, ...(pool ? [`--pool=${pool}`] : [])])),
+  ];
+}

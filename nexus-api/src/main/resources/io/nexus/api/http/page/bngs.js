@@ -1,0 +1,89 @@
+// The list of BNGs, and the parts that the other views about BNGs share with it.
+
+import { el } from "./dom.js";
+import { plural, span, whole } from "./format.js";
+import { get } from "./source.js";
+import { chip, command, heading, link, note, section, table, time, viewForm } from "./ui.js";
+
+/** @typedef {{name: string, ipv4: string, ipv6: string, source: string}} BngIdentity */
+
+/**
+ * @typedef {object} Reporting the figures of a BNG, in one pool or in all
+ * @property {number} leases
+ * @property {number} conflicts
+ * @property {number} last_report_ms
+ * @property {number} requested_interval_seconds
+ * @property {number} observed_interval_seconds
+ */
+
+/**
+ * @typedef {Reporting & {identities: BngIdentity[], state: string, interval_too_long: boolean, sessions: number,
+ *   pools: (Reporting & {pool_id: string})[]}} Bng
+ */
+
+export const REFRESH_SECONDS = 15;
+/** A replica that is further behind than this gets a note. */
+const STALE_MILLIS = 10_000;
+
+/** @param {import("./views.js").ViewContext} context */
+export function bngsView({ identity, signal }) {
+  return [
+    heading("BNGs"),
+    note(["A BNG is listed while it has a RADIUS session or login. ",
+      !identity.scope && ["The ", link({ view: "shadow" }, "shadow report"), " shows dropped packets, conflicts and whether it is safe to cut over."]]),
+    viewForm({ view: "bng" }, "Open", el("label", {}, "Name, address or gateway id",
+      el("input", { name: "id", required: true, autocomplete: "off", autocapitalize: "off", spellcheck: "false" }))),
+    section(null, async () => bngTable(await get("api/v1/bngs")), { seconds: REFRESH_SECONDS, signal }),
+    el("p", {}, command(["nexus", "bng", "list"])),
+  ];
+}
+
+/** @param {{bngs: Bng[], total: number, as_of: {staleness_ms: number}[]}} list */
+function bngTable({ bngs, total, as_of: asOf }) {
+  /** @type {Map<string, number>} */
+  const countByName = new Map();
+  bngs.forEach(({ identities: [{ name }] }) => countByName.set(name, (countByName.get(name) ?? 0) + 1));
+  const nameLink = (/** @type {BngIdentity} */ first) =>
+    link({ view: "bng", id: (countByName.get(first.name) !== 1 && addressOf(first)) || labelOf(first) }, labelOf(first) || "unnamed");
+  return [
+    staleness(asOf),
+    table(bngs, [
+      ["BNG", (bng) => nameLink(bng.identities[0])],
+      ["State", stateChip],
+      ["Last report", lastReport],
+      ["Sessions", (bng) => whole(bng.sessions), "number"],
+      ["Conflicts", (bng) => bng.conflicts > 0 && whole(bng.conflicts), "number"],
+      ["Interval", (bng) => interval(bng.observed_interval_seconds), "number"],
+      ["NAS address", (bng) => addressOf(bng.identities[0])],
+      ["Source", (bng) => bng.identities[0].source],
+    ], "No BNG has a RADIUS session."),
+    total > bngs.length && note(`These are the first ${whole(bngs.length)} of ${plural(total, "BNG")}, silent ones first.`),
+    total > 0 && note("Sessions are an estimate. Conflicts counts the reports that showed two sessions on one address, including past ones."),
+  ];
+}
+
+/** @param {BngIdentity} identity */
+export const addressOf = (identity) => identity.ipv4 || identity.ipv6;
+
+/** @param {BngIdentity} identity */
+export const labelOf = (identity) => identity.name || addressOf(identity) || identity.source;
+
+/** @param {number} seconds 0 if unknown */
+export const interval = (seconds) => seconds > 0 && span(seconds);
+
+/** @param {Reporting} figures */
+export const lastReport = (figures) => (figures.last_report_ms > 0 ? time(figures.last_report_ms) : "never");
+
+/** @param {Bng} bng */
+export function stateChip(bng) {
+  if (bng.state !== "REPORTING") {
+    return chip(bng.state.toLowerCase().replaceAll("_", " "), "warn");
+  }
+  return bng.interval_too_long ? chip("reports late", "warn") : chip("reporting", "good");
+}
+
+/** @param {{staleness_ms: number}[]} asOf */
+export function staleness(asOf) {
+  return asOf.some((segment) => segment.staleness_ms < 0 || segment.staleness_ms > STALE_MILLIS)
+    && el("p", { class: "warn" }, "This node's replicas are not current, so recent reports may be missing.");
+}

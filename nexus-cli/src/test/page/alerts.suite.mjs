@@ -1,0 +1,104 @@
+// "What needs action now?" and "Is a BNG in trouble?" Each test removes its cause, so that later tests see a healthy cluster.
+
+import assert from "node:assert/strict";
+import { describe, it } from "node:test";
+import { markup } from "./browser.mjs";
+
+/** @param {any} shared see page.test.mjs */
+export function alertsSuite(shared) {
+  const { cluster, allocate, release } = shared;
+
+  /** Sends accounting for a session. The node refuses a report that shows a conflict, after it has recorded it. */
+  const account = (user, bng, type, ip) => cluster.api("POST", "radius/accounting", {
+    "User-Name": user, "Acct-Session-Id": user, "NAS-Identifier": bng, "Acct-Status-Type": type, "Framed-IP-Address": ip,
+  }).catch((refusal) => assert.match(refusal.message, /returned 409/));
+
+  /** Runs the command that the page shows, with its placeholders replaced. */
+  async function run(tab, text, values = {}) {
+    const line = await tab.page.locator("#state code").filter({ hasText: text }).first().innerText();
+    return cluster.nexus(...line.replace(/[A-Z_]{4,}/g, (word) => values[word]).split(" ").slice(1));
+  }
+
+  const disappears = (tab, text) => tab.page.locator("#state").filter({ hasNotText: text }).waitFor();
+
+  describe("alerts and BNGs", () => {
+    it("judges a group as a whole, and its remedy works", async () => {
+      await cluster.api("POST", "pools", { id: "york-1", cidr: "10.70.0.0/31", all_addresses: true });
+      await cluster.api("POST", "pools", { id: "york-2", cidr: "10.70.1.0/31", all_addresses: true });
+      await cluster.api("POST", "groups", { id: "york", pools: ["york-1", "york-2"] });
+      await cluster.api("POST", "pools", { id: "kiosk", cidr: "10.70.2.0/31", all_addresses: true });
+      for (const pool of ["york", "kiosk"]) {
+        await allocate("y1", pool);
+        await allocate("y2", pool);
+      }
+      const tab = await shared.signedIn();
+      await tab.sees("#state.bad", "Pool kiosk is full");
+      await tab.sees("#pools tr.bad", "kiosk");
+      await tab.sees("#pools tr:not(.bad, .warn)", /york-1.*2 of 2/);
+      assert.doesNotMatch(await tab.page.innerText("#state"), /(Group|Pool) york/);
+      await run(tab, "pool update kiosk", { WIDER_CIDR: "10.70.2.0/24" });
+
+      await allocate("y3", "york");
+      await allocate("y4", "york");
+      await tab.sees("#state.bad", "Group york is full");
+      await tab.sees("#state a[href='?view=group&id=york']", "Show group");
+      await tab.screenshot("alert-group");
+      assert.match(await cluster.nexus("alerts"), /critical: Group york is full/);
+      await run(tab, "pool create", { NEW_POOL: "york-3", CIDR: "10.70.3.0/24" });
+      await run(tab, "group update york", { NEW_POOL: "york-3" });
+      await disappears(tab, /york|kiosk/);
+      await tab.page.close();
+    });
+
+    it("makes an address conflict a headline, and shows it at the BNG and in the shadow report", async () => {
+      const bng = markup("b");
+      await cluster.api("POST", "pools", { id: "hull", cidr: "10.71.0.0/24", ttl: 3600 });
+      await allocate("hull-server", "hull", { ip: "10.71.0.5", gateway_id: "hull-api" });
+      await account("hull-ann", bng, "Start", "10.71.0.6");
+      await account("hull-bob", bng, "Start", "10.71.0.5");
+      await account("hull-cat", bng, "Start", "10.72.0.9");
+      const tab = await shared.signedIn();
+      try {
+        await tab.sees("#state.bad", "Two sessions use 10.71.0.5 in pool hull");
+        await tab.sees("#state code", "nexus disconnect 10.71.0.5 --in-conflict");
+        assert.match(await run(tab, "explain 10.71.0.5"), /hull-bob/);
+        await tab.assertIntact();
+        await tab.screenshot("alert-conflict");
+
+        assert.ok((await tab.follow("BNGs", "#tabs")).includes(bng));
+        await tab.screenshot("bngs");
+        assert.match(await tab.follow(bng, "#view"), /reporting[^]*10\.71\.0\.5\s+lasting[^]*Refused logins[^]*10\.71\.0\.6\s+hull-ann/);
+        await tab.assertIntact();
+        await tab.screenshot("bng");
+        assert.match(await tab.visit({ view: "shadow" }), /not safe to cut over[^]*lasting[^]*10\.72\.0\.9[^]*nexus pool create/);
+        await tab.assertIntact();
+        await tab.screenshot("shadow");
+        assert.match(await tab.visit({ view: "bng", id: "hull-api" }), /--all-of-gateway=hull-api[^]*10\.71\.0\.5\s+hull-server/);
+      } finally {
+        await account("hull-bob", bng, "Stop", "10.71.0.5");
+        await account("hull-ann", bng, "Stop", "10.71.0.6");
+        await release("hull-server", "hull");
+      }
+      await tab.follow("Overview");
+      await disappears(tab, "10.71.0.5");
+      await tab.page.close();
+    });
+
+    it("shows a limited key only its own BNGs, and warns of a key that expires", async () => {
+      await cluster.api("POST", "pools", { id: "bath", cidr: "10.73.0.0/24" });
+      const key = await cluster.nexus("key", "create", "bath-noc", "--role", "reader", "--pool", "bath");
+      const tab = await shared.signedIn(key);
+      assert.match(await tab.visit({ view: "shadow" }), /needs a credential without limits/);
+      assert.match(await tab.follow("BNGs", "#tabs"), /No BNG has a RADIUS session/);
+      assert.match(await tab.visit({ view: "alerts" }), /There are no alerts/);
+      await tab.page.close();
+
+      await cluster.nexus("key", "expire", "bath-noc", "--in", "1s");
+      const noc = await shared.signedIn();
+      await noc.sees("#state", /The reader credential 'bath-noc' expire[sd] at/);
+      await run(noc, "key expire bath-noc");
+      await disappears(noc, "bath-noc");
+      await noc.page.close();
+    });
+  });
+}
