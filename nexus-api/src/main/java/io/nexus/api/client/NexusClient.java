@@ -12,6 +12,7 @@ import io.nexus.api.client.node.NodeSet;
 import io.nexus.api.client.route.RingCache;
 import io.nexus.api.client.watch.WatchFeed;
 import io.nexus.api.client.watch.WatchListener;
+import io.nexus.api.v1.AddressMap;
 import io.nexus.api.v1.AlertServiceGrpc;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.AllocateResponse;
@@ -24,10 +25,12 @@ import io.nexus.api.v1.DeletePoolRequest;
 import io.nexus.api.v1.DeletePoolResponse;
 import io.nexus.api.v1.ExplainRequest;
 import io.nexus.api.v1.ExplainResponse;
+import io.nexus.api.v1.GetAddressMapRequest;
 import io.nexus.api.v1.GetKeyRequest;
 import io.nexus.api.v1.GetKeyResponse;
 import io.nexus.api.v1.GetPoolRequest;
 import io.nexus.api.v1.GetRadiusReportRequest;
+import io.nexus.api.v1.GetUsageRequest;
 import io.nexus.api.v1.HashringRequest;
 import io.nexus.api.v1.HashringResponse;
 import io.nexus.api.v1.HistoryServiceGrpc;
@@ -53,6 +56,8 @@ import io.nexus.api.v1.RenewResponse;
 import io.nexus.api.v1.StatusRequest;
 import io.nexus.api.v1.StatusResponse;
 import io.nexus.api.v1.UpdatePoolRequest;
+import io.nexus.api.v1.Usage;
+import io.nexus.api.v1.UsageServiceGrpc;
 import io.nexus.api.v1.WatchRequest;
 import io.nexus.api.v1.WhoHadRequest;
 import io.nexus.api.v1.WhoHadResponse;
@@ -316,6 +321,16 @@ public final class NexusClient implements AutoCloseable {
      */
     public <Q, R> CompletableFuture<R> ask(MethodDescriptor<Q, R> method, Q request) {
         return callWithRequestId(method, request, RetryMode.IDEMPOTENT);
+    }
+
+    /** Returns the utilization history and the forecasts of a pool or pool group, from the responding node. */
+    public CompletableFuture<Usage> getUsage(GetUsageRequest request) {
+        return read(UsageServiceGrpc.getGetUsageMethod(), request);
+    }
+
+    /** Counts the allocated, held, reserved and free addresses in each part of a pool or pool group. */
+    public CompletableFuture<AddressMap> getAddressMap(GetAddressMapRequest request) {
+        return read(UsageServiceGrpc.getGetAddressMapMethod(), request);
     }
 
     /** Lists the BNGs that have RADIUS sessions, with the state of their accounting, from the responding node's replicas. */

@@ -4,9 +4,9 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.directory.PoolForecast;
 import io.nexus.api.service.history.UnitReader;
+import io.nexus.api.service.pool.PoolReader.ReservationListing;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.pool.PoolService.PoolView;
-import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.v1.Forecast;
 import io.nexus.api.v1.ListReservationsResponse;
 import io.nexus.api.v1.Pool;
@@ -23,7 +23,6 @@ import io.nexus.statemachine.model.PoolOptions;
 import io.nexus.statemachine.model.PoolRange;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
-import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -112,13 +111,13 @@ public final class PoolMapper {
                 .build();
     }
 
-    public static ListReservationsResponse reservations(
-            List<UnitReader.Reservation> reservations, List<ReadPosition> asOf) {
-        ListReservationsResponse.Builder response = ListReservationsResponse.newBuilder();
-        for (UnitReader.Reservation reservation : reservations) {
+    public static ListReservationsResponse reservations(ReservationListing listing) {
+        ListReservationsResponse.Builder response =
+                ListReservationsResponse.newBuilder().setNextPageToken(listing.next());
+        for (UnitReader.Reservation reservation : listing.reservations()) {
             response.addReservations(reservation(reservation));
         }
-        return response.addAllAsOf(ProtoMapper.asOf(asOf)).build();
+        return response.addAllAsOf(ProtoMapper.asOf(listing.asOf())).build();
     }
 
     public static Reservation reservation(UnitReader.Reservation reservation) {
@@ -180,7 +179,7 @@ public final class PoolMapper {
                 .build();
     }
 
-    private static Forecast forecast(PoolForecast forecast) {
+    static Forecast forecast(PoolForecast forecast) {
         Forecast.Builder builder = Forecast.newBuilder()
                 .setObservedSeconds(forecast.observedSeconds())
                 .setFullInSeconds(forecast.secondsToFull());

@@ -16,10 +16,11 @@ public final class QueryMapper {
 
     public static AllocationFilter filter(ListAllocationsRequest request) {
         return AllocationFilter.of(
-                request.getPoolId(),
-                request.getGatewayId(),
-                request.getCircuitId(),
-                request.getExpiringWithinSeconds());
+                        request.getPoolId(),
+                        request.getGatewayId(),
+                        request.getCircuitId(),
+                        request.getExpiringWithinSeconds())
+                .withPrefix(request.getPrefix());
     }
 
     public static ListAllocationsResponse response(Listing listing) {

@@ -33,6 +33,7 @@ import io.nexus.api.transport.grpc.QueryEndpoint;
 import io.nexus.api.transport.grpc.RecordEndpoint;
 import io.nexus.api.transport.grpc.StreamEndpoint;
 import io.nexus.api.transport.grpc.UpgradeEndpoint;
+import io.nexus.api.transport.grpc.UsageEndpoint;
 import io.nexus.api.transport.grpc.WatchEndpoint;
 import io.nexus.api.transport.http.HttpServer;
 import io.nexus.api.v1.ClusterServiceGrpc;
@@ -84,6 +85,7 @@ final class Endpoints implements AutoCloseable {
                 new UpgradeEndpoint(services.upgrades),
                 new AlertEndpoint(services.alerts),
                 new DiagnosticsEndpoint(services.diagnostics),
+                new UsageEndpoint(services.usage),
                 new GroupEndpoint(services.catalogue.groups(), services.pools),
                 new IspEndpoint(services.catalogue.isps()),
                 new CredentialEndpoint(services.credentials, services.clock),
@@ -109,6 +111,7 @@ final class Endpoints implements AutoCloseable {
                 services.allocations,
                 services.lookups,
                 services.pools,
+                services.usage,
                 services.cluster,
                 services.alerts,
                 services.records,

@@ -179,6 +179,7 @@ public final class NexusNode implements AutoCloseable {
         Services services = new Services(base, ready, version);
         Endpoints servers = new Endpoints(base, services, ready, access);
         endpoints = servers;
+        peerServer.add(services.usageSampler);
         peerServer.add(services.counterCollector);
         PeerTls peerTls = base.peerTls();
         if (peerTls != null) {

@@ -55,6 +55,9 @@ import io.nexus.api.service.read.LookupThreads;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.read.UnusedSegmentView;
 import io.nexus.api.service.record.RecordService;
+import io.nexus.api.service.usage.UsageFiles;
+import io.nexus.api.service.usage.UsageQueryService;
+import io.nexus.api.service.usage.UsageSampler;
 import io.nexus.api.transport.radius.DisconnectSender;
 import io.nexus.api.transport.radius.DropCause;
 import io.nexus.api.watch.keyspace.AllocationsSubtree;
@@ -73,6 +76,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,6 +115,8 @@ final class Services implements AutoCloseable {
     final RecordService records;
     final Keyspace keyspace;
     final AllocationQueryService queries;
+    final UsageQueryService usage;
+    final UsageSampler usageSampler;
     final BngReleaseService bngReleases;
     final DisconnectService disconnects;
     final RadiusServices radius;
@@ -147,6 +153,9 @@ final class Services implements AutoCloseable {
                 new AllocationService(groupReader, router, gate.lookups(), base.meters(), bngMonitor::silentLeases);
         bindingSweeper = new BindingSweeper(base.store(), base.pools(), gate.groups(), router, base.ids(), self);
         queries = new AllocationQueryService(freshness, catalogueDirectory, clock, keyspaceThreads);
+        UsageFiles usageFiles = new UsageFiles(base.setup().directory().usage());
+        usage = new UsageQueryService(usageFiles, freshness, catalogueDirectory, clock, keyspaceThreads);
+        usageSampler = new UsageSampler(usageFiles, base.pools(), readView::stalenessMillis, this::bulkChannels, clock);
         bngReleases = new BngReleaseService(router, clock);
         records = new RecordService(base.records(), recordThreads, gate::isOpen);
 
@@ -273,6 +282,13 @@ final class Services implements AutoCloseable {
         return channels;
     }
 
+    private List<Channel> bulkChannels() {
+        return gate.cluster().plan().nodes().stream()
+                .filter(node -> !node.nodeId().equals(self))
+                .<Channel>flatMap(node -> Stream.ofNullable(gate.peers().bulk(node.nodeId())))
+                .toList();
+    }
+
     private List<Subtree> subtrees() {
         List<Subtree> subtrees = new ArrayList<>(List.of(
                 new PoolsSubtree(base.store(), base.pools()),
@@ -300,6 +316,7 @@ final class Services implements AutoCloseable {
     void start() {
         bindingSweeper.start(base.setup().maxSegments());
         shrinkMonitor.start();
+        usageSampler.start(gate::isOpen);
         bngMonitor.start();
     }
 
@@ -309,6 +326,7 @@ final class Services implements AutoCloseable {
                 disconnectSender,
                 bindingSweeper,
                 shrinkMonitor,
+                usageSampler,
                 bngMonitor,
                 recordThreads,
                 groupThreads,

@@ -217,6 +217,11 @@ public final class RequestValidator {
         return value("ip", AddressText.parseAddressOrPrefix(ip));
     }
 
+    /** Parses the address or prefix that narrows a list or a map. Returns null for an empty text. */
+    public static @Nullable Prefix prefixFilter(String text) {
+        return text.isEmpty() ? null : value("prefix", AddressText.parseAddressOrPrefix(text));
+    }
+
     /**
      * Returns the error for a lookup of a prefix that spans several units. A "not found" would be misleading, because
      * several subscribers may hold parts of the prefix.

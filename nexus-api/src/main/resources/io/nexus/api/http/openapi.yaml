@@ -41,6 +41,7 @@ paths:
         - $ref: '#/components/parameters/PoolFilter'
         - $ref: '#/components/parameters/GatewayFilter'
         - $ref: '#/components/parameters/CircuitFilter'
+        - $ref: '#/components/parameters/PrefixFilter'
         - $ref: '#/components/parameters/Within'
         - $ref: '#/components/parameters/PageSize'
         - $ref: '#/components/parameters/PageToken'
@@ -145,6 +146,7 @@ paths:
             With `expiring` as the subscriber, list the leases that expire within this duration, such as `1h`.
         - $ref: '#/components/parameters/GatewayFilter'
         - $ref: '#/components/parameters/CircuitFilter'
+        - $ref: '#/components/parameters/PrefixFilter'
         - $ref: '#/components/parameters/PageSize'
         - $ref: '#/components/parameters/PageToken'
         - $ref: '#/components/parameters/ListFormat'
@@ -508,6 +510,7 @@ paths:
         - $ref: '#/components/parameters/Id'
         - $ref: '#/components/parameters/GatewayFilter'
         - $ref: '#/components/parameters/CircuitFilter'
+        - $ref: '#/components/parameters/PrefixFilter'
         - $ref: '#/components/parameters/Within'
         - $ref: '#/components/parameters/PageSize'
         - $ref: '#/components/parameters/PageToken'
@@ -661,6 +664,55 @@ paths:
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
 
+  /api/v1/pools/{id}/usage:
+    get:
+      operationId: getUsage
+      tags: [pools]
+      summary: Get the utilization history and forecasts of a pool or pool group
+      parameters:
+        - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/Token'
+        - $ref: '#/components/parameters/MaxStaleness'
+        - $ref: '#/components/parameters/FromLeader'
+        - $ref: '#/components/parameters/TokenHeader'
+      responses:
+        '200':
+          description: The utilization, as this node has recorded it.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Usage'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/PoolNotFound'}
+        '429': {$ref: '#/components/responses/RateLimited'}
+        '500': {$ref: '#/components/responses/WriteLost'}
+        '503': {$ref: '#/components/responses/ReadUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /api/v1/pools/{id}/map:
+    get:
+      operationId: getAddressMap
+      tags: [pools]
+      summary: Map the address space of a pool or pool group
+      parameters:
+        - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/PrefixFilter'
+        - $ref: '#/components/parameters/Token'
+        - $ref: '#/components/parameters/MaxStaleness'
+        - $ref: '#/components/parameters/FromLeader'
+        - $ref: '#/components/parameters/TokenHeader'
+      responses:
+        '200':
+          description: The counts of each part of each pool.
+          content: {application/json: {schema: {$ref: '#/components/schemas/AddressMap'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/PoolNotFound'}
+        '429': {$ref: '#/components/responses/RateLimited'}
+        '500': {$ref: '#/components/responses/WriteLost'}
+        '503': {$ref: '#/components/responses/ReadUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
   /api/v1/pools/{id}/reservations:
     get:
       operationId: listReservations
@@ -668,6 +720,10 @@ paths:
       summary: List the reservations of a pool
       parameters:
         - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/PrefixFilter'
+        - $ref: '#/components/parameters/PageSize'
+          description: Page size from 1 to 1000. Without it, the response has all reservations.
+        - $ref: '#/components/parameters/PageToken'
         - $ref: '#/components/parameters/Token'
         - $ref: '#/components/parameters/MaxStaleness'
         - $ref: '#/components/parameters/FromLeader'
@@ -1942,6 +1998,11 @@ components:
       in: query
       schema: {type: string}
       description: The `next_page_token` of the previous page. Send the same filters with it.
+    PrefixFilter:
+      name: prefix
+      in: query
+      schema: {type: string}
+      description: Return only what overlaps this address or prefix.
     PoolFilter:
       name: pool_id
       in: query
@@ -2711,10 +2772,83 @@ components:
 
     ListReservationsResponse:
       type: object
-      required: [reservations, as_of]
+      required: [reservations, as_of, next_page_token]
       properties:
         reservations: {type: array, items: {$ref: '#/components/schemas/Reservation'}}
         as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
+        next_page_token: {type: string, description: Empty on the last page.}
+
+    Usage:
+      type: object
+      description: The figures of a pool group are the sums over its present pools.
+      required: [size, allocated, held, available, forecast, trend, samples, as_of, answered_by]
+      properties:
+        size: {type: integer}
+        allocated: {type: integer}
+        held: {type: integer, description: 'On hold, quarantined or declined.'}
+        available: {type: integer, description: 'Unallocated, including held, in the pools that are not draining or sealed.'}
+        forecast:
+          type: object
+          description: The rates are missing until the node has observed a pool for 300 seconds.
+          required: [observed_seconds, full_in_seconds]
+          properties:
+            net_per_hour_1h: {type: number}
+            net_per_hour_24h: {type: number}
+            observed_seconds: {type: integer}
+            full_in_seconds: {type: integer, description: 'At the faster rate; -1 if not filling or not known.'}
+        trend: {$ref: '#/components/schemas/UsageTrend'}
+        samples: {type: array, items: {$ref: '#/components/schemas/UsageSample'}, description: 'The peak of each observed hour of the last 60 days, oldest first.'}
+        as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
+        answered_by: {type: string}
+
+    UsageSample:
+      type: object
+      required: [time, allocated, held, size, demo]
+      properties:
+        time: {type: integer, description: 'The start of the hour, in Unix seconds.'}
+        allocated: {type: integer}
+        held: {type: integer}
+        size: {type: integer}
+        demo: {type: boolean, description: 'Generated by `nexus demo`, not observed.'}
+
+    UsageTrend:
+      type: object
+      description: A least-squares line through the daily peaks of the last 30 days.
+      required: [days, per_day, peak, full_in_seconds]
+      properties:
+        days: {type: integer, description: 'The number of peaks; below 7 there is no line.'}
+        per_day: {type: number}
+        peak: {type: integer, description: The value of the line now.}
+        full_in_seconds: {type: integer, description: '-1 if there is no line, or the pool is not full within ten years.'}
+
+    AddressMap:
+      type: object
+      required: [pools, as_of, answered_by]
+      properties:
+        pools: {type: array, items: {$ref: '#/components/schemas/PoolMap'}}
+        as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
+        answered_by: {type: string}
+
+    PoolMap:
+      type: object
+      required: [pool_id, prefix, cells]
+      properties:
+        pool_id: {type: string}
+        prefix: {type: string}
+        cells: {type: array, items: {$ref: '#/components/schemas/MapCell'}, description: 'In address order; at most 256.'}
+
+    MapCell:
+      type: object
+      description: Each address or allocatable prefix counts in exactly one state.
+      required: [prefix, allocated, held, reserved, excluded, free, estimated]
+      properties:
+        prefix: {type: string}
+        allocated: {type: integer}
+        held: {type: integer, description: 'On hold, quarantined or declined.'}
+        reserved: {type: integer, description: 'Reserved, and neither allocated nor held.'}
+        excluded: {type: integer}
+        free: {type: integer}
+        estimated: {type: boolean, description: 'Extrapolated from a sample, because the map reached its limit of rows.'}
 
     LookupResponse:
       type: object

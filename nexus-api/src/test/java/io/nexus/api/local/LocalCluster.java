@@ -51,6 +51,8 @@ import io.nexus.api.service.radius.report.RadiusCounters;
 import io.nexus.api.service.radius.report.RadiusReportService;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.record.RecordService;
+import io.nexus.api.service.usage.UsageFiles;
+import io.nexus.api.service.usage.UsageQueryService;
 import io.nexus.api.transport.radius.DropCause;
 import io.nexus.api.watch.WatchHub;
 import io.nexus.api.watch.Watches;
@@ -68,6 +70,7 @@ import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.rows.NexusIndexRule;
 import io.nexus.statemachine.storage.InMemoryNodeStore;
 import io.nexus.statemachine.storage.InMemoryRecordDisk;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -118,6 +121,9 @@ public final class LocalCluster implements AutoCloseable {
     public final CatalogueServices catalogue;
     public final AllocationService allocations;
     public final PoolService pools;
+    /** Has no stored history, because nothing samples this cluster. */
+    public final UsageQueryService usage;
+
     public final CallContextFactory contexts;
     public final PoolShrinking shrinking;
     public final LookupService lookupService;
@@ -195,6 +201,12 @@ public final class LocalCluster implements AutoCloseable {
         allocations = new AllocationService(
                 new PoolGroupReader(store, threads), router, lookups, meters, bngMonitor::silentLeases);
         pools = new PoolService(router, ages, new SingleReplicaPools(new SteadyCluster(NODE, plan()), 3), lookups);
+        usage = new UsageQueryService(
+                new UsageFiles(Path.of("target", "no-usage-history")),
+                ages,
+                catalogueDirectory.catalogueDirectory(),
+                leaseClock,
+                threads);
         shrinking = new PoolShrinking(router);
         lookupService = new LookupService(lookups, NODE, meters);
         catalogue = new CatalogueServices(

@@ -40,6 +40,8 @@ final class RetryProperties {
             "List",
             "GetPool",
             "ListPools",
+            "GetUsage",
+            "GetAddressMap",
             "ListReservations",
             "ListAllocations",
             "StreamAllocations",

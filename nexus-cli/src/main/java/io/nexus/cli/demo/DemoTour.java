@@ -17,6 +17,7 @@ import io.nexus.cli.output.Colors;
 import io.nexus.cli.output.ProgressBar;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -57,6 +58,7 @@ public final class DemoTour {
         lookUpEverywhere();
         failover(pool);
         verify();
+        addUsageHistory();
         return ledger.violations();
     }
 
@@ -296,6 +298,13 @@ public final class DemoTour {
         } else {
             violations.stream().limit(20).forEach(violation -> printLine("%s", colors.red("VIOLATION: " + violation)));
         }
+    }
+
+    private void addUsageHistory() {
+        try (NexusClient client = client(cluster.servers())) {
+            DemoUsageHistory.write(cluster, client.listPools("").join().getPoolsList(), Instant.now());
+        }
+        printLine("added %d days of invented utilization history for the status page", DemoUsageHistory.DAYS);
     }
 
     private String nodeName(String nodeId) {

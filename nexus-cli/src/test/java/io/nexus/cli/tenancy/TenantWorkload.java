@@ -125,6 +125,7 @@ final class TenantWorkload {
                     "pools/blue#",
                     "pools/blue#/allocations",
                     "pools/blue#/reservations",
+                    "pools/blue#/map",
                     "pools/blue#-v6/allocations",
                     "isps/blue#",
                     "explain?ip=10.#.0.2",

@@ -45,6 +45,11 @@ public record DataDirectory(Path root) {
         return root.resolve("marks");
     }
 
+    /** The utilization history of the pools. A node that loses it copies it from its peers. */
+    public Path usage() {
+        return root.resolve("usage");
+    }
+
     /** The state and reports of disaster recovery. */
     public Path recovery() {
         return root.resolve("recovery");

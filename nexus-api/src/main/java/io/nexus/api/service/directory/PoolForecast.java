@@ -1,5 +1,7 @@
 package io.nexus.api.service.directory;
 
+import java.util.List;
+
 /**
  * The rate at which a pool fills, and the time until it is full at that rate.
  *
@@ -25,6 +27,16 @@ public record PoolForecast(double perHourNow, double perHourDay, long observedSe
 
     private static boolean isKnown(long observedSeconds) {
         return observedSeconds >= OBSERVED_SECONDS_MIN;
+    }
+
+    /** Returns the forecast for pools that share their free units. It leaves out the rates that are not known yet. */
+    public static PoolForecast sum(List<PoolForecast> pools, long freeUnits) {
+        List<PoolForecast> known = pools.stream().filter(PoolForecast::isKnown).toList();
+        return of(
+                freeUnits,
+                known.stream().mapToDouble(PoolForecast::perHourNow).sum() / SECONDS_PER_HOUR,
+                known.stream().mapToDouble(PoolForecast::perHourDay).sum() / SECONDS_PER_HOUR,
+                pools.stream().mapToLong(PoolForecast::observedSeconds).max().orElse(0));
     }
 
     /**

@@ -79,18 +79,19 @@ public final class PoolReader {
     /**
      * The result of a reservation read.
      *
+     * @param next the token of the next page; empty on the last page
      * @param asOf the positions of the catalogue and of the pool's segment
      */
-    public record ReservationListing(List<UnitReader.Reservation> reservations, List<ReadPosition> asOf) {}
+    public record ReservationListing(List<UnitReader.Reservation> reservations, String next, List<ReadPosition> asOf) {}
 
     /** Lists the reservations of a pool. Fails with NO_SUCH_POOL if it does not exist. */
     public CompletableFuture<ReservationListing> reservations(
-            String poolId, Requests.Freshness freshness, CallContext context) {
+            String poolId, ReservationQuery query, Requests.Freshness freshness, CallContext context) {
         List<String> requested = List.of(RequestValidator.pool("pool_id", poolId));
         return awaitConsistency(requested, freshness, context).thenCompose(replicas -> {
             Map<Integer, ReadPosition> positions = replicas.positions();
             return lookups.reservations(poolId, context)
-                    .thenApply(found -> new ReservationListing(
+                    .thenApply(found -> query.page(
                             found,
                             ReplicaFreshness.select(
                                     positions,

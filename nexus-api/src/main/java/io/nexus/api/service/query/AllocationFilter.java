@@ -2,7 +2,13 @@ package io.nexus.api.service.query;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.RequestValidator;
+import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.AddressRange;
+import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.UnitRange;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.RowKeys;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +20,14 @@ import org.jspecify.annotations.Nullable;
  * @param gateway the id of a BNG; empty for any
  * @param circuit a circuit id; empty for any
  * @param expiringWithinSeconds matches leases that expire within this time unless renewed; 0 for any expiry, or none
+ * @param prefix matches the allocations that overlap it; null for any
  */
-public record AllocationFilter(@Nullable String poolId, String gateway, String circuit, long expiringWithinSeconds) {
+public record AllocationFilter(
+        @Nullable String poolId,
+        String gateway,
+        String circuit,
+        long expiringWithinSeconds,
+        @Nullable Prefix prefix) {
     private static final long EXPIRING_WITHIN_SECONDS_MAX = TimeUnit.DAYS.toSeconds(3_660);
 
     /** Validates the criteria. Throws a {@code ProblemException} that names the invalid field. */
@@ -30,7 +42,26 @@ public record AllocationFilter(@Nullable String poolId, String gateway, String c
         }
         RequestValidator.attachment(gateway, circuit);
         String pool = poolId.isEmpty() ? null : RequestValidator.pool("pool_id", poolId);
-        return new AllocationFilter(pool, gateway, circuit, expiringWithinSeconds);
+        return new AllocationFilter(pool, gateway, circuit, expiringWithinSeconds, null);
+    }
+
+    /** Returns this filter with the address or prefix; an empty text matches any. */
+    public AllocationFilter withPrefix(String text) {
+        return new AllocationFilter(
+                poolId, gateway, circuit, expiringWithinSeconds, RequestValidator.prefixFilter(text));
+    }
+
+    /** Returns the units of the pool that can match, or null if none can. */
+    @Nullable
+    UnitRange units(PoolSpec pool) {
+        if (prefix == null) {
+            return new UnitRange(0, RowKeys.UNIT_MAX);
+        }
+        return prefix.overlaps(pool.cidr())
+                ? AddressPlan.of(pool)
+                        .units(AddressRange.of(prefix).within(pool.cidr()))
+                        .get(0) // a prefix is one range
+                : null;
     }
 
     /** A lease that is past its expiry time, but that the log has not expired yet, counts as expiring. */
@@ -52,6 +83,7 @@ public record AllocationFilter(@Nullable String poolId, String gateway, String c
      * Returns a hash that is equal on every node. Page tokens carry it, so that they work only with their own filter.
      */
     int fingerprint() {
-        return Objects.hash(poolId == null ? "" : poolId, gateway, circuit, expiringWithinSeconds);
+        return Objects.hash(poolId == null ? "" : poolId, gateway, circuit, expiringWithinSeconds)
+                + (prefix == null ? 0 : prefix.toString().hashCode());
     }
 }

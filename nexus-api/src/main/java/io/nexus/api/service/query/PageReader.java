@@ -2,6 +2,7 @@ package io.nexus.api.service.query;
 
 import io.nexus.api.service.AllocationView;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.UnitRange;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.CutoffsRow;
 import io.nexus.statemachine.rows.RowKeys;
@@ -60,7 +61,8 @@ final class PageReader {
         int rowsLeft = ROWS_PER_PAGE_MAX;
         int poolsLeft = POOLS_PER_PAGE_MAX;
         for (PoolEntry pool : pools) {
-            if (Integer.compareUnsigned(pool.instance(), from.instance()) < 0) {
+            UnitRange units = filter.units(pool.spec());
+            if (units == null || Integer.compareUnsigned(pool.instance(), from.instance()) < 0) {
                 continue;
             }
             PageToken start = pool.instance() == from.instance() ? from : new PageToken(pool.instance(), 0);
@@ -69,7 +71,7 @@ final class PageReader {
             }
             segmentsRead.add(pool.segment());
             Scan scan = new Scan(pool, segments.apply(pool.segment()), found, max, rowsLeft);
-            PageToken next = scan.run(start.unit());
+            PageToken next = scan.run(Math.max(start.unit(), units.first()), units.last());
             if (next != null) {
                 return new Page(found, next, segmentsRead);
             }
@@ -98,15 +100,15 @@ final class PageReader {
             this.rowsMax = rowsMax;
         }
 
-        /** Scans from the unit on. Returns the start of the next page, or null at the end of the pool. */
+        /** Scans from the unit on. Returns the start of the next page, or null once the last unit is scanned. */
         @Nullable
-        PageToken run(long unit) {
+        PageToken run(long unit, long lastUnit) {
             CutoffsRow cutoffs =
                     CutoffsRow.in(rows, pool.instance()); // must be read before the rows that they apply to
             rows.scan(
                     RowKeys.allocationsOf(pool.instance()),
                     RowKeys.allocation(pool.instance(), unit),
-                    (key, value) -> visit(key, value, cutoffs));
+                    (key, value) -> RowKeys.unit(key) <= lastUnit && visit(key, value, cutoffs));
             return next;
         }
 

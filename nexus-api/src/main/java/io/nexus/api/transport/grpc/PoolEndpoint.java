@@ -7,6 +7,7 @@ import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.PoolReader;
 import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.service.pool.ReservationQuery;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.DeletePoolRequest;
 import io.nexus.api.v1.DeletePoolResponse;
@@ -108,8 +109,14 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
         UnaryCalls.respond(
                 observer,
                 context -> reader.reservations(
-                        request.getPoolId(), ProtoMapper.freshness(request.getConsistency()), context),
-                listing -> PoolMapper.reservations(listing.reservations(), listing.asOf()));
+                        request.getPoolId(),
+                        ReservationQuery.of(
+                                request.getPrefix(),
+                                Integer.toUnsignedLong(request.getPageSize()),
+                                request.getPageToken()),
+                        ProtoMapper.freshness(request.getConsistency()),
+                        context),
+                PoolMapper::reservations);
     }
 
     @Override

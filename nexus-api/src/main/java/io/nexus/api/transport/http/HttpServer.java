@@ -25,6 +25,7 @@ import io.nexus.api.service.query.AllocationQueryService;
 import io.nexus.api.service.radius.RadiusServices;
 import io.nexus.api.service.radius.report.RadiusReportService;
 import io.nexus.api.service.record.RecordService;
+import io.nexus.api.service.usage.UsageQueryService;
 import io.nexus.api.tls.NodeTls;
 import io.nexus.api.transport.http.route.ActivityRoutes;
 import io.nexus.api.transport.http.route.AlertRoutes;
@@ -46,6 +47,7 @@ import io.nexus.api.transport.http.route.RadiusRoutes;
 import io.nexus.api.transport.http.route.RecordRoutes;
 import io.nexus.api.transport.http.route.Routes;
 import io.nexus.api.transport.http.route.ShortRoutes;
+import io.nexus.api.transport.http.route.UsageRoutes;
 import io.nexus.api.transport.http.route.VerifyRoutes;
 import io.nexus.api.watch.Watches;
 import io.nexus.api.watch.keyspace.Keyspace;
@@ -113,6 +115,7 @@ public final class HttpServer implements AutoCloseable {
             AllocationService allocations,
             LookupService lookups,
             PoolService pools,
+            UsageQueryService usage,
             ClusterService cluster,
             AlertService alerts,
             RecordService records,
@@ -228,6 +231,7 @@ public final class HttpServer implements AutoCloseable {
                 .register(routes);
         new RecordRoutes(services.records()).register(routes);
         new CatalogueRoutes(services.catalogue()).register(routes);
+        new UsageRoutes(services.usage()).register(routes);
         new RadiusRoutes(services.radius().access(), services.radius().accounting()).register(routes);
         new VerifyRoutes(services.verifications()).register(routes);
         new KeyRoutes(services.keyspace()).register(routes);

@@ -18,6 +18,7 @@ import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.PoolReader;
 import io.nexus.api.service.pool.PoolReader.PoolListing;
 import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.service.pool.ReservationQuery;
 import io.nexus.api.service.pool.SingleReplicaPools;
 import io.nexus.api.service.query.AllocationFilter;
 import io.nexus.api.service.query.AllocationQueryService;
@@ -79,7 +80,7 @@ final class DemandedReadsTest extends LookupFixture {
         var stream = lists.stream(OF_V4, "", written, soon());
         var pool = pools.get("v4", written, soon());
         var all = pools.list("", written, soon());
-        var reservations = pools.reservations("v4", written, soon());
+        var reservations = pools.reservations("v4", ReservationQuery.of("", 0, ""), written, soon());
         assertThat(List.of(list, stream, pool, all, reservations)).noneMatch(CompletableFuture::isDone);
         c.copy(alice);
         assertThat(subscribers(join(list))).containsExactly("alice");
@@ -205,7 +206,8 @@ final class DemandedReadsTest extends LookupFixture {
         steps.forEach(c::copy);
         Listing found = join(list(AllocationFilter.of("small", "", "", 0), Freshness.ANY, soon()));
         assertThat(subscribers(found)).containsExactlyInAnyOrderElementsOf(subscribers);
-        assertThat(join(pools.reservations("small", Freshness.ANY, soon())).reservations())
+        assertThat(join(pools.reservations("small", ReservationQuery.of("", 0, ""), Freshness.ANY, soon()))
+                        .reservations())
                 .extracting(reservation -> reservation.prefix().address())
                 .containsExactly("10.5.0.9");
     }

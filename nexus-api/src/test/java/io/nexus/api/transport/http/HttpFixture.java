@@ -55,6 +55,7 @@ final class HttpFixture implements AutoCloseable {
                         cluster.allocations,
                         cluster.lookupService,
                         cluster.pools,
+                        cluster.usage,
                         cluster.cluster,
                         cluster.alerts,
                         cluster.records,

@@ -78,6 +78,9 @@ final class OpenApiAnswersTest {
         post("/api/v1/pools/p/reservations", "{\"ip\":\"10.0.0.7\",\"subscriber_id\":\"r\"}");
         post("/api/v1/pools/p/reservations", "{\"ip\":\"10.0.0.7\",\"subscriber_id\":\"other\"}");
         get("/api/v1/pools/p/reservations");
+        get("/api/v1/pools/p/reservations?prefix=10.0.0.0/28&page_size=1&page_token=10.0.0.1");
+        get("/api/v1/pools/p/usage");
+        get("/api/v1/pools/p/map?prefix=10.0.0.0/28");
         nexus.cluster.passSeconds(1);
         call("DELETE", "/api/v1/pools/p/reservations/10.0.0.7", null);
         get("/api/v1/history/10.0.0.7");

@@ -11,6 +11,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.nexus.api.service.record.RecordField;
 import io.nexus.api.service.record.RecordKind;
 import io.nexus.api.transport.http.json.OpenApiDocument;
+import io.nexus.api.v1.AddressMap;
 import io.nexus.api.v1.AllocateResponse;
 import io.nexus.api.v1.ExplainResponse;
 import io.nexus.api.v1.HashringResponse;
@@ -24,6 +25,8 @@ import io.nexus.api.v1.ReleaseGatewayResponse;
 import io.nexus.api.v1.ReleaseResponse;
 import io.nexus.api.v1.RenewResponse;
 import io.nexus.api.v1.StatusResponse;
+import io.nexus.api.v1.UsageSample;
+import io.nexus.api.v1.UsageTrend;
 import io.nexus.api.v1.VerifyProgress;
 import io.nexus.api.v1.VerifyReport;
 import io.nexus.statemachine.model.AllocPolicy;
@@ -82,6 +85,7 @@ final class OpenApiSchemasTest {
     @Test
     void messageSchemas_matchTheProtobufDescriptors() {
         List.of(
+                        AddressMap.getDescriptor(),
                         AllocateResponse.getDescriptor(),
                         ListAlertsResponse.getDescriptor(),
                         ExplainResponse.getDescriptor(),
@@ -95,6 +99,8 @@ final class OpenApiSchemasTest {
                         ReleaseResponse.getDescriptor(),
                         RenewResponse.getDescriptor(),
                         StatusResponse.getDescriptor(),
+                        UsageSample.getDescriptor(),
+                        UsageTrend.getDescriptor(),
                         VerifyProgress.getDescriptor(),
                         VerifyReport.getDescriptor())
                 .forEach(OpenApiSchemasTest::assertMessage);

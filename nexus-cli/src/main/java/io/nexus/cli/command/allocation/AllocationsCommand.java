@@ -18,6 +18,7 @@ import io.nexus.cli.transfer.AllocationPages;
 import io.nexus.cli.transfer.ExportWriter;
 import java.io.IOException;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "allocations",
         description = {
-            "List allocations by pool, BNG, circuit or expiry.",
+            "List allocations by pool, prefix, BNG, circuit or expiry.",
             "Any node answers from its own replicas. An allocation that exists throughout the listing"
                     + " appears exactly once."
         },
@@ -53,6 +54,9 @@ public final class AllocationsCommand implements Callable<Integer> {
             paramLabel = "POOL",
             description = "List only this pool.")
     String pool = "";
+
+    @Mixin
+    PrefixOption prefix = new PrefixOption();
 
     @Option(names = "--gateway", paramLabel = "GATEWAY", description = "List only allocations of this BNG.")
     String gateway = "";
@@ -93,6 +97,7 @@ public final class AllocationsCommand implements Callable<Integer> {
         }
         ListAllocationsRequest filter = ListAllocationsRequest.newBuilder()
                 .setPoolId(pool)
+                .setPrefix(prefix.text)
                 .setGatewayId(gateway)
                 .setCircuitId(circuit)
                 .setExpiringWithinSeconds(expiringSeconds == null ? 0 : expiringSeconds)
@@ -102,11 +107,12 @@ public final class AllocationsCommand implements Callable<Integer> {
             AllocationPages pages = new AllocationPages(client);
             switch (output) {
                 case table -> table(client, pages, filter);
-                case json -> pages.forEach(filter, limit, row -> cluster.out().println(JsonOutput.line(row)));
+                case json ->
+                    pages.forEach(filter, limit, checked(row -> cluster.out().println(JsonOutput.line(row))));
                 case csv -> {
                     ExportWriter export = new ExportWriter(cluster.out(), ExportWriter.Format.csv);
                     export.header(ExportWriter.Kind.ALLOCATION);
-                    pages.forEach(filter, limit, export::allocation);
+                    pages.forEach(filter, limit, checked(export::allocation));
                 }
             }
         }
@@ -114,14 +120,21 @@ public final class AllocationsCommand implements Callable<Integer> {
         return 0;
     }
 
+    private Consumer<Allocation> checked(Consumer<Allocation> printer) {
+        return row -> {
+            prefix.requireApplied(row.getIp(), row.getPrefixLength());
+            printer.accept(row);
+        };
+    }
+
     private void table(NexusClient client, AllocationPages pages, ListAllocationsRequest filter) {
         long max = limit == 0 ? DEFAULT_TABLE_ROWS : limit;
         Table table = new Table("ADDRESS", "SUBSCRIBER", "POOL", "TYPE", "GATEWAY", "CIRCUIT", "EXPIRES");
         int[] rows = {0};
-        ListAllocationsResponse last = pages.forEach(filter, max, row -> {
+        ListAllocationsResponse last = pages.forEach(filter, max, checked(row -> {
             rows[0]++;
             add(table, row);
-        });
+        }));
         cluster.show(table);
         cluster.print(Texts.freshness(NodeNames.fetch(client).of(last.getAnsweredBy()), last.getAsOfList()));
         if (rows[0] == max && !last.getNextPageToken().isEmpty()) {

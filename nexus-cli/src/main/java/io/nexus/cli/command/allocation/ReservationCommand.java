@@ -111,15 +111,20 @@ public final class ReservationCommand {
         String pool = "";
 
         @Mixin
+        PrefixOption prefix = new PrefixOption();
+
+        @Mixin
         FreshnessOptions freshness = new FreshnessOptions();
 
         @Override
         public Integer call() {
             ListReservationsResponse response = server.call(client -> client.reservations()
                     .list(ListReservationsRequest.newBuilder()
+                            .setPrefix(prefix.text)
                             .setPoolId(pool)
                             .setConsistency(freshness.consistency())
                             .build()));
+            response.getReservationsList().forEach(row -> prefix.requireApplied(row.getIp(), row.getPrefixLength()));
             if (server.json()) {
                 server.show(response);
                 return 0;

@@ -41,6 +41,8 @@ import picocli.CommandLine.Parameters;
             PoolCommand.Create.class,
             PoolCommand.ListAll.class,
             PoolCommand.Show.class,
+            PoolUsageCommand.class,
+            PoolMapCommand.class,
             PoolUpdateCommand.class,
             PoolDeleteCommand.class
         },
@@ -310,7 +312,7 @@ public final class PoolCommand {
         return to + shrinking.getAllocated() + " still in use outside" + until;
     }
 
-    private static String rate(Forecast forecast) {
+    static String rate(Forecast forecast) {
         return !forecast.hasNetPerHour1H()
                 ? "not known yet: the node has observed the pool for " + forecast.getObservedSeconds() + " s"
                 : String.format(
@@ -320,11 +322,12 @@ public final class PoolCommand {
                         forecast.getNetPerHour24H());
     }
 
-    private static String forecast(Forecast forecast) {
-        if (!forecast.hasNetPerHour1H()) {
-            return "not known yet";
-        }
-        long seconds = forecast.getFullInSeconds();
+    static String forecast(Forecast forecast) {
+        return forecast.hasNetPerHour1H() ? fullIn(forecast.getFullInSeconds()) : "not known yet";
+    }
+
+    /** @param seconds negative if the pool is not filling */
+    static String fullIn(long seconds) {
         if (seconds < 0) {
             return "not filling";
         }

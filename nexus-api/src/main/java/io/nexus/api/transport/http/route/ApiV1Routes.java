@@ -19,6 +19,7 @@ import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.lookup.LookupService.LookupView;
 import io.nexus.api.service.pool.PoolReader;
 import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.service.pool.ReservationQuery;
 import io.nexus.api.transport.http.json.JsonFields;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.ConfirmRequest;
@@ -138,10 +139,13 @@ public final class ApiV1Routes {
     }
 
     private void listReservations(Exchange exchange) {
+        ReservationQuery query = ReservationQuery.of(
+                exchange.queryOrEmpty("prefix"), exchange.integer("page_size"), exchange.queryOrEmpty("page_token"));
         exchange.respond(
-                poolReader.reservations(exchange.path("id"), exchange.freshness(), exchange.context()), result -> {
+                poolReader.reservations(exchange.path("id"), query, exchange.freshness(), exchange.context()),
+                result -> {
                     ObjectNode unused = exchange.asOf(result.asOf());
-                    exchange.json(200, ProtoJson.of(PoolMapper.reservations(result.reservations(), result.asOf())));
+                    exchange.json(200, ProtoJson.of(PoolMapper.reservations(result)));
                 });
     }
 

@@ -1,0 +1,93 @@
+package io.nexus.cli.command.pool;
+
+import io.nexus.api.v1.AddressMap;
+import io.nexus.api.v1.GetAddressMapRequest;
+import io.nexus.api.v1.MapCell;
+import io.nexus.api.v1.PoolMap;
+import io.nexus.cli.command.option.FreshnessOptions;
+import io.nexus.cli.command.option.ServerOptions;
+import io.nexus.cli.command.option.Texts;
+import io.nexus.cli.output.Table;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Implements {@code nexus pool map}, which prints the cells of the address map. */
+@Command(
+        name = "map",
+        description = {
+            "Show which parts of a pool or pool group are allocated, held, reserved or free.",
+            "Adjacent parts that are entirely in the same state share a row. ~ marks an estimate; a narrower"
+                    + " --prefix gives exact counts."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus pool map homes", "  nexus pool map homes --prefix 100.64.0.0/24"})
+final class PoolMapCommand implements Callable<Integer> {
+    @Mixin
+    ServerOptions server = new ServerOptions();
+
+    @Parameters(paramLabel = "POOL", description = "Id of a pool or pool group.")
+    String id = "";
+
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Map only this part.")
+    String prefix = "";
+
+    @Mixin
+    FreshnessOptions freshness = new FreshnessOptions();
+
+    @Override
+    public Integer call() {
+        GetAddressMapRequest request = GetAddressMapRequest.newBuilder()
+                .setId(id)
+                .setPrefix(prefix)
+                .setConsistency(freshness.consistency())
+                .build();
+        AddressMap map = server.call(client -> client.getAddressMap(request));
+        if (server.json()) {
+            server.show(map);
+            return 0;
+        }
+        Table table = new Table("POOL", "FROM", "TO", "ALLOCATED", "HELD", "RESERVED", "EXCLUDED", "FREE");
+        map.getPoolsList().forEach(pool -> addRows(table, pool));
+        server.show(table);
+        server.print(Texts.freshness(server.names().of(map.getAnsweredBy()), map.getAsOfList()));
+        return 0;
+    }
+
+    private static void addRows(Table table, PoolMap pool) {
+        List<MapCell> cells = pool.getCellsList();
+        int first = 0;
+        while (first < cells.size()) {
+            MapCell cell = cells.get(first);
+            int end = first + 1;
+            while (end < cells.size() && isSameSingleState(cell, cells.get(end))) {
+                end++;
+            }
+            int run = end - first;
+            String mark = cell.getEstimated() ? "~" : "";
+            table.row(
+                    pool.getPoolId(),
+                    cell.getPrefix(),
+                    run == 1 ? "-" : cells.get(end - 1).getPrefix(),
+                    mark + run * cell.getAllocated(),
+                    mark + run * cell.getHeld(),
+                    mark + run * cell.getReserved(),
+                    run * cell.getExcluded(),
+                    mark + run * cell.getFree());
+            first = end;
+        }
+    }
+
+    private static boolean isSameSingleState(MapCell cell, MapCell other) {
+        return cell.getEstimated() == other.getEstimated()
+                && counts(cell).equals(counts(other))
+                && counts(cell).stream().filter(count -> count > 0).count() == 1;
+    }
+
+    private static List<Long> counts(MapCell cell) {
+        return List.of(cell.getAllocated(), cell.getHeld(), cell.getReserved(), cell.getExcluded(), cell.getFree());
+    }
+}
