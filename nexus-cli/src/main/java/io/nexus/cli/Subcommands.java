@@ -13,6 +13,7 @@ import io.nexus.cli.command.allocation.RadiusCommand;
 import io.nexus.cli.command.allocation.ReleaseCommand;
 import io.nexus.cli.command.allocation.RenewCommand;
 import io.nexus.cli.command.allocation.ReservationCommand;
+import io.nexus.cli.command.allocation.SearchCommand;
 import io.nexus.cli.command.allocation.WatchCommand;
 import io.nexus.cli.command.allocation.WhoHadCommand;
 import io.nexus.cli.command.bench.BenchCheckCommand;
@@ -91,6 +92,7 @@ public final class Subcommands {
                         new RadiusCommand(),
                         new WhoHadCommand(),
                         new ExplainCommand(),
+                        new SearchCommand(),
                         new KeyCommands.Get(),
                         new KeyCommands.ListKeys(),
                         new WatchCommand()),

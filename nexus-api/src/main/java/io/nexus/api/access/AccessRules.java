@@ -120,6 +120,8 @@ public final class AccessRules {
                 "nexus.v1.StreamService/Calls",
                 "nexus.v1.QueryService/ListAllocations",
                 "nexus.v1.QueryService/StreamAllocations",
+                "nexus.v1.SearchService/Search",
+                "GET /api/v1/search",
                 "nexus.v1.PoolService/ListReservations",
                 "nexus.v1.UsageService/GetAddressMap",
                 "GET /api/v1/pools/{id}/map",

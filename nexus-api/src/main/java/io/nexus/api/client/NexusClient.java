@@ -53,6 +53,9 @@ import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.api.v1.ReleaseResponse;
 import io.nexus.api.v1.RenewRequest;
 import io.nexus.api.v1.RenewResponse;
+import io.nexus.api.v1.SearchRequest;
+import io.nexus.api.v1.SearchResponse;
+import io.nexus.api.v1.SearchServiceGrpc;
 import io.nexus.api.v1.StatusRequest;
 import io.nexus.api.v1.StatusResponse;
 import io.nexus.api.v1.UpdatePoolRequest;
@@ -331,6 +334,11 @@ public final class NexusClient implements AutoCloseable {
     /** Counts the allocated, held, reserved and free addresses in each part of a pool or pool group. */
     public CompletableFuture<AddressMap> getAddressMap(GetAddressMapRequest request) {
         return read(UsageServiceGrpc.getGetAddressMapMethod(), request);
+    }
+
+    /** Finds subscribers, addresses, BNGs, pools, pool groups and ISPs by one text, in the responding node's replicas. */
+    public CompletableFuture<SearchResponse> search(SearchRequest request) {
+        return read(SearchServiceGrpc.getSearchMethod(), request);
     }
 
     /** Lists the BNGs that have RADIUS sessions, with the state of their accounting, from the responding node's replicas. */

@@ -3,10 +3,12 @@ package io.nexus.api.mapping;
 import io.nexus.api.service.allocation.BngReleaseService.Released;
 import io.nexus.api.service.query.AllocationFilter;
 import io.nexus.api.service.query.AllocationQueryService.Listing;
+import io.nexus.api.service.search.SearchService;
 import io.nexus.api.v1.ListAllocationsRequest;
 import io.nexus.api.v1.ListAllocationsResponse;
 import io.nexus.api.v1.PoolRelease;
 import io.nexus.api.v1.ReleaseGatewayResponse;
+import io.nexus.api.v1.SearchResponse;
 
 /**
  * Converts allocation queries and BNG release results between {@code nexus.v1} messages and service values. Stateless.
@@ -30,6 +32,12 @@ public final class QueryMapper {
         listing.allocations().forEach(view -> response.addAllocations(ProtoMapper.allocation(view)));
         listing.asOf().forEach(asOf -> response.addAsOf(ProtoMapper.asOf(asOf)));
         return response.build();
+    }
+
+    public static SearchResponse response(SearchService.Result result) {
+        return result.response().toBuilder()
+                .addAllAsOf(result.asOf().stream().map(ProtoMapper::asOf).toList())
+                .build();
     }
 
     public static ReleaseGatewayResponse response(Released released) {

@@ -31,6 +31,7 @@ import io.nexus.api.transport.grpc.KeyspaceEndpoint;
 import io.nexus.api.transport.grpc.PoolEndpoint;
 import io.nexus.api.transport.grpc.QueryEndpoint;
 import io.nexus.api.transport.grpc.RecordEndpoint;
+import io.nexus.api.transport.grpc.SearchEndpoint;
 import io.nexus.api.transport.grpc.StreamEndpoint;
 import io.nexus.api.transport.grpc.UpgradeEndpoint;
 import io.nexus.api.transport.grpc.UsageEndpoint;
@@ -93,6 +94,7 @@ final class Endpoints implements AutoCloseable {
                 new KeyspaceEndpoint(services.keyspace),
                 new QueryEndpoint(services.queries),
                 new GatewayEndpoint(services.bngReleases),
+                new SearchEndpoint(services.search),
                 new BngEndpoint(services.bngs, services.radiusReports),
                 new DisconnectEndpoint(services.disconnects),
                 new WatchEndpoint(base.watches()),
@@ -116,6 +118,7 @@ final class Endpoints implements AutoCloseable {
                 services.alerts,
                 services.records,
                 services.keyspace,
+                services.search,
                 services.queries,
                 services.bngReleases,
                 services.bngs,

@@ -16,6 +16,7 @@ import io.nexus.api.service.access.CallContextFactory;
 import io.nexus.api.service.access.CredentialDirectory;
 import io.nexus.api.service.access.RevocationFence;
 import io.nexus.api.service.directory.StorePoolDirectory;
+import io.nexus.api.service.search.SearchIndex;
 import io.nexus.api.tls.NodeTls;
 import io.nexus.api.watch.WatchHub;
 import io.nexus.api.watch.Watches;
@@ -43,6 +44,7 @@ record NodeBase(
         RevocationFence fence,
         Records records,
         RecordScrubber recordScrubber,
+        SearchIndex searchIndex,
         WatchHub changes,
         List<Subtree> extraSubtrees,
         Watches watches,

@@ -31,6 +31,7 @@ import io.nexus.api.service.access.RevocationFence;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.api.service.read.UnusedSegmentView;
+import io.nexus.api.service.search.SearchIndex;
 import io.nexus.api.tls.NodeTls;
 import io.nexus.api.tls.TlsSettings;
 import io.nexus.api.transport.radius.codec.AttributeDictionary;
@@ -87,6 +88,8 @@ final class NodeBaseFactory {
                 new StartupGate(self, segments, setup.immutableSettings().virtualNodes());
         Records records = openRecords(identity, gate.clockWithFallback(InstantSource.system()));
         RecordScrubber recordScrubber = startScrubber(records);
+        SearchIndex searchIndex = components.register(new SearchIndex(store, records));
+        searchIndex.start(setup.maxSegments());
 
         ClusterThreads threads = components.register(new ClusterThreads());
         BootstrapService bootstrap = openBootstrap(identity, threads, peerTls);
@@ -125,6 +128,7 @@ final class NodeBaseFactory {
                 fence,
                 records,
                 recordScrubber,
+                searchIndex,
                 changes,
                 recordSubtrees,
                 watches,

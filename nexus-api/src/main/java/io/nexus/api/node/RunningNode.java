@@ -162,6 +162,7 @@ final class RunningNode implements AutoCloseable {
         return FeedListener.all(List.of(
                 hub,
                 base.pools(),
+                base.searchIndex(),
                 base.credentials(),
                 waiters,
                 new TopologyListener(topology),

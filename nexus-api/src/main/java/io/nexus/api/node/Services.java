@@ -58,6 +58,7 @@ import io.nexus.api.service.record.RecordService;
 import io.nexus.api.service.usage.UsageFiles;
 import io.nexus.api.service.usage.UsageQueryService;
 import io.nexus.api.service.usage.UsageSampler;
+import io.nexus.api.service.search.SearchService;
 import io.nexus.api.transport.radius.DisconnectSender;
 import io.nexus.api.transport.radius.DropCause;
 import io.nexus.api.watch.keyspace.AllocationsSubtree;
@@ -117,6 +118,7 @@ final class Services implements AutoCloseable {
     final AllocationQueryService queries;
     final UsageQueryService usage;
     final UsageSampler usageSampler;
+    final SearchService search;
     final BngReleaseService bngReleases;
     final DisconnectService disconnects;
     final RadiusServices radius;
@@ -157,6 +159,7 @@ final class Services implements AutoCloseable {
         usage = new UsageQueryService(usageFiles, freshness, catalogueDirectory, clock, keyspaceThreads);
         usageSampler = new UsageSampler(usageFiles, base.pools(), readView::stalenessMillis, this::bulkChannels, clock);
         bngReleases = new BngReleaseService(router, clock);
+        search = new SearchService(base.searchIndex(), freshness, catalogueDirectory, base.records(), keyspaceThreads);
         records = new RecordService(base.records(), recordThreads, gate::isOpen);
 
         pools = new PoolService(router, freshness, singleReplicaPools, gate.lookups());

@@ -333,6 +333,35 @@ paths:
             The node cannot serve the request now; retry later (OVERLOADED, NODE_STARTING, OWNER_UNREACHABLE).
         '504': {$ref: '#/components/responses/Timeout'}
 
+  /api/v1/search:
+    get:
+      operationId: search
+      tags: [allocations]
+      summary: Find subscribers, addresses, BNGs, pools, pool groups and ISPs
+      parameters:
+        - name: q
+          in: query
+          required: true
+          schema: {type: string}
+          description: >-
+            A user name or customer name, or at least three characters from the beginning of a word in it; a whole MAC
+            address, DUID, circuit id or remote id; an address or a prefix; or a BNG, pool, pool group or ISP. At most 512 bytes.
+        - $ref: '#/components/parameters/Token'
+        - $ref: '#/components/parameters/MaxStaleness'
+        - $ref: '#/components/parameters/FromLeader'
+        - $ref: '#/components/parameters/TokenHeader'
+      responses:
+        '200':
+          description: The matches in this node's replicas, which may be none.
+          content: {application/json: {schema: {$ref: '#/components/schemas/SearchResponse'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/RateLimited'}
+        '500': {$ref: '#/components/responses/WriteLost'}
+        '503': {$ref: '#/components/responses/ReadUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
   /api/v1/bngs:
     get:
       operationId: listBngs
@@ -2665,6 +2694,60 @@ components:
         summary: {type: string, description: A headline. The wording may change.}
         advice: {type: string}
         commands: {type: array, items: {type: string}, description: 'POSIX shell commands for the remedy. The operator replaces a word such as NEW_POOL.'}
+
+    SearchResponse:
+      type: object
+      required: [matches, truncated, note, as_of, answered_by]
+      properties:
+        matches: {type: array, items: {$ref: '#/components/schemas/SearchMatch'}, description: 'Exact ones first; at most 50.'}
+        truncated: {type: boolean, description: Further matches or leases may exist.}
+        note: {type: string, description: 'Why the result is truncated, or what can be searched if it is empty.'}
+        as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
+        answered_by: {type: string}
+
+    SearchMatch:
+      type: object
+      required: [kind, id, field, exact, source, name, pool_id, space, leases]
+      properties:
+        kind: {type: string, description: 'SUBSCRIBER, ADDRESS, BNG, POOL, GROUP or ISP.'}
+        id: {type: string, description: 'For ADDRESS, the address or the delegated prefix that contains it.'}
+        field: {type: string, description: 'What matched: subscriber_id, name, mac, duid, circuit_id, remote_id, gateway_id, address, id or realm.'}
+        exact: {type: boolean, description: The text is the whole value of the field.}
+        source: {type: string, description: 'Where the field was found: allocation, hold, reservation, subscriber record, session record, device record, or empty.'}
+        name: {type: string, description: The customer's name in the subscriber record.}
+        pool_id: {type: string, description: Only for ADDRESS.}
+        space: {type: string, description: 'Only for ADDRESS, and for a POOL that matched by address.'}
+        leases: {type: array, items: {$ref: '#/components/schemas/SearchLease'}, description: 'At most 32. If more lines share a user name, only the matching ones.'}
+
+    SearchLease:
+      type: object
+      required: [address, pool_id, space, subscriber_id, state, mac, duid, iaid, gateway_id, circuit_id, allocated_at_ms, renewed_at_ms, expires_at_ms, sessions]
+      properties:
+        address: {type: string, description: With a prefix length unless it is a single address.}
+        pool_id: {type: string}
+        space: {type: string}
+        subscriber_id: {type: string}
+        state: {type: string, description: ACTIVE or OFFERED.}
+        mac: {type: string}
+        duid: {type: string}
+        iaid: {type: integer}
+        gateway_id: {type: string}
+        circuit_id: {type: string}
+        allocated_at_ms: {type: integer}
+        renewed_at_ms: {type: integer}
+        expires_at_ms: {type: integer, description: 0 for a permanent allocation.}
+        sessions: {type: array, items: {$ref: '#/components/schemas/SearchSession'}}
+
+    SearchSession:
+      type: object
+      required: [id, state, bng, last_seen_ms]
+      properties:
+        id: {type: string, description: Acct-Session-Id.}
+        state:
+          type: string
+          description: OPEN, PENDING (a login that has not reported yet), CONFLICT (a session of another line) or UNLISTED (sessions whose ids are unknown).
+        bng: {type: string}
+        last_seen_ms: {type: integer}
 
     ListBngsResponse:
       type: object

@@ -53,6 +53,8 @@ import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.api.service.usage.UsageFiles;
 import io.nexus.api.service.usage.UsageQueryService;
+import io.nexus.api.service.search.SearchIndex;
+import io.nexus.api.service.search.SearchService;
 import io.nexus.api.transport.radius.DropCause;
 import io.nexus.api.watch.WatchHub;
 import io.nexus.api.watch.Watches;
@@ -150,6 +152,10 @@ public final class LocalCluster implements AutoCloseable {
 
     public final Records replica;
 
+    public final SearchIndex searchIndex;
+
+    public final SearchService search;
+
     private final AuditEndpoint audits = new AuditEndpoint();
     private final ExecutorService threads = Executors.newFixedThreadPool(2, task -> {
         Thread thread = new Thread(task, "local-router");
@@ -243,11 +249,14 @@ public final class LocalCluster implements AutoCloseable {
                 }));
         new RecordSync(replica, new NoPeers(), () -> 0, recordMetrics, settings).start(true);
         records = new RecordService(replica, threads, joined::get);
+        searchIndex = new SearchIndex(store, replica);
+        search = new SearchService(searchIndex, ages, catalogueDirectory.catalogueDirectory(), replica, threads);
         WatchHub changes = new WatchHub(SEGMENTS + 1, store, directory, 1 << 20);
         changes.start();
         router.steps(step -> {
             catalogueDirectory.onStep(step);
             changes.onStep(step);
+            searchIndex.onStep(step);
         });
         List<Subtree> recordSubtrees = RecordSubtrees.of(replica);
         watches = new Watches(

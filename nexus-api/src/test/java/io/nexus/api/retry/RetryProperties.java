@@ -44,6 +44,7 @@ final class RetryProperties {
             "GetAddressMap",
             "ListReservations",
             "ListAllocations",
+            "Search",
             "StreamAllocations",
             "GetSubscriber",
             "ListSubscribers",

@@ -26,6 +26,7 @@ import io.nexus.api.service.radius.RadiusServices;
 import io.nexus.api.service.radius.report.RadiusReportService;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.api.service.usage.UsageQueryService;
+import io.nexus.api.service.search.SearchService;
 import io.nexus.api.tls.NodeTls;
 import io.nexus.api.transport.http.route.ActivityRoutes;
 import io.nexus.api.transport.http.route.AlertRoutes;
@@ -46,6 +47,7 @@ import io.nexus.api.transport.http.route.QueryRoutes;
 import io.nexus.api.transport.http.route.RadiusRoutes;
 import io.nexus.api.transport.http.route.RecordRoutes;
 import io.nexus.api.transport.http.route.Routes;
+import io.nexus.api.transport.http.route.SearchRoutes;
 import io.nexus.api.transport.http.route.ShortRoutes;
 import io.nexus.api.transport.http.route.UsageRoutes;
 import io.nexus.api.transport.http.route.VerifyRoutes;
@@ -120,6 +122,7 @@ public final class HttpServer implements AutoCloseable {
             AlertService alerts,
             RecordService records,
             Keyspace keyspace,
+            SearchService search,
             AllocationQueryService queries,
             BngReleaseService bngReleases,
             BngQueryService bngs,
@@ -235,6 +238,7 @@ public final class HttpServer implements AutoCloseable {
         new RadiusRoutes(services.radius().access(), services.radius().accounting()).register(routes);
         new VerifyRoutes(services.verifications()).register(routes);
         new KeyRoutes(services.keyspace()).register(routes);
+        new SearchRoutes(services.search()).register(routes);
         new OperationsRoutes(services.cluster(), access.config().authentication(), meters).register(routes);
         new ActivityRoutes(services.pools(), meters).register(routes);
         new IdentityRoutes().register(routes);

@@ -60,6 +60,7 @@ final class HttpFixture implements AutoCloseable {
                         cluster.alerts,
                         cluster.records,
                         cluster.keyspace,
+                        cluster.search,
                         cluster.queries,
                         cluster.gateways,
                         cluster.bngs,

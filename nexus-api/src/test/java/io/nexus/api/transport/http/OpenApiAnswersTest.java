@@ -245,6 +245,9 @@ final class OpenApiAnswersTest {
         post("/api/v1/radius/access?pool_id=p", packet + "}");
         get("/api/v1/alerts");
         get("/api/v1/bngs");
+        get("/api/v1/search?q=bng");
+        get("/api/v1/search?q=10.0.0.0/8");
+        get("/api/v1/search");
         get("/api/v1/radius/report?since=5m");
         get("/api/v1/bngs?name_or_address=bng");
         post("/api/v1/radius/access", packet + "}");

@@ -24,6 +24,7 @@ import io.nexus.api.v1.RecordConflict;
 import io.nexus.api.v1.ReleaseGatewayResponse;
 import io.nexus.api.v1.ReleaseResponse;
 import io.nexus.api.v1.RenewResponse;
+import io.nexus.api.v1.SearchResponse;
 import io.nexus.api.v1.StatusResponse;
 import io.nexus.api.v1.UsageSample;
 import io.nexus.api.v1.UsageTrend;
@@ -98,6 +99,7 @@ final class OpenApiSchemasTest {
                         ReleaseGatewayResponse.getDescriptor(),
                         ReleaseResponse.getDescriptor(),
                         RenewResponse.getDescriptor(),
+                        SearchResponse.getDescriptor(),
                         StatusResponse.getDescriptor(),
                         UsageSample.getDescriptor(),
                         UsageTrend.getDescriptor(),

@@ -60,7 +60,8 @@ public record PacketIdentity(Bng bng, AccessLine line, String mac, Attachment at
         return hash(bng.name(), bng.ipv4(), bng.ipv6(), String.join("\0", parts));
     }
 
-    private static long component(String text) {
+    /** Returns the form in which an {@link AccessLine} stores an attribute; 0 for the empty text. */
+    public static long component(String text) {
         return text.isEmpty() ? 0 : hash(text);
     }
 

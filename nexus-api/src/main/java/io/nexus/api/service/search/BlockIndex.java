@@ -1,0 +1,182 @@
+package io.nexus.api.service.search;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells a search which parts of an ordered table it must read. A <em>block</em> is a key range of about
+ * {@value #BLOCK_ROWS} rows, and has a Bloom filter of their {@linkplain SearchTerms terms}.
+ *
+ * <p>A write only adds terms, so the index never misses a row, but the reader must check each row. A block drops its filter
+ * when the filter is full. Every search then reads that block, until {@link #refresh} has built a new filter from the
+ * current rows. A new index is one block without a filter.
+ *
+ * <p>Thread-safe, but only one thread may refresh.
+ */
+final class BlockIndex {
+    static final int BLOCK_ROWS = 256;
+    private static final byte[] FIRST_KEY = {};
+
+    private final Table table;
+    private final AtomicLong bytesLeft;
+    private final NavigableMap<byte[], Block> blocks = new TreeMap<>(Arrays::compareUnsigned);
+
+    /** The rows to index. */
+    interface Table {
+        /** Visits the rows from this key on, in unsigned key order, until the visitor returns false. Blocks on disk. */
+        void scan(byte[] from, BiPredicate<byte[], Searchable> visitor);
+    }
+
+    /**
+     * A key range that may have a match.
+     *
+     * @param to exclusive
+     * @param isIndexed false if the block has no filter, so that a match is unlikely
+     */
+    @SuppressWarnings("ArrayRecordComponent") // ranges are never compared
+    record Range(Table table, byte[] from, byte[] to, boolean isIndexed) {
+        void scan(BiPredicate<byte[], Searchable> visitor) {
+            table.scan(from, (key, row) -> Arrays.compareUnsigned(key, to) < 0 && visitor.test(key, row));
+        }
+    }
+
+    private record Write(
+            @SuppressWarnings("ArrayRecordComponent") byte[] key, Searchable row) {}
+
+    private static final class Block {
+        @Nullable
+        BloomFilter filter;
+        /** Not null during a rebuild, whose scan may miss these writes. */
+        @Nullable
+        List<Write> writesDuringRebuild;
+    }
+
+    /** @param bytesLeft the remaining memory budget, which the indexes of a node share */
+    BlockIndex(Table table, AtomicLong bytesLeft) {
+        this.table = table;
+        this.bytesLeft = bytesLeft;
+        blocks.put(FIRST_KEY, new Block());
+    }
+
+    /** Indexes a row, which must already be visible in the table. */
+    synchronized void add(byte[] key, Searchable row) {
+        Block block = blockOf(key).getValue();
+        BloomFilter filter = block.filter;
+        if (filter != null) {
+            SearchTerms.of(row, filter::add);
+            if (filter.isFull()) {
+                dropFilter(block);
+            }
+        } else if (block.writesDuringRebuild != null) {
+            block.writesDuringRebuild.add(new Write(key, row));
+        }
+    }
+
+    /** Forgets all rows. The owner calls it after the table has changed without {@link #add}. */
+    synchronized void reset() {
+        blocks.values().forEach(this::dropFilter);
+        blocks.clear();
+        blocks.put(FIRST_KEY, new Block());
+    }
+
+    /** Returns the parts of a key range in which a row may have all terms of at least one alternative. */
+    synchronized List<Range> candidates(byte[] from, byte[] to, List<long[]> alternatives) {
+        List<Range> ranges = new ArrayList<>();
+        blocks.subMap(blockOf(from).getKey(), to).forEach((start, block) -> {
+            if (mayMatch(block.filter, alternatives)) {
+                byte[] end = blocks.higherKey(start);
+                ranges.add(new Range(
+                        table,
+                        Arrays.compareUnsigned(start, from) > 0 ? start : from,
+                        end != null && Arrays.compareUnsigned(end, to) < 0 ? end : to,
+                        block.filter != null));
+            }
+        });
+        return ranges;
+    }
+
+    private static boolean mayMatch(@Nullable BloomFilter filter, List<long[]> alternatives) {
+        for (long[] terms : alternatives) {
+            if (filter == null || filter.mayContainAll(terms)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Builds the missing filters in one pass, until memory runs out or the thread is interrupted. Blocks on disk. */
+    void refresh() {
+        Map.Entry<byte[], Block> next = nextWithoutFilter(FIRST_KEY, true);
+        while (next != null && bytesLeft.get() > 0 && !Thread.currentThread().isInterrupted()) {
+            rebuild(next.getKey(), next.getValue());
+            next = nextWithoutFilter(next.getKey(), false);
+        }
+    }
+
+    private synchronized Map.@Nullable Entry<byte[], Block> nextWithoutFilter(byte[] from, boolean inclusive) {
+        for (Map.Entry<byte[], Block> entry : blocks.tailMap(from, inclusive).entrySet()) {
+            if (entry.getValue().filter == null) {
+                return Map.entry(entry.getKey(), entry.getValue());
+            }
+        }
+        return null;
+    }
+
+    /** Builds the filter of a block's first rows. Further rows become a new block without a filter. */
+    private void rebuild(byte[] start, Block block) {
+        List<Write> writes = new ArrayList<>();
+        byte[] end;
+        synchronized (this) {
+            block.writesDuringRebuild = writes;
+            end = blocks.higherKey(start);
+        }
+        try {
+            List<byte[]> keys = new ArrayList<>();
+            LongStream.Builder terms = LongStream.builder();
+            table.scan(start, (key, row) -> {
+                if (end != null && Arrays.compareUnsigned(key, end) >= 0) {
+                    return false;
+                }
+                keys.add(key.clone());
+                SearchTerms.of(row, terms);
+                return keys.size() <= BLOCK_ROWS;
+            });
+            BloomFilter filter = new BloomFilter(terms.build().toArray());
+            synchronized (this) {
+                if (block.equals(blocks.get(start))) { // otherwise the index was reset
+                    block.writesDuringRebuild = null;
+                    block.filter = filter;
+                    bytesLeft.addAndGet(-filter.bytes());
+                    if (keys.size() > BLOCK_ROWS) {
+                        blocks.put(keys.get(BLOCK_ROWS), new Block());
+                    }
+                    writes.forEach(write -> add(write.key, write.row));
+                }
+            }
+        } finally {
+            synchronized (this) {
+                block.writesDuringRebuild = null;
+            }
+        }
+    }
+
+    private Map.Entry<byte[], Block> blockOf(byte[] key) {
+        return Objects.requireNonNull(blocks.floorEntry(key));
+    }
+
+    private void dropFilter(Block block) {
+        if (block.filter != null) {
+            bytesLeft.addAndGet(block.filter.bytes());
+            block.filter = null;
+        }
+    }
+}

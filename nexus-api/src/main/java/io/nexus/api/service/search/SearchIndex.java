@@ -1,0 +1,167 @@
+package io.nexus.api.service.search;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.nexus.api.common.concurrent.Threads;
+import io.nexus.api.replication.FeedListener;
+import io.nexus.api.replication.records.RecordListener;
+import io.nexus.api.replication.records.Records;
+import io.nexus.crdt.RowChange;
+import io.nexus.crdt.Step;
+import io.nexus.crdt.records.RecordBatch;
+import io.nexus.crdt.records.Revision;
+import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.storage.NodeStore;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a {@link BlockIndex} of the records, and of each segment's allocations and reservations. The indexes exist only in
+ * the heap. A background thread builds them after a start and after a snapshot install. Thread-safe.
+ */
+public final class SearchIndex implements FeedListener, RecordListener, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SearchIndex.class);
+    private static final List<Byte> ROW_KINDS = List.of(RowKeys.ALLOCATION, RowKeys.RESERVATION);
+    private static final long REFRESH_SECONDS = 1;
+    private static final long CLOSE_SECONDS = 5;
+    private static final int RECORDS_PER_READ = 64;
+    private static final int HEAP_DIVISOR = 6;
+
+    private final NodeStore store;
+    private final Records records;
+    private final AtomicLong bytesLeft;
+    private final BlockIndex recordIndex;
+    private final Map<RowTable, BlockIndex> rowIndexes = new ConcurrentHashMap<>();
+    private final ScheduledExecutorService refresher =
+            Threads.daemons("search-index").scheduler();
+
+    private record RowTable(int segment, byte kind) {}
+
+    /** Creates an index that may take a sixth of the heap. The caller must pass it every change of the store. */
+    public SearchIndex(NodeStore store, Records records) {
+        this.store = store;
+        this.records = records;
+        this.bytesLeft = new AtomicLong(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
+        this.recordIndex = new BlockIndex(this::scanRecords, bytesLeft);
+        records.listen(this);
+    }
+
+    /** Starts the background thread. */
+    public void start(int segments) {
+        Runnable round = () -> {
+            try {
+                refresh(segments);
+            } catch (RuntimeException e) {
+                LOG.atWarn().setCause(e).log("Failed to refresh the search index; the next round will retry");
+            }
+        };
+        ScheduledFuture<?> unused =
+                refresher.scheduleWithFixedDelay(round, REFRESH_SECONDS, REFRESH_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Builds the missing filters. Only one thread may call it. Blocks on disk. */
+    public void refresh(int segments) {
+        for (int segment = ClusterPlan.META_SEGMENT + 1; segment <= segments; segment++) {
+            for (byte kind : ROW_KINDS) {
+                rowIndex(segment, kind).refresh();
+            }
+        }
+        recordIndex.refresh();
+    }
+
+    @Override
+    public void onStep(Step changeSet) {
+        if (changeSet.stream() == ClusterPlan.META_SEGMENT) {
+            return;
+        }
+        for (RowChange change : changeSet.changes()) {
+            byte kind = RowKeys.kind(change.key());
+            byte[] value = change.value();
+            if (value != null && (kind == RowKeys.ALLOCATION || kind == RowKeys.RESERVATION)) {
+                rowIndex(changeSet.stream(), kind).add(change.key(), Searchable.ofRow(change.key(), value));
+            }
+        }
+    }
+
+    @Override
+    public void onInstalled(int segment) {
+        ROW_KINDS.forEach(kind -> rowIndex(segment, kind).reset());
+    }
+
+    @Override
+    public void changed(RecordBatch batch) {
+        for (RecordBatch.Change change : batch.changes()) {
+            Revision after = change.after();
+            if (after != null && after.live()) {
+                recordIndex.add(after.key().getBytes(UTF_8), Searchable.ofRecord(after));
+            }
+        }
+    }
+
+    /** Returns the ranges of a pool's allocations and reservations that may match. */
+    List<BlockIndex.Range> candidates(PoolEntry pool, List<long[]> alternatives) {
+        List<BlockIndex.Range> ranges = new ArrayList<>();
+        for (byte[] from : List.of(RowKeys.allocationsOf(pool.instance()), RowKeys.reservationsOf(pool.instance()))) {
+            // One byte more than the key of the highest unit.
+            byte[] to = ByteBuffer.allocate(from.length + Integer.BYTES + 1)
+                    .put(from)
+                    .putInt((int) RowKeys.UNIT_MAX)
+                    .array();
+            ranges.addAll(rowIndex(pool.segment(), RowKeys.kind(from)).candidates(from, to, alternatives));
+        }
+        return ranges;
+    }
+
+    /** Returns the ranges of the records with this key prefix that may match. */
+    List<BlockIndex.Range> recordCandidates(String prefix, List<long[]> alternatives) {
+        byte[] from = prefix.getBytes(UTF_8);
+        byte[] to =
+                ByteBuffer.allocate(from.length + 1).put(from).put((byte) 0xff).array(); // no byte of UTF-8 is 0xff
+        return recordIndex.candidates(from, to, alternatives);
+    }
+
+    private BlockIndex rowIndex(int segment, byte kind) {
+        return rowIndexes.computeIfAbsent(
+                new RowTable(segment, kind),
+                table -> new BlockIndex(
+                        (from, visitor) -> store.segment(segment)
+                                .scan(
+                                        RowKeys.allOf(kind),
+                                        from.length == 0 ? RowKeys.allOf(kind) : from,
+                                        (key, value) -> visitor.test(key, Searchable.ofRow(key, value))),
+                        bytesLeft));
+    }
+
+    private void scanRecords(byte[] from, BiPredicate<byte[], Searchable> visitor) {
+        String after = new String(from, UTF_8);
+        Revision first = after.isEmpty() ? null : records.get(after);
+        List<Revision> page = first == null ? records.list("", after, RECORDS_PER_READ) : List.of(first);
+        while (!page.isEmpty()) {
+            for (Revision revision : page) {
+                if (!visitor.test(revision.key().getBytes(UTF_8), Searchable.ofRecord(revision))) {
+                    return;
+                }
+                after = revision.key();
+            }
+            page = records.list("", after, RECORDS_PER_READ);
+        }
+    }
+
+    @Override
+    public void close() {
+        refresher.shutdownNow();
+        Threads.awaitTermination(refresher, CLOSE_SECONDS, "search-index");
+    }
+}
