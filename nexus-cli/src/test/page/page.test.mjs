@@ -9,6 +9,7 @@ import { alertsSuite } from "./alerts.suite.mjs";
 import { launchChromium, markup, Tab } from "./browser.mjs";
 import { Cluster } from "./cluster.mjs";
 import { historySuite } from "./history.suite.mjs";
+import { searchSuite } from "./search.suite.mjs";
 
 const HEALTHY = "All 3 nodes are up, every segment has a leader";
 
@@ -120,7 +121,7 @@ describe("status page", () => {
     await tenant.signIn(keys.tenant);
     await tenant.sees("#identity", "tenant (bng, limited to shops)");
     assert.deepEqual(await tenant.poolIds(), ["shops"]);
-    assert.match(await tenant.search("jane@isp.example"), /has no allocations/);
+    assert.match(await tenant.search("jane@isp.example"), /Nothing matches/);
     assert.match(await tenant.search("100.64.0.7"), /No pool in the scope/);
     assert.match(await tenant.search("100.64.1.5"), /Allocated to bakery[^]*cannot read the history/);
     await tenant.follow("Overview");
@@ -147,10 +148,10 @@ describe("status page", () => {
 
   it("finds a subscriber", async () => {
     const found = await tab.search("jane@isp.example");
-    assert.match(found, /100\.64\.0\.7[^]*bng-1.*olt-3\/1\/4/);
+    assert.match(found, /100\.64\.0\.7[^]*bng-1[^]*olt-3\/1\/4/);
     assert.match(found, /2001:db8:0:700::\/56/);
     await tab.screenshot("subscriber");
-    assert.match(await tab.search("nobody"), /has no allocations/);
+    assert.match(await tab.search("nobody"), /Nothing matches\. You can search for/);
   });
 
   it("finds the holder and the history of an address", async () => {
@@ -175,7 +176,7 @@ describe("status page", () => {
     assert.match(await tab.search("2001:db8:0:700::/56"), /jane@isp\.example/);
     assert.match(await tab.search("2001:db8:0:7ff::1"), /2001:db8:0:700::\/56[^]*jane@isp\.example/);
     assert.match(await tab.search("100.64.0.0/16"), /2 pools in this prefix: homes and shops/);
-    await tab.page.locator("#found").getByRole("button", { name: "Show pools" }).click();
+    await tab.page.locator("#found").getByRole("link", { name: "Show pools" }).click();
     assert.deepEqual(await tab.poolIds(), ["homes", "shops"]);
   });
 
@@ -223,6 +224,7 @@ describe("status page", () => {
   });
 
   alertsSuite(shared);
+  searchSuite(shared);
   historySuite(shared);
 
   it("reports a lost quorum, still searches, and recovers", async () => {

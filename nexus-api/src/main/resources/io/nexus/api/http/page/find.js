@@ -1,197 +1,117 @@
-// One question about a subscriber, an address or a prefix, and everything that this node knows about it.
+// The search view: lists what a text matches, and opens the subscriber or the address if the text names one.
 
-import { contains, overlap, owned, parse } from "./address.js";
+import { parse } from "./address.js";
 import { el } from "./dom.js";
-import { moment, names, percent, plural } from "./format.js";
-import { go } from "./navigation.js";
-import { get, Refused } from "./source.js";
-import { findLink, heading, section } from "./ui.js";
+import { addressResult } from "./holders.js";
+import { subscriberResult } from "./subscriber.js";
+import { names, plural } from "./format.js";
+import { href } from "./navigation.js";
+import { refusalsSection } from "./refusals.js";
+import { get } from "./source.js";
+import { bngLink, findLink, heading, link, note, section, table } from "./ui.js";
 
 const SPACES_MAX = 8;
-const TENURES_SHOWN = 50;
-const LABELS = { gateway_id: "BNG", bng_id: "BNG", isp_id: "ISP", mac: "MAC", duid: "DUID" };
+const POOLS_NAMED = 8;
+const STALE_MILLIS = 1000;
 
-/** @param context see views.js */
-export function searchView({ identity, model, reloadPools, params }) {
-  const mayReadHistory = identity.permissions.includes("history");
-  const wanted = params.get("find") ?? "";
-  const link = findLink;
-  const filter = (words) => go({ view: "pools", filter: words });
+/** @type {Record<string, string>} */
+const KINDS = { SUBSCRIBER: "Subscriber", ADDRESS: "Address", BNG: "BNG", POOL: "Pool", GROUP: "Pool group", ISP: "ISP" };
+/** @type {Record<string, string>} */
+const FIELDS = { subscriber_id: "user name", mac: "MAC address", duid: "DUID", gateway_id: "BNG" };
 
-  async function subscriber(id) {
-    const name = encodeURIComponent(id);
-    // A browser resolves "." and ".." in a path even when they are escaped, so these ids are read from the key space.
-    const isDots = id === "." || id === "..";
-    const [held, explained, record, session] = await Promise.all([
-      isDots ? key(`allocations/by-subscriber/${id}`, (allocations) => ({ allocations })) : ask(`api/v1/allocations/${name}?all=true`),
-      mayReadHistory ? ask(`api/v1/explain?subscriber_id=${name}`) : {},
-      isDots ? key(`subscribers/${id}/config`) : ask(`api/v1/subscribers/${name}`),
-      identity.scope ? {} : isDots ? key(`subscribers/${id}/session`) : ask(`api/v1/subscribers/${name}/session`),
-    ]);
-    const about = facts({ ...session.answer, ...record.answer }, ["name", "service_plan", "isp_id", "status", "bng_id", "circuit_id", "mac"]);
-    const allocations = held.answer?.allocations ?? [];
-    const further = (explained.answer?.units ?? []).filter((unit) => !allocations.some((each) => each.ip === unit.ip));
-    return [
-      about && el("p", {}, about),
-      held.problem && failed(held.problem),
-      allocations.length === 0 && !held.problem && el("p", {}, "This subscriber has no allocations."),
-      allocations.map((allocation) => card(allocation.ip, allocation.prefix, allocation.pool_id,
-        (explained.answer?.units ?? []).find((unit) => unit.ip === allocation.ip), details(allocation))),
-      further.map((unit) => card(unit.ip, unit.prefix_length, unit.pool_id, unit, "")),
-      age(held.answer),
-    ];
-  }
+/**
+ * A SearchMatch of the API.
+ *
+ * @typedef {object} Match
+ * @property {string} kind
+ * @property {string} id
+ * @property {string} field
+ * @property {boolean} exact
+ * @property {string} source
+ * @property {string} name
+ * @property {string} space
+ * @property {import("./unitcard.js").Lease[]} leases
+ */
 
-  async function address(text, prefix) {
-    const overlapping = () => (model()?.pools ?? []).filter((pool) => overlap(owned(pool), prefix));
-    if (overlapping().length === 0) {
-      try {
-        await reloadPools(); // the pool may be newer than the last poll
-      } catch (problem) {
-        return [failed(problem)];
-      }
-    }
-    const around = overlapping();
-    if (around.length === 0 && identity.scope) {
-      return [el("p", {}, "No pool in the scope of this credential contains this address.")];
-    }
-    const inside = around.filter((pool) => contains(owned(pool), prefix));
-    const spaces = [...new Set(inside.map((pool) => pool.space))];
-    const units = inside.filter((pool) => pool.prefix <= prefix.length);
-    if (around.length > 0 && units.length === 0) {
-      return [wider(text, around, inside.length > 0)];
-    }
-    return Promise.all((spaces.length > 0 ? spaces : [""]).slice(0, SPACES_MAX)
-      .map((space) => one(text, space, spaces.length > 1)));
-  }
-
-  /** A prefix with pools in it, or with more than one address of a pool: which, and how full they are. */
-  function wider(prefix, pools, isPart) {
-    const size = pools.reduce((sum, pool) => sum + pool.size, 0);
-    const share = size === 0 ? 0 : pools.reduce((sum, pool) => sum + pool.allocated, 0) / size;
-    const shown = el("button", { type: "button", class: "link", click: () => filter(prefix) }, "Show pools");
-    return el("p", {}, `${isPart ? "This prefix is part of" : `${plural(pools.length, "pool")} in this prefix:`} ${names(pools.map((pool) => pool.id), 8)}. `
-      + `Utilization is ${percent(share)}. `, shown);
-  }
-
-  async function one(text, space, named) {
-    const where = space ? `&space=${encodeURIComponent(space)}` : "";
-    const current = ask(`api/v1/allocations/by-ip/${encodeURIComponent(text)}?${where.slice(1)}`);
-    const title = named && el("h3", {}, `Address space ${space || "default"}`);
-    if (!mayReadHistory) {
-      return [title, ...withoutHistory(await current)];
-    }
-    const [explained, past, now] = await Promise.all([
-      ask(`api/v1/explain?ip=${encodeURIComponent(text)}${where}`),
-      ask(`api/v1/history/${encodeURIComponent(text)}?${where.slice(1)}`),
-      current,
-    ]);
-    const units = explained.answer?.units ?? [];
-    return [
-      title,
-      explained.problem && failed(explained.problem),
-      units.length === 0 && !explained.problem && el("p", {}, "No pool contains this address."),
-      units.map((unit) => card(unit.ip, unit.prefix_length, unit.pool_id, unit,
-        now.answer?.ip === unit.ip ? details(now.answer) : "", unit.subscriber_id)),
-      past.problem && failed(past.problem),
-      past.answer && tenures(past.answer),
-      age(now.answer),
-    ];
-  }
-
-  function withoutHistory({ answer, problem }) {
-    return [
-      problem && failed(problem),
-      !problem && !answer && el("p", {}, "This address is not allocated."),
-      answer && card(answer.ip, answer.prefix, answer.pool_id, { why: `Allocated to ${answer.subscriber_id}` }, details(answer), answer.subscriber_id),
-      el("p", { class: "note" }, `The ${identity.role} role cannot read the history of an address. That needs the reader role.`),
-      age(answer),
-    ];
-  }
-
-  function card(ip, length, pool, unit, more, subscriberId) {
-    const state = (unit?.state ?? "ACTIVE").toLowerCase();
-    const whole = length === 32 || length === 128 ? ip : `${ip}/${length}`;
-    return el("article", { class: state },
-      el("h3", {}, subscriberId === undefined ? link(whole) : whole, el("span", { class: "chip" }, state === "active" ? "allocated" : state)),
-      el("p", {}, unit ? sentence(unit.why, subscriberId) : "", " Pool: ",
-        el("button", { type: "button", class: "link", click: () => filter(pool) }, pool), "."),
-      unit?.reserved_for ? el("p", {}, `Reserved for ${unit.reserved_for}.`) : "",
-      more ? el("p", { class: "note" }, more) : "");
-  }
-
-  /** With the subscriber in it as a link. */
-  function sentence(why, subscriberId) {
-    const text = `${why.charAt(0).toUpperCase()}${why.slice(1)}.`;
-    // A short id may also occur inside a word, so it counts only where the node's sentences name a subscriber.
-    const at = [...text.matchAll(/(?: to| by|[,:]) /g)].map((match) => match.index + match[0].length)
-      .find((index) => subscriberId && text.startsWith(subscriberId, index));
-    return at === undefined ? localTimes(text)
-      : [localTimes(text.slice(0, at)), link(subscriberId), localTimes(text.slice(at + subscriberId.length))];
-  }
-
-  function tenures(past) {
-    if (past.tenures.length === 0) {
-      return el("p", { class: "note" }, "The retained history has no allocations of this address.");
-    }
-    const shown = [...past.tenures].sort((a, b) => b.from.localeCompare(a.from)).slice(0, TENURES_SHOWN);
-    const rest = past.tenures.length - shown.length;
-    return [
-      el("h3", {}, "Allocation history"),
-      el("table", {},
-        el("thead", {}, el("tr", {}, ["From", "To", "Subscriber", "BNG, circuit", "End reason"].map((name) => el("th", { scope: "col" }, name)))),
-        el("tbody", {}, shown.map((tenure) => el("tr", {},
-          el("td", {}, time(tenure.from)), el("td", {}, tenure.to ? time(tenure.to) : "now"),
-          el("td", {}, link(tenure.subscriber_id)),
-          el("td", {}, [tenure.gateway_id, tenure.circuit_id].filter(Boolean).join(", ") || "–"),
-          el("td", {}, tenure.reason ? tenure.reason.toLowerCase().replaceAll("_", " ") : "–"))))),
-      rest > 0 || past.truncated ? el("p", { class: "note" }, `Run nexus whohad to see ${rest > 0 ? plural(rest, "earlier entry", "earlier entries") : "more entries"}.`) : "",
-    ];
-  }
-
-  const prefix = parse(wanted);
-  return el("div", { id: "found" }, heading(wanted), section("", () => (prefix ? address(wanted, prefix) : subscriber(wanted))));
+/** @param {import("./views.js").ViewContext} context */
+export function searchView(context) {
+  const text = context.params.get("find") ?? "";
+  return el("div", { id: "found" }, heading("Search", text), section("", () => results(text, context)));
 }
 
-/** Never rejects: an answer, a problem, or neither where there is no such thing. */
-async function ask(path) {
-  try {
-    return { answer: await get(path) };
-  } catch (failure) {
-    return failure instanceof Refused && failure.status === 404 ? {} : { problem: failure };
-  }
+/**
+ * @param {string} text
+ * @param {import("./views.js").ViewContext} context
+ */
+async function results(text, context) {
+  /** @type {{matches: Match[], truncated: boolean, note: string, as_of: {staleness_ms: number}[]}} */
+  const answer = await get(`api/v1/search${href({ q: text })}`);
+  const { matches } = answer;
+  const byAddress = (/** @type {string} */ kind) => matches.filter((match) => match.kind === kind && match.field === "address");
+  const addresses = byAddress("ADDRESS").slice(0, SPACES_MAX);
+  const pools = byAddress("POOL");
+  const isUnowned = parse(text) !== null && addresses.length + pools.length === 0;
+  const subscriber = namedSubscriber(text, matches);
+  const others = matches.filter((match) => match !== subscriber && !addresses.includes(match));
+  const staleness = Math.max(...answer.as_of.map((segment) => segment.staleness_ms));
+  return [
+    matches.length === 0 && !isUnowned && el("p", {}, answer.note),
+    answer.truncated && matches.length > 0 && el("p", { class: "warn" }, answer.note),
+    isUnowned && (context.identity.scope ? el("p", {}, "No pool in the scope of this credential contains this address.")
+      : await addressResult(text, { space: "", leases: [] }, context)),
+    await Promise.all(addresses.map(async (match) => [
+      addresses.length > 1 && el("h3", {}, `Address space ${match.space}`),
+      await addressResult(text, match, context),
+    ])),
+    pools.length > 0 && el("p", {}, `${plural(pools.length, "pool")} in this prefix: ${names(pools.map((pool) => pool.id), POOLS_NAMED)}. `,
+      link({ view: "pools", filter: text }, "Show pools")),
+    subscriber && [
+      subscriber.id !== text && el("p", {}, findLink(subscriber.id), ` matches by ${reason(subscriber)}.`),
+      await subscriberResult(subscriber, context),
+    ],
+    others.length > 0 && [el("h3", {}, others.length < matches.length ? "Other matches" : "Matches"), matchTable(others)],
+    // A subscriber whose logins have all been refused has nothing that the search could find.
+    !parse(text) && !subscriber && !matches.some((match) => match.exact) && refusalsSection({ subscriber: text }, context),
+    staleness > STALE_MILLIS && note(`This result may be up to ${Math.round(staleness / 1000)} s old.`),
+  ];
 }
 
-/** Like ask, for the value of a key below /nexus. */
-async function key(path, wrap = (value) => value) {
-  const result = await ask(`api/v1/keys?key=/nexus/${path}`);
-  return result.answer ? { answer: wrap(result.answer.value) } : result;
+/**
+ * Returns the subscriber with exactly this id, or the only exact match, or the only match, if that is a subscriber.
+ *
+ * @param {string} text
+ * @param {Match[]} matches
+ */
+function namedSubscriber(text, matches) {
+  const exact = matches.filter((match) => match.exact);
+  const best = exact.length > 0 ? exact : matches;
+  return best.find((match) => match.kind === "SUBSCRIBER" && (match.id === text || best.length === 1));
 }
 
-function failed(problem) {
-  return el("p", { class: "bad" }, problem instanceof Refused ? `Request failed: ${problem.message}` : "The node did not respond. Try again.");
+/** @param {Match[]} matches */
+function matchTable(matches) {
+  const lines = (/** @type {import("./ui.js").Content[]} */ items) => items.length > 0 && items.map((item) => el("div", {}, item));
+  const distinct = (/** @type {Match} */ match, /** @type {"gateway_id" | "circuit_id"} */ field) =>
+    [...new Set(match.leases.map((lease) => lease[field]))].filter(Boolean);
+  return table(matches, [
+    ["Match", (match) => [matchLink(match), match.name && ` (${match.name})`, note(`${KINDS[match.kind]}, by ${reason(match)}`)]],
+    ["Addresses", (match) => lines(match.leases.map((lease) => findLink(lease.address)))],
+    ["BNG", (match) => lines(distinct(match, "gateway_id").map(bngLink))],
+    ["Circuit", (match) => lines(distinct(match, "circuit_id"))],
+  ]);
 }
 
-function facts(from, fields) {
-  return fields.filter((field) => from[field]).map((field) => `${LABELS[field] ?? field.replaceAll("_", " ").replace(" id", "")} ${from[field]}`).join(" · ");
+/** @param {Match} match */
+function matchLink({ kind, id }) {
+  return kind === "SUBSCRIBER" || kind === "ADDRESS" ? findLink(id) : link({ view: kind.toLowerCase(), id }, id);
 }
 
-function details(allocation) {
-  const given = `allocated ${moment(new Date(allocation.timestamp))}`;
-  const renewed = allocation.last_renewed > allocation.timestamp ? `renewed ${moment(new Date(allocation.last_renewed))}` : "";
-  return [given, renewed, facts(allocation, ["mac", "duid", "gateway_id", "circuit_id"])].filter(Boolean).join(" · ");
-}
-
-/** Replaces the node's UTC times in a sentence with local ones, which the rest of the page shows. */
-function localTimes(text) {
-  return text.replace(/(?<= (?:until|by) )\d{4}-\d\d-\d\dT[\d:.]+Z/g, (utc) => (Number.isNaN(Date.parse(utc)) ? utc : moment(new Date(utc))));
-}
-
-function age(answer) {
-  const millis = answer?.as_of?.staleness_ms;
-  return millis > 1000 ? el("p", { class: "note" }, `This result may be up to ${Math.round(millis / 1000)} s old.`) : "";
-}
-
-function time(text) {
-  return el("time", { datetime: text, title: text }, moment(new Date(text)));
+/**
+ * Returns a text such as "MAC address in a session record".
+ *
+ * @param {Match} match
+ */
+function reason({ field, exact, source }) {
+  const where = source === "" || source === "allocation" ? "" : ` in a ${source}`;
+  return `${exact ? "" : "part of the "}${FIELDS[field] ?? field.replace("_", " ")}${where}`;
 }
