@@ -10,6 +10,7 @@ import { launchChromium, markup, Tab } from "./browser.mjs";
 import { Cluster } from "./cluster.mjs";
 import { historySuite } from "./history.suite.mjs";
 import { searchSuite } from "./search.suite.mjs";
+import { usageSuite } from "./usage.suite.mjs";
 
 const HEALTHY = "All 3 nodes are up, every segment has a leader";
 
@@ -226,6 +227,7 @@ describe("status page", () => {
   alertsSuite(shared);
   searchSuite(shared);
   historySuite(shared);
+  usageSuite(shared);
 
   it("reports a lost quorum, still searches, and recovers", async () => {
     await tab.follow("Overview");

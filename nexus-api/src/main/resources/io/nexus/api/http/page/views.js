@@ -4,11 +4,13 @@
 import { alertsView } from "./alerts.js";
 import { bngView } from "./bng.js";
 import { bngsView } from "./bngs.js";
+import { ispView, poolsView } from "./catalogue.js";
 import { el, mark } from "./dom.js";
 import { searchView } from "./find.js";
 import { historyView } from "./history.js";
 import { href, onNavigate } from "./navigation.js";
 import { overview } from "./overview.js";
+import { groupView, poolView } from "./pool.js";
 import { shadowView } from "./shadow.js";
 import { note } from "./ui.js";
 
@@ -38,7 +40,10 @@ const VIEWS = new Map(Object.entries({
   overview: { title: "Overview", tab: "overview", render: overview },
   alerts: { title: "Alerts", tab: "overview", render: alertsView },
 
-  pools: { title: "Pools", tab: "pools" },
+  pools: { title: "Pools", tab: "pools", render: poolsView },
+  pool: { title: "Pool", tab: "pools", render: poolView },
+  group: { title: "Pool group", tab: "pools", render: groupView },
+  isp: { title: "ISP", tab: "pools", needs: "read", render: ispView },
 
   bngs: { title: "BNGs", tab: "bngs", needs: "read", render: bngsView },
   bng: { title: "BNG", tab: "bngs", needs: "read", render: bngView },

@@ -1,0 +1,80 @@
+// Draws the address space of a pool or pool group. A cell is a prefix, and links to its own map and allocations.
+
+import { el, say } from "./dom.js";
+import { whole } from "./format.js";
+import { href } from "./navigation.js";
+import { get } from "./source.js";
+import { note, poolLink, section } from "./ui.js";
+
+/** @typedef {"allocated" | "held" | "reserved" | "excluded" | "free"} State */
+/** @typedef {Record<State, number> & {prefix: string, estimated: boolean}} Cell */
+/** @typedef {{pool_id: string, prefix: string, cells: Cell[]}} PoolMap */
+
+/** @type {State[]} */
+const STATES = ["allocated", "held", "reserved", "excluded", "free"];
+
+/**
+ * @param {string} id a pool or pool group
+ * @param {string} prefix the part to map, or ""
+ */
+export function mapSection(id, prefix) {
+  return section("Address space", async () => {
+    /** @type {PoolMap[]} */
+    const maps = (await get(`api/v1/pools/${encodeURIComponent(id)}/map${href({ prefix })}`)).pools;
+    const cells = maps.flatMap((map) => map.cells);
+    const isEstimated = cells.some((cell) => cell.estimated);
+    const detail = el("p", { class: "note cell-detail" }, "Select a cell to see its allocations. The arrow keys move between cells.");
+    return [
+      el("ul", { class: "map-legend" }, STATES.map((state) => el("li", {}, el("i", { class: state }),
+        `${isEstimated && state !== "excluded" ? "about " : ""}${whole(cells.reduce((sum, cell) => sum + cell[state], 0))} ${state}`))),
+      maps.map((map) => [
+        note([map.pool_id !== id && [poolLink(map.pool_id), " · "], `${map.prefix}, one cell per /${map.cells[0].prefix.split("/")[1]}`]),
+        grid(map, detail),
+      ]),
+      detail,
+      isEstimated && note("The counts of cells with a dashed border are estimates. Select such a cell to narrow the map."),
+    ];
+  });
+}
+
+/**
+ * Returns the cells of one pool, which together are one stop of the Tab key.
+ *
+ * @param {PoolMap} map
+ * @param {HTMLElement} detail describes the cell under the pointer or with the focus
+ */
+function grid(map, detail) {
+  const links = map.cells.map((cell, index) => {
+    const used = STATES.filter((state) => cell[state] > 0);
+    const total = used.reduce((sum, state) => sum + cell[state], 0);
+    const label = `${cell.prefix}: ${cell.estimated ? "about " : ""}${used.map((state) => `${whole(cell[state])} ${state}`).join(", ")}`;
+    const describe = () => say(detail, label);
+    const layers = used.filter((state) => state !== "free").map((state) => {
+      const layer = el("i", { class: state });
+      layer.style.height = `${(cell[state] / total) * 100}%`;
+      return layer;
+    });
+    // The search explains a single address, also one that is held or free.
+    const target = total === 1 ? { find: cell.prefix.replace(/^([\d.]+)\/32$|\/128$/, "$1") } : { view: "pool", id: map.pool_id, prefix: cell.prefix };
+    return el("a", {
+      href: href(target), class: cell.estimated && "estimated", "aria-label": label, title: label, tabindex: index === 0 ? "0" : "-1",
+      focus: describe, pointerenter: describe,
+    }, layers);
+  });
+
+  /** @param {KeyboardEvent} event */
+  function move(event) {
+    const columns = getComputedStyle(node).gridTemplateColumns.split(" ").length;
+    const step = new Map([["ArrowLeft", -1], ["ArrowRight", 1], ["ArrowUp", -columns], ["ArrowDown", columns]]).get(event.key);
+    const index = links.indexOf(event.target);
+    if (step && !event.altKey && links[index + step]) {
+      event.preventDefault();
+      links[index].tabIndex = -1;
+      links[index + step].tabIndex = 0;
+      links[index + step].focus();
+    }
+  }
+
+  const node = el("div", { class: "map", role: "group", "aria-label": `Map of ${map.prefix}`, keydown: move }, links);
+  return node;
+}

@@ -1,0 +1,105 @@
+// Tests the views that answer "will we run out?".
+
+import assert from "node:assert/strict";
+import { after, before, describe, it } from "node:test";
+import { markup } from "./browser.mjs";
+
+const LONG_LIST = 12;
+
+/** @param {any} shared see page.test.mjs */
+export function usageSuite({ cluster, allocate, release, signedIn }) {
+  describe("pool, group and ISP views", () => {
+    /** @type {import("./browser.mjs").Tab} */
+    let tab;
+    const cell = (/** @type {string} */ label) => tab.page.getByRole("link", { name: label, exact: true });
+
+    /** Runs the shown commands that match, after replacing their placeholder. */
+    async function runRemedies(/** @type {RegExp} */ pattern, placeholder = "", value = "") {
+      const lines = (await tab.page.locator("#view .command code").allInnerTexts()).filter((line) => pattern.test(line));
+      assert.notEqual(lines.length, 0, `no command matches ${pattern}`);
+      for (const line of lines) {
+        await cluster.nexus(...line.replace(placeholder, value).split(" ").slice(1));
+      }
+    }
+
+    before(async () => {
+      await cluster.api("POST", "pools", { id: "town-a", cidr: "10.70.0.0/31", all_addresses: true });
+      await cluster.api("POST", "pools", { id: "town-b", cidr: "10.71.0.0/20", hold_policy: "strict", metadata: { note: markup("metadata") } });
+      await cluster.api("POST", "groups", { id: "town", pools: ["town-a", "town-b"] });
+      await cluster.api("PUT", "isps/town-isp", { name: markup("name"), realm: "town.example", pools: ["town"] });
+      await cluster.api("POST", "pools/town-b/reservations", { ip: "10.71.1.1", subscriber_id: markup("reserved") });
+      await allocate("town-first", "town-a");
+      await allocate("town-second", "town-a");
+      for (let i = 0; i <= LONG_LIST; i++) {
+        await allocate(`town-${i}`, "town-b", { ip: `10.71.0.${16 + i}`, circuit_id: markup("circuit") });
+      }
+      await release(`town-${LONG_LIST}`, "town-b");
+      tab = await signedIn();
+    });
+
+    after(() => tab?.page.close());
+
+    it("leads from the list of ISPs to a group, which it judges as a whole", async () => {
+      assert.match(await tab.visit({ view: "pools" }), /town\s+2 pools.*14 of 4,095/s);
+      assert.ok((await tab.follow("town-isp", "#view")).includes(markup("name")));
+      await tab.assertIntact();
+
+      const group = await tab.follow("town", "#view");
+      assert.match(group, /14 of 4,095/);
+      assert.doesNotMatch(group, /Full\./);
+      await tab.page.locator("#view .chart canvas").waitFor();
+      await tab.assertIntact();
+      await tab.screenshot("group");
+
+      assert.match(await tab.follow("town-a", "#view"), /the group town allocates from its other pools.*This pool alone: full\./s);
+    });
+
+    it("maps a pool, and opens a cell with the keyboard", async () => {
+      assert.match(await tab.visit({ view: "pool", id: "town-b" }), /12 allocated\s+1 held\s+1 reserved\s+3 excluded\s+4,079 free/);
+      await tab.assertIntact();
+      await tab.screenshot("pool");
+
+      await cell("10.71.0.0/28: 2 excluded, 14 free").press("ArrowRight");
+      await tab.sees(".cell-detail", "10.71.0.16/28: 12 allocated, 1 held, 3 free");
+      await tab.page.keyboard.press("Enter");
+      const part = await tab.results();
+      assert.equal(new URL(tab.page.url()).searchParams.get("prefix"), "10.71.0.16/28");
+      assert.match(part, /town-0\b.*town-11\b/s);
+      assert.ok(!part.includes(markup("reserved")));
+      assert.equal(await cell("10.71.0.28/32: 1 held").getAttribute("href"), "?find=10.71.0.28");
+    });
+
+    it("gives each page of the allocations a URL", async () => {
+      await tab.visit({ view: "pool", id: "town-b" });
+      await tab.follow("Next page", ".allocations");
+      await tab.page.reload();
+      await tab.results();
+      assert.deepEqual(await tab.page.locator(".allocations td:nth-child(2)").allInnerTexts(), ["town-10", "town-11"]);
+    });
+
+    it("shows commands that make room", async () => {
+      await tab.visit({ view: "group", id: "town" });
+      await runRemedies(/town-b|town-3/, "CIDR", "10.72.0.0/24");
+      const pool = await cluster.api("GET", "pools/town-b");
+      assert.deepEqual([pool.cidr, pool.hold_seconds], ["10.71.0.0/19", 900]);
+      assert.deepEqual((await cluster.api("GET", "groups/town")).pools, ["town-a", "town-b", "town-3"]);
+
+      await tab.visit({ view: "isp", id: "town-isp" });
+      await runRemedies(/isp set/, "POOL", "town-3");
+      assert.deepEqual((await cluster.api("GET", "isps/town-isp")).pools, ["town", "town-3"]);
+    });
+
+    it("shows a tenant nothing of another pool, and a monitor no addresses", async () => {
+      const [tenant, monitor] = await Promise.all([
+        cluster.nexus("key", "create", "town-tenant", "--role", "reader", "--pool", "town-a").then(signedIn),
+        cluster.nexus("key", "create", "town-wall", "--role", "monitor").then(signedIn),
+      ]);
+      assert.doesNotMatch(await tenant.visit({ view: "pool", id: "town-a" }), /Request failed|town-b|town-isp/);
+      assert.match(await tenant.visit({ view: "group", id: "town" }), /^Pool group town\s+Request failed[^\n]*$/);
+      const counts = await monitor.visit({ view: "pool", id: "town-b" });
+      assert.match(counts, /12 of 8,189/);
+      assert.doesNotMatch(counts, /Request failed|town-0/);
+      await Promise.all([tenant.page.close(), monitor.page.close()]);
+    });
+  });
+}
