@@ -8,6 +8,7 @@ import { after, afterEach, before, describe, it } from "node:test";
 import { alertsSuite } from "./alerts.suite.mjs";
 import { launchChromium, markup, Tab } from "./browser.mjs";
 import { Cluster } from "./cluster.mjs";
+import { eventsSuite } from "./events.suite.mjs";
 import { historySuite } from "./history.suite.mjs";
 import { searchSuite } from "./search.suite.mjs";
 import { usageSuite } from "./usage.suite.mjs";
@@ -228,6 +229,7 @@ describe("status page", () => {
   searchSuite(shared);
   historySuite(shared);
   usageSuite(shared);
+  eventsSuite(shared);
 
   it("reports a lost quorum, still searches, and recovers", async () => {
     await tab.follow("Overview");
@@ -238,6 +240,8 @@ describe("status page", () => {
       assert.match(await tab.search("jane@isp.example"), /100\.64\.0\.7[^]*may be up to \d+ s old/);
       assert.match(await tab.search("100.64.0.7"), /jane@isp\.example[^]*Allocation history/);
       await tab.screenshot("no-quorum");
+      assert.match(await tab.follow("Events"), /entries of n2 are missing[^]*Node n2 stopped responding/);
+      await tab.screenshot("events-no-quorum");
     } finally {
       cluster.resumeMajority();
     }

@@ -6,10 +6,12 @@ import io.nexus.cli.command.allocation.AllocationsCommand;
 import io.nexus.cli.command.allocation.BngCommand;
 import io.nexus.cli.command.allocation.ConfirmCommand;
 import io.nexus.cli.command.allocation.DisconnectCommand;
+import io.nexus.cli.command.allocation.EventsCommand;
 import io.nexus.cli.command.allocation.ExplainCommand;
 import io.nexus.cli.command.allocation.KeyCommands;
 import io.nexus.cli.command.allocation.LookupCommand;
 import io.nexus.cli.command.allocation.RadiusCommand;
+import io.nexus.cli.command.allocation.RefusalsCommand;
 import io.nexus.cli.command.allocation.ReleaseCommand;
 import io.nexus.cli.command.allocation.RenewCommand;
 import io.nexus.cli.command.allocation.ReservationCommand;
@@ -93,6 +95,8 @@ public final class Subcommands {
                         new WhoHadCommand(),
                         new ExplainCommand(),
                         new SearchCommand(),
+                        new RefusalsCommand(),
+                        new EventsCommand(),
                         new KeyCommands.Get(),
                         new KeyCommands.ListKeys(),
                         new WatchCommand()),

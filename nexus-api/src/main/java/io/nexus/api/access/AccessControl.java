@@ -113,6 +113,20 @@ public final class AccessControl {
         return judge(operation, rule, source, state, identity, identity.refusal());
     }
 
+    /**
+     * Returns the scope that {@link #admitAs} would apply, or null if the credential does not exist. It admits nothing, so
+     * it neither charges a rate limit nor writes to the audit log.
+     */
+    public @Nullable Scope scopeOf(String credentialName) {
+        if (credentialName.isEmpty()) {
+            return Scope.ALL;
+        }
+        Credential credential = authenticator
+                .byName(credentialName, dependencies.credentials().state())
+                .credential();
+        return credential == null ? null : dependencies.scopes().apply(credential.limits());
+    }
+
     /** Refuses a request for a reason that only its transport knows, so that the audit log records it. */
     public Admission refuse(String operation, ClientRequest request, Problem refusal) {
         return new Admission(

@@ -134,6 +134,15 @@ public final class AccessRules {
                 "GET /api/v1/pools/{id}/allocations",
                 "GET /api/v1/pools/{id}/reservations");
 
+        // Events and refusals
+        add(
+                rules,
+                needs(READ).scoped(),
+                "nexus.v1.EventService/ListEvents",
+                "nexus.v1.EventService/ListRefusals",
+                "GET /api/v1/events",
+                "GET /api/v1/refusals");
+
         // History
         add(
                 rules,

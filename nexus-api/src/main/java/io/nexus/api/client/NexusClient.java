@@ -23,6 +23,7 @@ import io.nexus.api.v1.ConfirmRequest;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.DeletePoolRequest;
 import io.nexus.api.v1.DeletePoolResponse;
+import io.nexus.api.v1.EventServiceGrpc;
 import io.nexus.api.v1.ExplainRequest;
 import io.nexus.api.v1.ExplainResponse;
 import io.nexus.api.v1.GetAddressMapRequest;
@@ -39,10 +40,14 @@ import io.nexus.api.v1.ListAlertsRequest;
 import io.nexus.api.v1.ListAlertsResponse;
 import io.nexus.api.v1.ListBngsRequest;
 import io.nexus.api.v1.ListBngsResponse;
+import io.nexus.api.v1.ListEventsRequest;
+import io.nexus.api.v1.ListEventsResponse;
 import io.nexus.api.v1.ListKeysRequest;
 import io.nexus.api.v1.ListKeysResponse;
 import io.nexus.api.v1.ListPoolsRequest;
 import io.nexus.api.v1.ListPoolsResponse;
+import io.nexus.api.v1.ListRefusalsRequest;
+import io.nexus.api.v1.ListRefusalsResponse;
 import io.nexus.api.v1.LookupByIPRequest;
 import io.nexus.api.v1.LookupRequest;
 import io.nexus.api.v1.LookupResponse;
@@ -354,6 +359,16 @@ public final class NexusClient implements AutoCloseable {
     /** Reports what all nodes have seen of RADIUS traffic, and whether it is safe to cut over from shadow mode. */
     public CompletableFuture<RadiusReport> radiusReport(GetRadiusReportRequest request) {
         return read(BngServiceGrpc.getGetRadiusReportMethod(), request);
+    }
+
+    /** Lists the recent events that all reachable nodes have seen, newest first. */
+    public CompletableFuture<ListEventsResponse> listEvents(ListEventsRequest request) {
+        return read(EventServiceGrpc.getListEventsMethod(), request);
+    }
+
+    /** Lists the logins and allocations that all reachable nodes have recently refused, newest first. */
+    public CompletableFuture<ListRefusalsResponse> listRefusals(ListRefusalsRequest request) {
+        return read(EventServiceGrpc.getListRefusalsMethod(), request);
     }
 
     /** Returns the cluster's status as the responding node sees it. */

@@ -22,6 +22,7 @@ import io.nexus.api.transport.grpc.CredentialEndpoint;
 import io.nexus.api.transport.grpc.DeadlineInterceptor;
 import io.nexus.api.transport.grpc.DiagnosticsEndpoint;
 import io.nexus.api.transport.grpc.DisconnectEndpoint;
+import io.nexus.api.transport.grpc.EventEndpoint;
 import io.nexus.api.transport.grpc.GatewayEndpoint;
 import io.nexus.api.transport.grpc.GroupEndpoint;
 import io.nexus.api.transport.grpc.GrpcServer;
@@ -96,6 +97,7 @@ final class Endpoints implements AutoCloseable {
                 new GatewayEndpoint(services.bngReleases),
                 new SearchEndpoint(services.search),
                 new BngEndpoint(services.bngs, services.radiusReports),
+                new EventEndpoint(services.events),
                 new DisconnectEndpoint(services.disconnects),
                 new WatchEndpoint(base.watches()),
                 base.recovery(),
@@ -124,6 +126,7 @@ final class Endpoints implements AutoCloseable {
                 services.bngs,
                 services.radiusReports,
                 base.watches(),
+                services.events,
                 services.catalogue,
                 new Verifications(base.audits()),
                 services.radius);

@@ -181,6 +181,7 @@ public final class NexusNode implements AutoCloseable {
         endpoints = servers;
         peerServer.add(services.usageSampler);
         peerServer.add(services.counterCollector);
+        peerServer.add(services.journal);
         PeerTls peerTls = base.peerTls();
         if (peerTls != null) {
             peerServer.add(servers.joinService(peerTls, access));

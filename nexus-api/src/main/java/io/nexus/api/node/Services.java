@@ -19,6 +19,7 @@ import io.nexus.api.service.access.CatalogueCalls;
 import io.nexus.api.service.access.CredentialExpiry;
 import io.nexus.api.service.access.CredentialService;
 import io.nexus.api.service.access.ReplicationConfirmation;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.alert.AlertService;
 import io.nexus.api.service.alert.NodeAlerts;
 import io.nexus.api.service.allocation.AllocationService;
@@ -32,6 +33,13 @@ import io.nexus.api.service.cluster.ClusterService;
 import io.nexus.api.service.cluster.MembershipService;
 import io.nexus.api.service.cluster.UpgradeService;
 import io.nexus.api.service.directory.CatalogueDirectory;
+import io.nexus.api.service.events.ClusterObserver;
+import io.nexus.api.service.events.EventQueryService;
+import io.nexus.api.service.events.EventTable;
+import io.nexus.api.service.events.Journal;
+import io.nexus.api.service.events.JournalCollector;
+import io.nexus.api.service.events.PoolEvents;
+import io.nexus.api.service.events.RefusalTable;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.CatalogueServices;
@@ -103,6 +111,8 @@ final class Services implements AutoCloseable {
     private final BindingSweeper bindingSweeper;
     private final ShrinkMonitor shrinkMonitor;
     private final DisconnectSender disconnectSender;
+    private final PoolEvents poolEvents;
+    private final ClusterObserver clusterObserver;
 
     final InstantSource clock;
     final ClusterView readView;
@@ -126,6 +136,8 @@ final class Services implements AutoCloseable {
     final CounterCollector counterCollector;
     final RadiusReportService radiusReports;
     final AlertService alerts;
+    final Journal journal;
+    final EventQueryService events;
     final CredentialService credentials;
     final UpgradeService upgrades;
     final RadiusSettingsProbe radiusSettings;
@@ -180,6 +192,23 @@ final class Services implements AutoCloseable {
         radiusReports = new RadiusReportService(
                 counterCollector, bngs, base.store(), DropCause.adviceByLabel(), clock, keyspaceThreads);
         alerts = newAlertService(readiness);
+
+        InstantSource wallClock = InstantSource.system(); // operators compare events with logs
+        EventTable eventTable = new EventTable(base.pools(), catalogueDirectory, wallClock);
+        journal = new Journal(
+                self,
+                eventTable,
+                new RefusalTable(allocations.refusals(), base.pools(), catalogueDirectory, wallClock),
+                limits -> Scope.of(limits, base.pools(), catalogueDirectory));
+        events = new EventQueryService(
+                new JournalCollector(journal, gate.cluster(), id -> gate.peers().bulk(id), keyspaceThreads));
+        poolEvents = new PoolEvents(eventTable, base.pools(), gate.cluster()::stalenessMillis, wallClock);
+        radiusCounters.onConflict(poolEvents::conflict);
+        clusterObserver = new ClusterObserver(
+                eventTable,
+                new ClusterObserver.Sources(
+                        gate.cluster(), gate.groups(), readiness, bngMonitor::latestSurvey, version));
+
         credentials = newCredentialService();
         disconnectSender = new DisconnectSender(radiusAddress(), DisconnectSender.WAITS, System::nanoTime);
         disconnects = newDisconnectService();
@@ -308,7 +337,10 @@ final class Services implements AutoCloseable {
         CapacityGauge.register(base.meters(), base.pools(), catalogueDirectory);
         UtilizationAlerts utilizationAlerts = new UtilizationAlerts(base.meters(), gate.groups(), self);
         utilizationAlerts.register(base.pools());
-        base.pools().onCrossing(utilizationAlerts);
+        base.pools().onCrossing((pool, from, to, usage) -> {
+            utilizationAlerts.crossed(pool, from, to, usage);
+            poolEvents.crossed(pool, from, to, usage);
+        });
     }
 
     List<String> warnings() {
@@ -321,6 +353,7 @@ final class Services implements AutoCloseable {
         shrinkMonitor.start();
         usageSampler.start(gate::isOpen);
         bngMonitor.start();
+        journal.start(base.setup().directory().events(), clusterObserver, gate::isOpen);
     }
 
     @Override
@@ -331,6 +364,7 @@ final class Services implements AutoCloseable {
                 shrinkMonitor,
                 usageSampler,
                 bngMonitor,
+                journal,
                 recordThreads,
                 groupThreads,
                 keyspaceThreads);

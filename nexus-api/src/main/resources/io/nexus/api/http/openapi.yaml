@@ -417,6 +417,61 @@ paths:
         '503': {$ref: '#/components/responses/ReadUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
 
+  /api/v1/refusals:
+    get:
+      operationId: listRefusals
+      tags: [allocations]
+      summary: List refused logins and allocations
+      parameters:
+        - name: subscriber
+          in: query
+          schema: {type: string, maxLength: 256}
+          description: Only this subscriber id, user name, MAC address or circuit id.
+        - {name: pool, in: query, schema: {type: string}, description: Only this pool or pool group.}
+        - {name: bng, in: query, schema: {type: string, maxLength: 256}, description: Only the BNG with this name or address.}
+        - name: since
+          in: query
+          schema: {type: string}
+          description: The length of the period, which ends now, such as `12h`. At most `30d`. By default, all that the nodes keep.
+        - {name: limit, in: query, schema: {type: integer, maximum: 1000, default: 100}, description: The maximum number of entries.}
+      responses:
+        '200':
+          description: The entries of all reachable nodes, newest first.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ListRefusalsResponse'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/RateLimited'}
+        '500': {$ref: '#/components/responses/WriteLost'}
+        '503': {$ref: '#/components/responses/ReadUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /api/v1/events:
+    get:
+      operationId: listEvents
+      tags: [allocations]
+      summary: List recent events of nodes, leaders, pools and BNGs
+      parameters:
+        - {name: kind, in: query, schema: {type: string}, description: 'Only these kinds, separated by commas, in either case.'}
+        - {name: pool, in: query, schema: {type: string}, description: Only this pool or pool group.}
+        - {name: bng, in: query, schema: {type: string, maxLength: 256}, description: Only the BNG with this name or address.}
+        - name: since
+          in: query
+          schema: {type: string}
+          description: The length of the period, which ends now, such as `12h`. At most `30d`. By default, all that the nodes keep.
+        - {name: limit, in: query, schema: {type: integer, maximum: 1000, default: 100}, description: The maximum number of entries.}
+      responses:
+        '200':
+          description: The entries of all reachable nodes, newest first.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ListEventsResponse'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/RateLimited'}
+        '500': {$ref: '#/components/responses/WriteLost'}
+        '503': {$ref: '#/components/responses/ReadUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
   /api/v1/gateways/{gateway}/release:
     post:
       operationId: releaseGateway
@@ -2771,6 +2826,59 @@ components:
         uncovered: {type: array, items: {$ref: '#/components/schemas/RadiusUncoveredRange'}}
         pool_commands: {type: array, items: {type: string}, description: 'POSIX shell commands that create pools for the uncovered ranges.'}
         conflicts: {type: array, items: {$ref: '#/components/schemas/RadiusConflict'}, description: 'Lasting ones first.'}
+
+    ListEventsResponse:
+      type: object
+      required: [events, truncated, missing_nodes]
+      properties:
+        events: {type: array, items: {$ref: '#/components/schemas/ClusterEvent'}}
+        truncated: {type: boolean, description: Older entries match too.}
+        missing_nodes: {type: array, items: {$ref: '#/components/schemas/MissingNode'}}
+
+    ClusterEvent:
+      type: object
+      required: [at_ms, kind, message, node, pool_id, bng, address, segments, seen_by]
+      properties:
+        at_ms: {type: integer, description: 'Unix milliseconds, by the clock of the first node that saw it.'}
+        kind: {type: string, description: 'LEADER_CHANGED, NODE_DOWN, NODE_UP, NODE_STARTED, NODE_STOPPED, NODE_JOINED, NODE_REMOVED, WARNING_RAISED, WARNING_CLEARED, THRESHOLD_EXCEEDED, THRESHOLD_CLEARED, ADDRESS_CONFLICT, BNG_SILENT or BNG_REPORTING.'}
+        message: {type: string}
+        node: {type: string, description: The name of the node that the event is about.}
+        pool_id: {type: string}
+        bng: {type: string}
+        address: {type: string}
+        segments: {type: array, items: {type: integer}, description: Those with a new leader; 0 is the meta group.}
+        seen_by: {type: array, items: {type: string}, description: Node names.}
+
+    ListRefusalsResponse:
+      type: object
+      required: [refusals, truncated, missing_nodes]
+      properties:
+        refusals: {type: array, items: {$ref: '#/components/schemas/Refusal'}}
+        truncated: {type: boolean, description: Older entries match too.}
+        missing_nodes: {type: array, items: {$ref: '#/components/schemas/MissingNode'}}
+
+    Refusal:
+      type: object
+      required: [first_at_ms, last_at_ms, count, subscriber_id, bng, pool_id, is_group, reason, message, advice, remedy]
+      properties:
+        first_at_ms: {type: integer}
+        last_at_ms: {type: integer}
+        count: {type: integer, description: 'The refusals with this subscriber, BNG, pool and reason, including retries.'}
+        subscriber_id: {type: string}
+        bng: {type: string}
+        pool_id: {type: string, description: A pool or pool group; empty if unknown or outside the caller's scope.}
+        is_group: {type: boolean}
+        reason: {type: string, description: 'An error reason, UPSTREAM_REJECT or UPSTREAM_TIMEOUT.'}
+        message: {type: string, description: 'The latest error. Empty for a limited credential, unless the request had the same limits.'}
+        advice: {type: string}
+        remedy: {type: string, description: A POSIX shell command that shows or removes the cause; may be empty.}
+
+    MissingNode:
+      type: object
+      required: [name, failure]
+      properties:
+        name: {type: string}
+        failure: {type: string, description: Why the response lacks this node's entries.}
 
     RadiusObstacle:
       type: object

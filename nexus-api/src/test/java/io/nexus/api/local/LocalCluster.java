@@ -34,8 +34,15 @@ import io.nexus.api.service.bng.BngMonitor;
 import io.nexus.api.service.bng.BngQueryService;
 import io.nexus.api.service.cluster.ClusterService;
 import io.nexus.api.service.cluster.MembershipService;
+import io.nexus.api.service.directory.CatalogueDirectory;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.directory.StorePoolDirectory;
+import io.nexus.api.service.events.EventQueryService;
+import io.nexus.api.service.events.EventTable;
+import io.nexus.api.service.events.Journal;
+import io.nexus.api.service.events.JournalCollector;
+import io.nexus.api.service.events.PoolEvents;
+import io.nexus.api.service.events.RefusalTable;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.CatalogueServices;
@@ -143,6 +150,8 @@ public final class LocalCluster implements AutoCloseable {
     /** Not started: a test calls {@link BngMonitor#check}. */
     public final BngMonitor bngMonitor;
 
+    public final EventQueryService events;
+
     public final Watches watches;
     public final AlertService alerts;
 
@@ -214,6 +223,18 @@ public final class LocalCluster implements AutoCloseable {
                 leaseClock,
                 threads);
         shrinking = new PoolShrinking(router);
+        CatalogueDirectory groups = catalogueDirectory.catalogueDirectory();
+        EventTable eventTable = new EventTable(directory, groups, leaseClock);
+        Journal journal = new Journal(
+                NODE,
+                eventTable,
+                new RefusalTable(allocations.refusals(), directory, groups, leaseClock),
+                limits -> Scope.of(limits, directory, groups));
+        events = new EventQueryService(
+                new JournalCollector(journal, new SteadyCluster(NODE, plan()), id -> null, threads));
+        PoolEvents poolEvents = new PoolEvents(eventTable, directory, segment -> 0, leaseClock);
+        catalogueDirectory.onCrossing(poolEvents);
+        radiusCounters.onConflict(poolEvents::conflict);
         lookupService = new LookupService(lookups, NODE, meters);
         catalogue = new CatalogueServices(
                 new PoolGroupService(catalogueDirectory.catalogueDirectory(), ages, router),

@@ -50,6 +50,11 @@ public record DataDirectory(Path root) {
         return root.resolve("usage");
     }
 
+    /** The file of the node's recent events, which it can lose without harm. */
+    public Path events() {
+        return root.resolve("events");
+    }
+
     /** The state and reports of disaster recovery. */
     public Path recovery() {
         return root.resolve("recovery");

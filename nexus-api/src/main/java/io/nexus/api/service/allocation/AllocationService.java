@@ -16,6 +16,8 @@ import io.nexus.api.service.MultiSegmentChange;
 import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.events.RefusalQueue;
+import io.nexus.api.service.events.RefusedRequest;
 import io.nexus.api.service.lookup.Lookups;
 import io.nexus.api.service.lookup.PoolGroupLookups;
 import io.nexus.api.service.lookup.PoolGroupReader;
@@ -84,6 +86,7 @@ public final class AllocationService {
     private final DryRunService dryRuns;
     private final LineLeaseService lineLeases;
     private final SilentLeases silentLeases;
+    private final RefusalQueue refusals = new RefusalQueue();
     private final Meters meters;
     private final LatencyHistogram duration;
 
@@ -115,6 +118,11 @@ public final class AllocationService {
     /** Returns the service for the leases of RADIUS logins. */
     public LineLeaseService lineLeases() {
         return lineLeases;
+    }
+
+    /** Returns the queue of refused allocations, which RADIUS logins use too. */
+    public RefusalQueue refusals() {
+        return refusals;
     }
 
     /** Returns the service that predicts the result of an allocate. */
@@ -174,8 +182,13 @@ public final class AllocationService {
                         guarded(() -> allocate(AllocationSpec.of(request, isOffer, router.featureLevel()), context)),
                         context)
                 .thenApply(granted -> granted.requestedAs(request.getSubscriberId()))
-                .whenComplete(
-                        (granted, thrown) -> recordMetrics(request.getPoolId(), startNanos, granted, thrown, context));
+                .whenComplete((granted, thrown) -> {
+                    recordMetrics(request.getPoolId(), startNanos, granted, thrown, context);
+                    if (thrown != null) {
+                        RefusedRequest refused = RefusedRequest.of(request, Problems.of(thrown), context.scope());
+                        refusals.add(() -> refused);
+                    }
+                });
     }
 
     private CompletableFuture<Granted> allocate(AllocationSpec spec, CallContext context) {

@@ -171,6 +171,11 @@ public final class BngMonitor implements AutoCloseable {
         return context.scope().isUnlimited() ? bngs : queries.survey(context.directory());
     }
 
+    /** Returns the result of the latest survey. */
+    public List<BngStatus> latestSurvey() {
+        return bngs;
+    }
+
     /** Returns the number of the pool's leases that silent BNGs hold. */
     public long silentLeases(String poolId) {
         return silentLeasesByPool.getOrDefault(poolId, 0L);

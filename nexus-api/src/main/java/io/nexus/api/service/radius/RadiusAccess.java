@@ -10,6 +10,8 @@ import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.allocation.LineLeaseService;
+import io.nexus.api.service.events.RefusalQueue;
+import io.nexus.api.service.events.RefusedRequest;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.radius.packet.RadiusPacket;
@@ -24,6 +26,7 @@ import io.nexus.statemachine.model.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -44,6 +47,7 @@ public final class RadiusAccess {
     private final CatalogueServices catalogue;
     private final RadiusLevels levels;
     private final LeaseSourceSelector selector;
+    private final RefusalQueue refusals;
 
     private final Scheduler scheduler;
 
@@ -63,8 +67,14 @@ public final class RadiusAccess {
         this.leases = allocations.lineLeases();
         this.catalogue = catalogue;
         this.levels = levels;
+        this.refusals = allocations.refusals();
 
         this.selector = new LeaseSourceSelector(pools, catalogue, leases);
+    }
+
+    /** Returns the queue to which this service adds the logins that it refuses. */
+    public RefusalQueue refusals() {
+        return refusals;
     }
 
     /** Returns the attributes of the Access-Accept, or none for a user whom Nexus does not serve. */
@@ -83,6 +93,42 @@ public final class RadiusAccess {
             LoginOptions options,
             Predicate<Map<String, List<String>>> fitsPacket,
             CallContext context) {
+        Attempt attempt = new Attempt(
+                packet, options.poolIds().isEmpty() ? "" : options.poolIds().get(0), context);
+        return Futures.guarded(() -> accept(attempt, options, fitsPacket, context))
+                .whenComplete((attributes, thrown) -> {
+                    if (thrown != null) {
+                        attempt.record(attempt.blamedPoolId, Problems.of(thrown), "");
+                    }
+                });
+    }
+
+    /** One login, with what its refusal needs to be recorded. */
+    private final class Attempt {
+        final RadiusPacket packet;
+        final Scope caller;
+        /** The pool or pool group that has failed, or else the login's first one. */
+        volatile String blamedPoolId;
+
+        Attempt(RadiusPacket packet, String firstPoolId, CallContext context) {
+            this.packet = packet;
+            this.caller = context.scope();
+            this.blamedPoolId = firstPoolId;
+        }
+
+        void record(String poolId, Problem problem, String preface) {
+            RefusedRequest refused =
+                    packet.refused(poolId, problem.reason().name(), preface + problem.message(), caller);
+            refusals.add(() -> refused);
+        }
+    }
+
+    private CompletableFuture<Map<String, List<String>>> accept(
+            Attempt attempt,
+            LoginOptions options,
+            Predicate<Map<String, List<String>>> fitsPacket,
+            CallContext context) {
+        RadiusPacket packet = attempt.packet;
         leases.requireAvailable(context);
         if (!options.acceptsUnmanaged()) {
             packet.requireSubscriber();
@@ -96,7 +142,7 @@ public final class RadiusAccess {
         List<String> poolIds = options.poolIds().isEmpty() && isp != null ? isp.pools() : options.poolIds();
         return selector.select(packet, poolIds, isp, options.space(), context).thenCompose(sources -> {
             if (!isUnmanaged || !sources.isEmpty()) {
-                return login(packet.requireSubscriber(), sources, options, isp, fitsPacket, context);
+                return login(attempt, sources, options, isp, fitsPacket, context);
             }
             if (options.acceptsUnmanaged()) {
                 return CompletableFuture.completedFuture(Map.of());
@@ -110,12 +156,13 @@ public final class RadiusAccess {
     }
 
     private CompletableFuture<Map<String, List<String>>> login(
-            RadiusPacket packet,
+            Attempt attempt,
             List<LeaseSource> selected,
             LoginOptions options,
             @Nullable IspSpec isp,
             Predicate<Map<String, List<String>>> fitsPacket,
             CallContext context) {
+        RadiusPacket packet = attempt.packet.requireSubscriber();
         context.scope().requireRealmOf(packet.subscriber()); // the subscriber id may differ from the user name
         LoginPolicy policy = options.policy(isp);
         long secondsMin = RadiusLease.secondsMin(isp);
@@ -127,7 +174,7 @@ public final class RadiusAccess {
                 leases -> fitsPacket.test(RadiusReply.attributes(packet, sources, leases, isp, ""));
         return levels.current(context)
                 .begin(packet, linePolicy, context)
-                .thenCompose(login -> allocateAll(login, sources, policy.admitPartial(), fits, context)
+                .thenCompose(login -> allocateAll(attempt, login, sources, policy.admitPartial(), fits, context)
                         .thenCompose(leases -> login.commit(leases, context)
                                 .thenApply(classValue -> RadiusReply.attributes(
                                         packet, sources, leases, isp, options.sendsClass() ? classValue : ""))));
@@ -150,6 +197,7 @@ public final class RadiusAccess {
     }
 
     private CompletableFuture<List<GrantedLease>> allocateAll(
+            Attempt attempt,
             LoginTransaction login,
             List<LeaseSource> sources,
             boolean admitsPartial,
@@ -164,10 +212,11 @@ public final class RadiusAccess {
                                 .handle((granted, thrown) ->
                                         new SourceResult(source, granted, thrown == null ? null : Problems.of(thrown))))
                         .toList())
-                .thenCompose(results -> acceptOrRollBack(login, results, admitsPartial, fits, context));
+                .thenCompose(results -> acceptOrRollBack(attempt, login, results, admitsPartial, fits, context));
     }
 
     private CompletableFuture<List<GrantedLease>> acceptOrRollBack(
+            Attempt attempt,
             LoginTransaction login,
             List<SourceResult> results,
             boolean admitsPartial,
@@ -181,7 +230,10 @@ public final class RadiusAccess {
                 leases.add(new GrantedLease(result.granted.view(), result.source));
             } else {
                 failed.add(result);
-                cause = cause == null || !result.isUnavailable(login) ? result.problem : cause;
+                if (cause == null || !result.isUnavailable(login)) {
+                    cause = result.problem;
+                    attempt.blamedPoolId = result.source.id();
+                }
             }
         }
         if (cause == null
@@ -189,6 +241,10 @@ public final class RadiusAccess {
                         && !leases.isEmpty()
                         && failed.stream().allMatch(result -> result.isUnavailable(login)))) {
             if (fits.test(leases)) {
+                failed.forEach(result -> attempt.record(
+                        result.source.id(),
+                        Objects.requireNonNull(result.problem),
+                        "The login continued without this address. "));
                 return cause == null
                         ? CompletableFuture.completedFuture(leases)
                         : rollBack(login, failed, context).thenApply(done -> leases);

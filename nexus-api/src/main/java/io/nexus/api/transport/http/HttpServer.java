@@ -18,6 +18,7 @@ import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.bng.BngQueryService;
 import io.nexus.api.service.cluster.ClusterService;
+import io.nexus.api.service.events.EventQueryService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.PoolService;
@@ -34,6 +35,7 @@ import io.nexus.api.transport.http.route.ApiV1Routes;
 import io.nexus.api.transport.http.route.BngRoutes;
 import io.nexus.api.transport.http.route.BodyReader;
 import io.nexus.api.transport.http.route.CatalogueRoutes;
+import io.nexus.api.transport.http.route.EventRoutes;
 import io.nexus.api.transport.http.route.Exchange;
 import io.nexus.api.transport.http.route.HistoryRoutes;
 import io.nexus.api.transport.http.route.HttpAccess;
@@ -128,6 +130,7 @@ public final class HttpServer implements AutoCloseable {
             BngQueryService bngs,
             RadiusReportService radiusReports,
             Watches watches,
+            EventQueryService events,
             CatalogueServices catalogue,
             Verifications verifications,
             RadiusServices radius) {}
@@ -232,6 +235,7 @@ public final class HttpServer implements AutoCloseable {
                 .register(routes);
         new HistoryRoutes(services.lookups(), services.allocations().dryRuns(), InstantSource.system())
                 .register(routes);
+        new EventRoutes(services.events()).register(routes);
         new RecordRoutes(services.records()).register(routes);
         new CatalogueRoutes(services.catalogue()).register(routes);
         new UsageRoutes(services.usage()).register(routes);

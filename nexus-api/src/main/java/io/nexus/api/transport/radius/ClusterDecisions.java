@@ -65,6 +65,7 @@ public final class ClusterDecisions implements RadiusDecisions {
     private final RadiusAccess logins;
     private final RadiusAccounting reports;
     private final AccessControl access;
+    private final LoginRefusals refusals;
     private final Duration timeout;
     private final Meters meters;
     private final RadiusMeters loginMeters;
@@ -77,6 +78,7 @@ public final class ClusterDecisions implements RadiusDecisions {
         this.logins = services.access();
         this.reports = services.accounting();
         this.access = access;
+        this.refusals = new LoginRefusals(logins.refusals(), access);
         this.timeout = timeout;
         this.meters = meters;
         this.loginMeters = new RadiusMeters(meters, "access");
@@ -98,28 +100,43 @@ public final class ClusterDecisions implements RadiusDecisions {
             return CompletableFuture.completedFuture(accept);
         }
         Admission admission = admit(LOGIN_OPERATION, request);
+        Problem denial = admission.refusal();
+        if (denial != null) {
+            refusals.failed(request, denial);
+        }
         return Futures.either(
                 call(
                         admission,
                         loginMeters,
                         client,
-                        context -> allocate(client, attributes, upstream, !accept.has(Attribute.CLASS), context)),
+                        context -> allocate(request, attributes, upstream, !accept.has(Attribute.CLASS), context)),
                 CompletableFuture::completedFuture,
-                problem -> admission.refusal() == null && isFinal(problem)
+                problem -> denial == null && isFinal(problem)
                         ? CompletableFuture.completedFuture(reject(request, problem))
                         : CompletableFuture.failedFuture(problem.exception()));
     }
 
+    @Override
+    public void onUpstreamReject(ClientPacket request, RadiusMessage reject) {
+        refusals.rejectedUpstream(request, reject);
+    }
+
+    @Override
+    public void onLoginDropped(ClientPacket request, DropCause cause) {
+        refusals.dropped(request, cause);
+    }
+
     private CompletableFuture<RadiusMessage> allocate(
-            RadiusClient client,
+            ClientPacket request,
             Map<String, List<String>> attributes,
             UpstreamAccept upstream,
             boolean sendsClass,
             CallContext context) {
+        RadiusClient client = request.client();
         List<String> pools = client.pools().stream()
-                .map(pool -> expand("pools", pool, attributes))
+                .map(pool -> expand("pools", pool, attributes, request))
                 .toList();
-        String subscriber = expand("subscriber_id", client.subscriberId(), attributes);
+        String subscriber = expand("subscriber_id", client.subscriberId(), attributes, request);
         attributes.putAll(upstream.replyAttributes());
         return logins.accept(
                         new RadiusPacket(attributes, subscriber, "", 0),
@@ -143,11 +160,12 @@ public final class ClusterDecisions implements RadiusDecisions {
         return rest;
     }
 
-    private static String expand(String key, String template, Map<String, List<String>> attributes) {
+    private String expand(String key, String template, Map<String, List<String>> attributes, ClientPacket request) {
         String text = AttributeTemplate.expand(template, attributes);
         if (text == null) {
-            throw Problem.field(key, "the request lacks an attribute that %s names", template)
-                    .exception();
+            Problem problem = Problem.field(key, "the request lacks an attribute that %s names", template);
+            refusals.failed(request, problem);
+            throw problem.exception();
         }
         return text;
     }
@@ -209,7 +227,7 @@ public final class ClusterDecisions implements RadiusDecisions {
     }
 
     /** Returns the request as rlm_rest sends it. FreeRADIUS' module preprocess has added a missing NAS address by then. */
-    private static Map<String, List<String>> attributesOf(ClientPacket request) {
+    static Map<String, List<String>> attributesOf(ClientPacket request) {
         InetAddress source = request.source().getAddress();
         boolean isIpv4 = source instanceof Inet4Address;
         String name = isIpv4 ? "NAS-IP-Address" : "NAS-IPv6-Address";

@@ -17,6 +17,12 @@ public interface RadiusDecisions {
      */
     CompletableFuture<RadiusMessage> login(ClientPacket request, RadiusMessage accept);
 
+    /** Reports a login that the AAA server has rejected. */
+    default void onUpstreamReject(ClientPacket request, RadiusMessage reject) {}
+
+    /** Reports a login that stays unanswered for another cause than a failure of {@link #login}. */
+    default void onLoginDropped(ClientPacket request, DropCause cause) {}
+
     /** Completes when a quorum has the report, or has refused it for good. */
     CompletableFuture<?> account(ClientPacket request);
 }

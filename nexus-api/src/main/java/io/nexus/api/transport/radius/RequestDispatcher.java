@@ -178,6 +178,9 @@ final class RequestDispatcher {
         if (response.code() == RadiusMessage.ACCESS_ACCEPT) {
             advance(request);
         } else if (!request.packet.isAccounting() || request.isCommitted) {
+            if (response.code() == RadiusMessage.ACCESS_REJECT) {
+                decisions.onUpstreamReject(request.packet, response);
+            }
             respond(request, response);
         }
     }
@@ -209,7 +212,11 @@ final class RequestDispatcher {
         request.isDeciding = false;
         startDecisions();
         if (thrown != null) {
-            drop(DropCause.UNAVAILABLE, request, Problems.of(thrown).message());
+            monitor.dropped(
+                    DropCause.UNAVAILABLE,
+                    request.packet.source(),
+                    Problems.of(thrown).message(),
+                    network.nanos());
         } else if (!request.isEnded) {
             request.isCommitted = true;
             if (request.packet.isAccounting() && request.upstreamResponse != null) {
@@ -279,6 +286,9 @@ final class RequestDispatcher {
 
     private void drop(DropCause cause, PendingRequest request, String detail) {
         monitor.dropped(cause, request.packet.source(), detail, network.nanos());
+        if (request.packet.message().code() == RadiusMessage.ACCESS_REQUEST && cause != DropCause.SEND_FAILED) {
+            decisions.onLoginDropped(request.packet, cause);
+        }
     }
 
     /** Ends what has outlived its time. Call it several times a second. */

@@ -2,7 +2,6 @@
 
 import { el } from "./dom.js";
 import { whole } from "./format.js";
-import { href } from "./navigation.js";
 import { get } from "./source.js";
 import { bngLink, commandLine, findLink, groupLink, note, poolLink, section, table, time } from "./ui.js";
 
@@ -20,6 +19,7 @@ const ROWS_MAX = 20;
  * @property {boolean} is_group
  * @property {string} reason
  * @property {string} message
+ * @property {string} advice
  * @property {string} remedy a command, or ""
  */
 
@@ -36,7 +36,8 @@ export function refusalsSection(filter, context) {
     return null;
   }
   const node = section("Refused logins", async () => {
-    const answer = await get(`api/v1/refusals${href({ limit: String(ROWS_MAX), ...filter })}`);
+    const query = new URLSearchParams({ limit: String(ROWS_MAX), ...filter });
+    const answer = await get(`api/v1/refusals?${query}`);
     return [
       missingNodes(answer.missing_nodes),
       refusalTable(answer.refusals),
@@ -59,6 +60,6 @@ function refusalTable(refusals) {
     ["Subscriber", (row) => row.subscriber_id && findLink(row.subscriber_id)],
     ["BNG", (row) => row.bng && bngLink(row.bng)],
     ["Pool", (row) => row.pool_id && (row.reason === "NO_SUCH_POOL" ? row.pool_id : (row.is_group ? groupLink : poolLink)(row.pool_id))],
-    ["Reason", (row) => [el("b", {}, row.reason), note(row.message), row.remedy && commandLine(row.remedy)]],
+    ["Reason", (row) => [el("b", {}, row.reason), note(`${row.message} ${row.advice}`), row.remedy && commandLine(row.remedy)], "wide"],
   ], "No login or allocation was refused recently.");
 }

@@ -8,6 +8,7 @@ import { ispView, poolsView } from "./catalogue.js";
 import { el, mark } from "./dom.js";
 import { searchView } from "./find.js";
 import { historyView } from "./history.js";
+import { eventsView } from "./journal.js";
 import { href, onNavigate } from "./navigation.js";
 import { overview } from "./overview.js";
 import { groupView, poolView } from "./pool.js";
@@ -50,6 +51,8 @@ const VIEWS = new Map(Object.entries({
   shadow: { title: "Shadow report", tab: "bngs", needs: "read", render: shadowView },
 
   history: { title: "History", tab: "history", needs: "history", render: historyView },
+
+  events: { title: "Events", tab: "events", needs: "read", render: eventsView },
 
   cluster: { title: "Cluster", tab: "cluster" },
 

@@ -66,6 +66,7 @@ final class HttpFixture implements AutoCloseable {
                         cluster.bngs,
                         cluster.radiusReports,
                         cluster.watches,
+                        cluster.events,
                         cluster.catalogue,
                         cluster.verifications,
                         radius),

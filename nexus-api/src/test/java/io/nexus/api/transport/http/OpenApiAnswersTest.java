@@ -251,6 +251,8 @@ final class OpenApiAnswersTest {
         get("/api/v1/radius/report?since=5m");
         get("/api/v1/bngs?name_or_address=bng");
         post("/api/v1/radius/access", packet + "}");
+        get("/api/v1/refusals");
+        get("/api/v1/events?since=1h");
         post("/api/v1/radius/access?unmanaged=accept", packet + "}");
         post("/api/v1/radius/accounting", packet + ",\"Acct-Status-Type\":\"Stop\"}");
         post("/api/v1/radius/accounting", packet + "}");

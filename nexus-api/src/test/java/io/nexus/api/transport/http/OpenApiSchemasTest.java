@@ -17,6 +17,8 @@ import io.nexus.api.v1.ExplainResponse;
 import io.nexus.api.v1.HashringResponse;
 import io.nexus.api.v1.ListAlertsResponse;
 import io.nexus.api.v1.ListBngsResponse;
+import io.nexus.api.v1.ListEventsResponse;
+import io.nexus.api.v1.ListRefusalsResponse;
 import io.nexus.api.v1.ListReservationsResponse;
 import io.nexus.api.v1.LookupResponse;
 import io.nexus.api.v1.RadiusReport;
@@ -94,6 +96,8 @@ final class OpenApiSchemasTest {
                         ListBngsResponse.getDescriptor(),
                         RadiusReport.getDescriptor(),
                         ListReservationsResponse.getDescriptor(),
+                        ListEventsResponse.getDescriptor(),
+                        ListRefusalsResponse.getDescriptor(),
                         LookupResponse.getDescriptor(),
                         RecordConflict.getDescriptor(),
                         ReleaseGatewayResponse.getDescriptor(),

@@ -17,6 +17,8 @@ import io.nexus.api.transport.radius.codec.Attribute;
 import io.nexus.api.transport.radius.codec.AttributeDictionary;
 import io.nexus.api.transport.radius.codec.PacketSigner;
 import io.nexus.api.transport.radius.codec.RadiusMessage;
+import io.nexus.api.v1.ListRefusalsRequest;
+import io.nexus.api.v1.Refusal;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.Role;
@@ -304,6 +306,39 @@ class ClusterDecisionsTest {
                         .counter(MetricNames.RADIUS_REFUSALS, "request", "accounting", "reason", "UNAUTHENTICATED")
                         .getCount())
                 .isOne();
+    }
+
+    @Test
+    void refusals_includeLoginsThatNeverReachTheCluster() {
+        RadiusMessage reject = new RadiusMessage(
+                RadiusMessage.ACCESS_REJECT, 0, List.of(Attribute.text(Attribute.REPLY_MESSAGE, "Account suspended")));
+        decisions.onUpstreamReject(UdpCaller.request(client, attributes("User-Name=jane"), 0), reject);
+        decisions.onLoginDropped(UdpCaller.request(client, attributes("User-Name=kim"), 0), DropCause.UPSTREAM_TIMEOUT);
+        client = UdpCaller.client(List.of("homes-{NAS-Port-Id}"), "", "", "");
+        login("User-Name=lee").join();
+        login("User-Name=max", "NAS-Port-Id=south").join();
+        access.shutOffBy(operation -> Problem.of(Reason.NODE_STOPPING, "left"));
+        assertSilent(Reason.NODE_STOPPING, login("User-Name=ned", "NAS-Port-Id=north"));
+
+        List<Refusal> refusals = cluster.events
+                .refusals(ListRefusalsRequest.getDefaultInstance(), LocalCluster.deadline())
+                .join()
+                .getRefusalsList();
+
+        assertThat(refusals)
+                .map(refusal -> String.join(
+                        " ",
+                        refusal.getSubscriberId(),
+                        refusal.getPoolId(),
+                        refusal.getReason(),
+                        "x" + refusal.getCount()))
+                .containsExactly(
+                        "ned homes-north NODE_STOPPING x1",
+                        "max homes-south NO_SUCH_POOL x1",
+                        "lee  INVALID_FIELD x1",
+                        "kim homes UPSTREAM_TIMEOUT x1",
+                        "jane homes UPSTREAM_REJECT x1");
+        assertThat(refusals.get(4).getMessage()).isEqualTo("The AAA server rejected the login: Account suspended");
     }
 
     @Test

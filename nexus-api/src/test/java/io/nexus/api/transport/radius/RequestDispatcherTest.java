@@ -47,6 +47,7 @@ final class RequestDispatcherTest {
     private final FakeNetwork network = new FakeNetwork();
     private final List<DropCause> drops = new ArrayList<>();
     private final List<CompletableFuture<Void>> decisions = new ArrayList<>();
+    private final List<String> refusedLogins = new ArrayList<>();
     private RadiusClients clients = clients(RadiusClient.Mode.PROXY, false);
     private boolean canServe = true;
 
@@ -62,6 +63,16 @@ final class RequestDispatcherTest {
     private final FakeNetwork.FakeSocket accounting = listen(ACCOUNTING_REQUEST);
 
     private final class Cluster implements RadiusDecisions {
+        @Override
+        public void onUpstreamReject(ClientPacket request, RadiusMessage reject) {
+            refusedLogins.add("reject");
+        }
+
+        @Override
+        public void onLoginDropped(ClientPacket request, DropCause cause) {
+            refusedLogins.add(cause.label());
+        }
+
         @Override
         public CompletableFuture<RadiusMessage> login(ClientPacket request, RadiusMessage accept) {
             List<Attribute> attributes = new ArrayList<>(accept.attributes());
@@ -116,6 +127,19 @@ final class RequestDispatcherTest {
                     .isEqualTo(code);
         }
         assertThat(decisions).isEmpty();
+    }
+
+    @Test
+    void loginsThatEndWithoutADecision_areReportedAsRefused() {
+        answer(only(send(login(1, 1))), ACCESS_REJECT);
+        answer(only(send(login(2, 1))), ACCESS_CHALLENGE);
+        answer(only(send(login(3, 1))), ACCESS_ACCEPT);
+        failDecision(0);
+        send(login(4, 1));
+        send(report(5));
+        pass(31);
+
+        assertThat(refusedLogins).containsExactly("reject", "upstream_timeout");
     }
 
     @Test

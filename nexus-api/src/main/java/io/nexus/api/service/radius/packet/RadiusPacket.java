@@ -1,6 +1,8 @@
 package io.nexus.api.service.radius.packet;
 
 import io.nexus.api.error.Problem;
+import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.events.RefusedRequest;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Ids;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An Access-Request or Accounting-Request from a BNG, as the RADIUS server forwards it.
@@ -46,6 +49,19 @@ public record RadiusPacket(
             throw Problem.field("User-Name", "is missing").exception();
         }
         return this;
+    }
+
+    /** Describes this login as refused; see {@link RefusedRequest} for the parameters. */
+    public RefusedRequest refused(String poolId, String reason, String message, @Nullable Scope caller) {
+        return new RefusedRequest(
+                subscriber,
+                List.of(text("User-Name"), mac(), circuit()),
+                List.of(bngId, nasName(), nasIpv4(), nasIpv6(), source()),
+                poolId,
+                realm(),
+                reason,
+                message,
+                caller);
     }
 
     /** Returns the part of the user name after the last {@code @}, in lower case; empty if there is none. */

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /** Counts this node's RADIUS traffic in memory, in bounded tables. Thread-safe; does no I/O. */
@@ -37,6 +38,8 @@ public final class RadiusCounters {
 
     private final BoundedTable<BlockKey, BitSet> uncovered = new BoundedTable<>(BitSet::new);
     private final BoundedTable<ConflictKey, Boolean> conflicts = new BoundedTable<>(() -> true, ConflictKey::poolId);
+
+    private volatile BiConsumer<String, AddressConflict> conflictListener = (poolId, conflict) -> {};
 
     private static final class BngRow {
         final Set<String> sources = new TreeSet<>();
@@ -66,6 +69,11 @@ public final class RadiusCounters {
         this.clock = clock;
         this.nanos = nanos;
         startedNanos = nanos.getAsLong();
+    }
+
+    /** Sets the only listener, which gets the pool id of each reported conflict. It must not block. */
+    public void onConflict(BiConsumer<String, AddressConflict> listener) {
+        conflictListener = listener;
     }
 
     /** Counts an authentic UDP request. */
@@ -122,6 +130,7 @@ public final class RadiusCounters {
 
     void conflict(String poolId, AddressConflict conflict) {
         conflicts.update(new ConflictKey(poolId, conflict), clock.millis(), present -> {});
+        conflictListener.accept(poolId, conflict);
     }
 
     static String name(Bng bng) {

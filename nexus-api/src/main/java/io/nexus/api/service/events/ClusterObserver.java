@@ -1,0 +1,219 @@
+package io.nexus.api.service.events;
+
+import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.common.Warning;
+import io.nexus.api.peer.v1.StoredEvent;
+import io.nexus.api.raft.RaftGroupView;
+import io.nexus.api.service.Readiness;
+import io.nexus.api.service.bng.BngStatus;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.NodeEntry;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Records the changes of nodes, leaders, warnings and BNGs by comparing this node's view with the previous one. The first
+ * view after a start is only the baseline. Thread-safe; reads only memory.
+ */
+public final class ClusterObserver {
+    /** These warnings describe incidents. The others describe the configuration, or repeat another kind of event. */
+    private static final Set<Warning.Kind> INCIDENTS = EnumSet.of(
+            Warning.Kind.NO_MAJORITY,
+            Warning.Kind.DISK_STALLED,
+            Warning.Kind.CLOCK_OFFSET,
+            Warning.Kind.PEER_TLS_FAILED,
+            Warning.Kind.VERIFICATION_FAILED,
+            Warning.Kind.RECORDS_CORRUPT,
+            Warning.Kind.AUDIT_LOG_FAILED,
+            Warning.Kind.RADIUS_UPSTREAM_SILENT);
+
+    /** Bounds the size of a BNG's event. The tenants of further pools do not see it. */
+    private static final int BNG_POOLS_MAX = 256;
+
+    private final EventTable events;
+    private final Sources sources;
+    private final Map<Integer, String> leaders = new HashMap<>();
+    /** By node id; absent until the node has responded or has been declared down. */
+    private final Map<String, Boolean> isUp = new HashMap<>();
+
+    private final Set<Bng> silentBngs = new HashSet<>();
+    private Map<String, String> namesById = Map.of();
+    private Map<String, Warning> warnings = Map.of();
+    private boolean wasReady;
+
+    /** The components that are observed; {@code bngs} supplies the latest survey. */
+    public record Sources(
+            ClusterView cluster,
+            RaftGroupView groups,
+            Readiness readiness,
+            Supplier<List<BngStatus>> bngs,
+            String version) {}
+
+    public ClusterObserver(EventTable events, Sources sources) {
+        this.events = events;
+        this.sources = sources;
+    }
+
+    /** Call it every second once the node has joined a cluster. */
+    synchronized void observe() {
+        ClusterPlan topology = sources.cluster.plan();
+        observeMembers(topology);
+        topology.nodes().forEach(this::observeLiveness);
+        wasReady = wasReady || sources.readiness.ready();
+        // Until then, the node learns of old leaders, and warns that it has not reached its peers yet.
+        if (wasReady) {
+            topology.groups().forEach(this::observeLeader);
+            observeWarnings();
+        }
+        if (sources.readiness.writable()) { // on stale replicas, every BNG seems silent
+            observeBngs();
+        }
+    }
+
+    /** Records a clean shutdown, if the start was recorded. */
+    synchronized void stopping() {
+        if (!namesById.isEmpty()) {
+            addAboutNode(EventKind.NODE_STOPPED, sources.cluster.selfId(), "was shut down.");
+        }
+    }
+
+    private void observeMembers(ClusterPlan topology) {
+        Map<String, String> before = namesById;
+        Map<String, String> current =
+                topology.nodes().stream().collect(Collectors.toMap(NodeEntry::nodeId, NodeEntry::name));
+        for (String id : before.keySet()) {
+            if (!current.containsKey(id)) {
+                addAboutNode(EventKind.NODE_REMOVED, id, "is no longer a member.");
+                isUp.remove(id);
+            }
+        }
+        namesById = current;
+        if (before.isEmpty()) {
+            String how = endedUncleanly() ? " after a crash or power failure" : "";
+            addAboutNode(
+                    EventKind.NODE_STARTED,
+                    sources.cluster.selfId(),
+                    "started" + how + ", with version " + sources.version + ".");
+        } else {
+            current.keySet().stream()
+                    .filter(id -> !before.containsKey(id))
+                    .forEach(id -> addAboutNode(EventKind.NODE_JOINED, id, "joined the cluster."));
+        }
+    }
+
+    private boolean endedUncleanly() {
+        return events.all().stream()
+                .filter(event -> EventKind.NODE_STARTED.matches(event) || EventKind.NODE_STOPPED.matches(event))
+                .reduce((earlier, later) -> later)
+                .filter(EventKind.NODE_STARTED::matches)
+                .isPresent();
+    }
+
+    private void observeLiveness(NodeEntry node) {
+        String id = node.nodeId();
+        ClusterView.State state = sources.cluster.liveness(id).state();
+        if (state == ClusterView.State.SUSPECT && !isUp.containsKey(id)) {
+            return; // a peer is SUSPECT until its first reply
+        }
+        boolean responds = state == ClusterView.State.UP;
+        if (responds != Objects.requireNonNullElse(isUp.put(id, responds), true)) {
+            addAboutNode(
+                    responds ? EventKind.NODE_UP : EventKind.NODE_DOWN,
+                    id,
+                    responds ? "responds again." : "stopped responding.");
+        }
+    }
+
+    /** The message names the segments, so {@link EventMerger} writes it. */
+    private void observeLeader(int segment) {
+        String leader = sources.groups.leader(segment);
+        String before = leader == null ? null : leaders.put(segment, leader);
+        if (leader != null && before != null && !before.equals(leader)) {
+            StoredEvent.Builder event = EventKind.LEADER_CHANGED.about(leader, "");
+            event.getEventBuilder().setNode(name(leader)).addSegments(segment);
+            events.add(event);
+        }
+    }
+
+    private void observeWarnings() {
+        String self = sources.cluster.selfId();
+        List<Warning> all = new ArrayList<>(sources.readiness.warnings());
+        if (sources.groups.diskStalled()) {
+            all.add(Warning.Kind.DISK_STALLED.about(self, "the disk of node " + name(self) + " is stalled"));
+        }
+        Map<String, Warning> current = new TreeMap<>();
+        for (Warning warning : all) {
+            if (INCIDENTS.contains(warning.kind())) {
+                current.put(warning.kind() + " " + (warning.nodeId().isEmpty() ? self : warning.nodeId()), warning);
+            }
+        }
+        addWarnings(EventKind.WARNING_CLEARED, "No longer true: ", warnings, current);
+        addWarnings(EventKind.WARNING_RAISED, "Warning: ", current, warnings);
+        warnings = current;
+    }
+
+    private void addWarnings(EventKind kind, String prefix, Map<String, Warning> present, Map<String, Warning> except) {
+        present.forEach((subject, warning) -> {
+            if (!except.containsKey(subject)) {
+                String node = name(warning.nodeId().isEmpty() ? sources.cluster.selfId() : warning.nodeId());
+                StoredEvent.Builder event = kind.about(subject, prefix + warning.message());
+                event.getEventBuilder().setNode(node);
+                events.add(event);
+            }
+        });
+    }
+
+    private void observeBngs() {
+        Set<Bng> before = Set.copyOf(silentBngs);
+        silentBngs.clear();
+        for (BngStatus bng : sources.bngs.get()) {
+            boolean isSilent = bng.state() == BngStatus.State.SILENT;
+            if (isSilent) {
+                silentBngs.addAll(bng.identities());
+            }
+            if (isSilent != bng.identities().stream().anyMatch(before::contains)) {
+                addAboutBng(
+                        isSilent ? EventKind.BNG_SILENT : EventKind.BNG_REPORTING,
+                        bng,
+                        isSilent ? " is silent, so it keeps its leases." : " reports again.");
+            }
+        }
+    }
+
+    private void addAboutBng(EventKind kind, BngStatus bng, String predicate) {
+        Bng identity = bng.identities().get(0);
+        List<String> names = Stream.of(identity.name(), identity.ipv4(), identity.ipv6(), identity.source())
+                .filter(name -> !name.isEmpty())
+                .toList();
+        String label = names.isEmpty() ? "" : names.get(0);
+        StoredEvent.Builder event = kind.about(identity.describe(), "BNG " + label + predicate)
+                .addAllBngNames(names)
+                .setSpace(bng.pools().get(0).pool().spec().space());
+        bng.pools().stream()
+                .limit(BNG_POOLS_MAX)
+                .forEach(part -> event.addPoolInstances(part.pool().instance()));
+        event.getEventBuilder().setBng(label);
+        events.add(event);
+    }
+
+    private void addAboutNode(EventKind kind, String nodeId, String predicate) {
+        StoredEvent.Builder event = kind.about(nodeId, "Node " + name(nodeId) + " " + predicate);
+        event.getEventBuilder().setNode(name(nodeId));
+        events.add(event);
+    }
+
+    private String name(String nodeId) {
+        return namesById.getOrDefault(nodeId, nodeId);
+    }
+}
