@@ -20,7 +20,7 @@ const STATES = ["allocated", "held", "reserved", "excluded", "free"];
 export function mapSection(id, prefix) {
   return section("Address space", async () => {
     /** @type {PoolMap[]} */
-    const maps = (await get(`api/v1/pools/${encodeURIComponent(id)}/map${href({ prefix })}`)).pools;
+    const maps = (await get(`api/v1/pools/${encodeURIComponent(id)}/map?prefix=${encodeURIComponent(prefix)}`)).pools;
     const cells = maps.flatMap((map) => map.cells);
     const isEstimated = cells.some((cell) => cell.estimated);
     const detail = el("p", { class: "note cell-detail" }, "Select a cell to see its allocations. The arrow keys move between cells.");

@@ -1,7 +1,6 @@
 // The paged lists of a pool or pool group. A later page has a URL of its own: &list=allocations&page=TOKEN.
 
 import { el } from "./dom.js";
-import { href } from "./navigation.js";
 import { get } from "./source.js";
 import { bngLink, findLink, link, poolLink, section, table, time } from "./ui.js";
 
@@ -14,7 +13,7 @@ const PAGE_ROWS = 50;
  */
 export function allocationsSection(id, params) {
   return pagedSection("Allocations", id, params,
-    (query) => get(`api/v1/pools/${encodeURIComponent(id)}/allocations${query}`), [
+    (query) => get(`api/v1/pools/${encodeURIComponent(id)}/allocations?${query}`), [
       ["Address", (row) => findLink(address(row.ip, row.prefix))],
       ["Subscriber", (row) => findLink(row.subscriber_id)],
       ["BNG", (row) => row.gateway_id && bngLink(row.gateway_id)],
@@ -31,7 +30,7 @@ export function allocationsSection(id, params) {
  */
 export function reservationsSection(id, params) {
   return pagedSection("Reservations", id, params,
-    (query) => get(`api/v1/pools/${encodeURIComponent(id)}/reservations${query}`), [
+    (query) => get(`api/v1/pools/${encodeURIComponent(id)}/reservations?${query}`), [
       ["Address", (row) => findLink(address(row.ip, row.prefix_length))],
       ["Reserved for", (row) => (row.kind === "SUBSCRIBER" ? findLink(row.name) : `${row.kind} ${row.name}`)],
     ]);
@@ -43,7 +42,7 @@ export function reservationsSection(id, params) {
  * @param {string} title in lower case, it also names the list in the URL and in the response
  * @param {string} id
  * @param {URLSearchParams} params
- * @param {(query: string) => Promise<any>} load
+ * @param {(query: URLSearchParams) => Promise<any>} load
  * @param {Column[]} columns
  */
 function pagedSection(title, id, params, load, columns) {
@@ -56,7 +55,7 @@ function pagedSection(title, id, params, load, columns) {
   }
   const node = section(title, async () => {
     const rows = params.has("list") || prefix ? PAGE_ROWS : PREVIEW_ROWS;
-    const answer = await load(href({ prefix, page_size: String(rows), page_token: page }));
+    const answer = await load(new URLSearchParams({ prefix, page_size: String(rows), page_token: page }));
     const next = answer.next_page_token;
     return [
       table(answer[list], columns, next ? "None on this page." : "None."),
