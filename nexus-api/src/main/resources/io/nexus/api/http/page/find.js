@@ -45,7 +45,7 @@ export function searchView(context) {
  */
 async function results(text, context) {
   /** @type {{matches: Match[], truncated: boolean, note: string, as_of: {staleness_ms: number}[]}} */
-  const answer = await get(`api/v1/search${href({ q: text })}`);
+  const answer = await get(`api/v1/search?q=${encodeURIComponent(text)}`);
   const { matches } = answer;
   const byAddress = (/** @type {string} */ kind) => matches.filter((match) => match.kind === kind && match.field === "address");
   const addresses = byAddress("ADDRESS").slice(0, SPACES_MAX);

@@ -2,7 +2,6 @@
 
 import { el } from "./dom.js";
 import { getIfExists, unitCards } from "./unitcard.js";
-import { href } from "./navigation.js";
 import { bngLink, failure, findLink, link, note, table, time } from "./ui.js";
 
 const TENURES_SHOWN = 10;
@@ -22,10 +21,11 @@ export async function addressResult(ip, { space, leases }, context) {
       note(`The ${context.identity.role} role cannot read the history of an address. That needs the reader role.`),
     ];
   }
+  const where = space ? `&space=${encodeURIComponent(space)}` : "";
   try {
     const [explained, past] = await Promise.all([
-      getIfExists(`api/v1/explain${href({ ip, space })}`),
-      getIfExists(`api/v1/history/${encodeURIComponent(ip)}${href({ space })}`),
+      getIfExists(`api/v1/explain?ip=${encodeURIComponent(ip)}${where}`),
+      getIfExists(`api/v1/history/${encodeURIComponent(ip)}?${where.slice(1)}`),
     ]);
     const units = explained?.units ?? [];
     return [

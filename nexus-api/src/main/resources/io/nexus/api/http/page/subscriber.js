@@ -2,7 +2,6 @@
 
 import { el } from "./dom.js";
 import { getIfExists, remedy, unitCards } from "./unitcard.js";
-import { href } from "./navigation.js";
 import { refusalsSection } from "./refusals.js";
 import { bngLink, facts, failure, findLink, link, note, operand, time } from "./ui.js";
 
@@ -23,7 +22,7 @@ export async function subscriberResult({ id, leases }, context) {
     ? read(`api/v1/keys?key=/nexus/subscribers/${id}/${key}`).then((answer) => answer?.value)
     : read(`api/v1/subscribers/${encodeURIComponent(id)}${route}`));
   const [explained, customer, session] = await Promise.all([
-    permissions.includes("history") && leases.length < LEASES_MAX ? read(`api/v1/explain${href({ subscriber_id: id })}`) : null,
+    permissions.includes("history") && leases.length < LEASES_MAX ? read(`api/v1/explain?subscriber_id=${encodeURIComponent(id)}`) : null,
     record("", "config"),
     scope ? null : record("/session", "session"),
   ]);

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 final class PageTest {
     private static final Pattern REFERENCE = Pattern.compile("(?:from \"\\./|(?:href|src)=\"page/)([^\"]+)\"");
     /** What the scripts ask the node for: a path, with expressions in it, and perhaps a query. */
-    private static final Pattern ASKED =
-            Pattern.compile("\\b(?:get|request|ask|poll|openEventStream)\\(\\s*[\"`]((?:\\$\\{[^}]*}|[^\"`$])+)");
+    private static final Pattern ASKED = Pattern.compile(
+            "\\b(?:get|getIfExists|read|request|poll|openEventStream)\\(\\s*[\"`]((?:\\$\\{[^}]*}|[^\"`$])+)");
 
     private static final Pattern PARAMETER = Pattern.compile("[?&]([a-z_]+)=");
 
