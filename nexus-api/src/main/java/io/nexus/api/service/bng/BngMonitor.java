@@ -153,7 +153,8 @@ public final class BngMonitor implements AutoCloseable {
     /** Escapes what could end a log field or control a terminal. Different names stay different. */
     private static String escape(String text) {
         StringBuilder escaped = new StringBuilder();
-        for (char c : text.toCharArray()) {
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
             int type = Character.getType(c);
             boolean isUnsafe = c == '"'
                     || c == '\\'
