@@ -19,7 +19,8 @@ const REQUESTS_PER_PAGE = 4;
 
 /** @param {ViewContext} context */
 export function bngView(context) {
-  const id = context.params.get("id");
+  // Reports and sessions name a BNG as in "bng-1 (192.0.2.1)".
+  const id = context.params.get("id")?.replace(/ \([\da-f]*[.:][\da-f.:]+\)$/, "");
   if (!id) {
     return note(["This BNG has no name or address. See the ", link({ view: "bngs" }, "list of BNGs"), "."]);
   }

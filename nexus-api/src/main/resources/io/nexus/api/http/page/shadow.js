@@ -4,7 +4,7 @@ import { addressOf, REFRESH_SECONDS } from "./bngs.js";
 import { el } from "./dom.js";
 import { span, whole } from "./format.js";
 import { get } from "./source.js";
-import { chip, command, commandLine, findLink, heading, link, note, poolLink, section, table, time, viewForm } from "./ui.js";
+import { bngLink, chip, command, commandLine, findLink, heading, link, note, poolLink, section, table, time, viewForm } from "./ui.js";
 
 /** @typedef {{subscriber_id: string, bng: string, session_id: string}} Party */
 /** @typedef {{address: string, pool_id: string, holder: Party, reporter: Party, state: string, last_ms: number}} Conflict */
@@ -52,7 +52,7 @@ function reportContent(report) {
       chip(`last ${span(report.since_seconds)}`, report.safe_to_cut_over ? "good" : "warn")),
     report.obstacles.map((obstacle) => el("p", { class: "warn" }, obstacle.message)),
     part("Accounting", firstRows(report.bngs, [
-      ["BNG", (row) => describedBngLink(row.bng)],
+      ["BNG", (row) => row.bng && bngLink(row.bng)],
       ["Reports", (row) => whole(row.reports), "number"],
       ["Interim-Updates", (row) => whole(row.interim_updates), "number"],
       ["First seen in an Interim-Update", (row) => whole(row.first_seen_in_interim), "number"],
@@ -66,7 +66,7 @@ function reportContent(report) {
         ["Last", (row) => row.last],
         ["Count", (row) => whole(row.count), "number"],
         ["Space", (row) => row.space],
-        ["BNG", (row) => describedBngLink(row.bng)],
+        ["BNG", (row) => row.bng && bngLink(row.bng)],
       ], "None."),
       report.pool_commands.length > 0 && note("These commands create pools for them. Check each range against your address plan."),
       report.pool_commands.slice(0, ROWS_MAX).map((line) => el("div", {}, commandLine(line))),
@@ -92,7 +92,7 @@ function firstRows(rows, columns, empty) {
 
 /** @param {Conflict[]} conflicts */
 export function conflictTable(conflicts) {
-  const party = (/** @type {Party} */ { subscriber_id: id, bng }) => [id && findLink(id), bng && [" at ", describedBngLink(bng)]];
+  const party = (/** @type {Party} */ { subscriber_id: id, bng }) => [id && findLink(id), bng && [" at ", bngLink(bng)]];
   return [
     firstRows(conflicts, [
       ["Address", (row) => findLink(row.address)],
@@ -130,9 +130,4 @@ export function unreachable(report) {
 export function describe(identity) {
   const address = addressOf(identity);
   return identity.name && address ? `${identity.name} (${address})` : identity.name || address;
-}
-
-/** @param {string} text as {@link describe} returns it */
-function describedBngLink(text) {
-  return text && link({ view: "bng", id: text.replace(/ \([\da-f.:]+\)$/, "") }, text);
 }
