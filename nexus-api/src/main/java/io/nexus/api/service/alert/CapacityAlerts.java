@@ -101,6 +101,9 @@ final class CapacityAlerts {
         if (pool.cidr().family() == Family.IPV6) {
             create.option("--prefix-length", pool.unitLength());
         }
+        if (pool.defaultTtlSeconds() > 0) {
+            create.option("--ttl", pool.defaultTtlSeconds());
+        }
         return create.text();
     }
 
