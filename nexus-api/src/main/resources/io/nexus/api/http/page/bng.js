@@ -37,6 +37,8 @@ export function bngView(context) {
       }, { seconds: REFRESH_SECONDS, signal: context.signal }),
       bngs.length > 0 && !context.identity.scope
         && section("Conflicts and dropped packets of the last day", () => traffic(bngs), { seconds: REFRESH_SECONDS, signal: context.signal }),
+      context.identity.scope && bngs.some((bng) => bng.conflicts > 0)
+        && note(["The ", link({ view: "alerts" }, "alerts"), " list the current conflicts in this credential's pools."]),
       refusalsSection({ bng: gateway }, context),
       section("Allocations", () => allocations(gateway, bngs, context)),
     ];
@@ -102,7 +104,7 @@ function status(id, bng, isShared) {
       releasedBy && ["Release its leases only if its sessions have ended: ", release(releasedBy)]),
     bng.state === "NO_INTERIM_UPDATES" && el("p", { class: "warn" }, "This BNG's leases cannot expire. Enable its interim accounting at the requested interval."),
     bng.interval_too_long && el("p", { class: "warn" }, "This BNG's leases expire late. Shorten its interim interval, or raise the pool's ttl."),
-    el("section", {}, el("h3", {}, "Pools"), table(bng.pools, [
+    el("section", { class: "long" }, el("h3", {}, "Pools"), table(bng.pools, [
       ["Pool", (pool) => poolLink(pool.pool_id)],
       ["Leases", (pool) => link({ view: "bng", id, pool: pool.pool_id }, whole(pool.leases)), "number"],
       ["Conflicts", (pool) => pool.conflicts > 0 && whole(pool.conflicts), "number"],

@@ -103,6 +103,10 @@ const heard = poll("cluster/status", STATUS_SECONDS, (answer) => {
   draw();
 }, STATUS_SECONDS_MAX);
 const alertsHeard = poll("api/v1/alerts", ALERTS_SECONDS, (answer) => {
+  const judged = (list) => JSON.stringify([list.full_pools, list.nearly_full_pools]);
+  if (alerts !== null && judged(alerts) !== judged(answer)) {
+    reloadPools().catch(() => {}); // the table's figures must fit its colours; the next poll retries
+  }
   alerts = answer;
   draw();
 }, ALERTS_SECONDS_MAX);
