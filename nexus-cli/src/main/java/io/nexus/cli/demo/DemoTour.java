@@ -40,12 +40,14 @@ public final class DemoTour {
 
     private final LocalCluster cluster;
     private final Ledger ledger = new Ledger();
+    private final DemoIsp isp;
     private final PrintWriter out;
     private final Colors colors;
     private int step;
 
-    public DemoTour(LocalCluster cluster, PrintWriter out, Colors colors) {
+    public DemoTour(LocalCluster cluster, DemoIsp isp, PrintWriter out, Colors colors) {
         this.cluster = cluster;
+        this.isp = isp;
         this.out = out;
         this.colors = colors;
     }
@@ -54,9 +56,13 @@ public final class DemoTour {
     public List<String> run(List<DemoSubscriber> subscribers) throws InterruptedException {
         start();
         Pool pool = createPools();
+        isp.admitNextGuest();
         allocate(subscribers);
+        isp.admitNextGuest();
         lookUpEverywhere();
+        isp.admitNextGuest();
         failover(pool);
+        addIsp();
         verify();
         addUsageHistory();
         return ledger.violations();
@@ -276,6 +282,12 @@ public final class DemoTour {
         if (!caughtUp) {
             ledger.violation(leader.name() + " did not catch up within a minute");
         }
+    }
+
+    private void addIsp() {
+        heading("Add a sample ISP with RADIUS sessions, for the status page");
+        isp.admitNextGuest();
+        isp.create().forEach(line -> printLine("%s", line));
     }
 
     private void verify() throws InterruptedException {

@@ -3,6 +3,7 @@ package io.nexus.cli.command.cluster;
 import io.nexus.cli.command.option.IgnoredOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.demo.DemoIsp;
 import io.nexus.cli.demo.DemoSubscriber;
 import io.nexus.cli.demo.DemoTour;
 import io.nexus.cli.local.DataDirectories;
@@ -95,10 +96,11 @@ public final class DemoCommand implements Callable<Integer> {
         out.flush();
         boolean passed = false;
         try {
-            List<String> violations = new DemoTour(cluster, out, Colors.detect()).run(samples);
+            DemoIsp isp = new DemoIsp(cluster.nodes().get(0).httpAddress());
+            List<String> violations = new DemoTour(cluster, isp, out, Colors.detect()).run(samples);
             passed = violations.isEmpty();
             if (action == Action.run) {
-                printNextSteps(cluster, out);
+                printNextSteps(cluster, isp, out);
             }
         } finally {
             if (action == Action.check) {
@@ -138,13 +140,16 @@ public final class DemoCommand implements Callable<Integer> {
         }
     }
 
-    private void printNextSteps(LocalCluster cluster, PrintWriter out) {
+    private void printNextSteps(LocalCluster cluster, DemoIsp isp, PrintWriter out) {
         NodeProcess first = cluster.nodes().get(0);
         String options = server(first.grpcAddress())
                 + (ConnectionResolver.hasProfile(System.getenv()) ? " --profile /dev/null" : "");
         out.println();
-        out.println("The cluster is still running. Try these:");
-        hint(out, "http://" + first.httpAddress() + "/", "status page, in a browser");
+        out.println("The cluster is still running. Open its status page in a browser:");
+        String page = "http://" + first.httpAddress() + "/";
+        hint(out, page, "what needs action");
+        isp.examples().forEach((query, description) -> hint(out, page + query, description));
+        out.println("Or try these:");
         hint(out, "scripts/nexus status" + options, "nodes and segments");
         hint(out, "scripts/nexus pool list" + options, "pools and their utilization");
         hint(out, "curl http://" + first.httpAddress() + "/cluster/status", "cluster status over HTTP");
