@@ -68,8 +68,8 @@ class AccessMatrixIntegrationTest {
                     + "|GET /(metrics|hashring|cluster/status|openapi.json|api/v1/(nodes|alerts|activity|whoami|(pools|groups)(/\\{id}(/usage)?)?))";
     private static final String HISTORY = ".*HistoryService/.*|GET /api/v1/(history/.*|explain)";
     private static final String READING =
-            ".*(Allocation|Bng|Query|Pool|Usage|Isp|Record|Event|Keyspace|Watch|Stream)Service/(Get|List|Lookup|Stream|Watch|Calls).*"
-                    + "|GET /(lookup|api/v1/(allocations|bngs|pools|radius/report|isps|subscribers|sessions|devices|conflicts|events|refusals|keys|watch).*)";
+            ".*(Allocation|Bng|Query|Pool|Usage|Isp|Record|Event|Keyspace|Watch|Stream|Search)Service/(Get|List|Lookup|Stream|Watch|Calls|Search).*"
+                    + "|GET /(lookup|api/v1/(allocations|bngs|pools|radius/report|isps|subscribers|sessions|devices|conflicts|events|refusals|search|keys|watch).*)";
     private static final String ALLOCATING = ".*(Allocation|Gateway)Service/.*|.*/(Put|Delete)Session|POST /[a-z]+"
             + "|\\w+ /api/v1/(allocations.*|offers|radius/.*|gateways/.*|subscribers/\\{id}/session)";
     private static final String PROVISIONING =

@@ -39,7 +39,7 @@ import picocli.CommandLine.Parameters;
         footerHeading = "%nExamples:%n",
         footer = {
             "  nexus whohad 100.64.0.2 --at 2026-03-01T10:00Z",
-            "  nexus whohad 100.64.0.2:51234 --at 'Mar 1 11:00:30' --zone Europe/Berlin",
+            "  nexus whohad 100.64.0.2:51234 --at 2026-03-01T11:00:30 --zone Europe/Berlin",
             "  nexus whohad 100.64.0.2 --from 2026-03-01T00:00Z --csv"
         })
 public final class WhoHadCommand implements Callable<Integer> {
