@@ -42,7 +42,7 @@ final class JournalOptions {
     /** Makes the call, and explains the error of a node that lacks it. */
     static <T> T fetch(ServerOptions server, Function<NexusClient, CompletableFuture<T>> call) {
         try {
-            return server.call(call::apply);
+            return server.call(call);
         } catch (NexusClientException e) {
             if (e.code() != Status.Code.UNIMPLEMENTED) {
                 throw e;
