@@ -26,6 +26,7 @@ export function bngView(context) {
   }
   return [heading("BNG", id), section(null, async () => {
     let first = await matches(id);
+    /** @type {{bngs: Bng[]}} */
     const { bngs } = first;
     // Leases and refusals name a BNG by its NAS-Identifier, even if the URL has its address.
     const gateway = bngs.length === 1 ? labelOf(bngs[0].identities[0]) : id;

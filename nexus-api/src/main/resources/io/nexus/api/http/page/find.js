@@ -5,7 +5,6 @@ import { el } from "./dom.js";
 import { addressResult } from "./holders.js";
 import { subscriberResult } from "./subscriber.js";
 import { names, plural } from "./format.js";
-import { href } from "./navigation.js";
 import { refusalsSection } from "./refusals.js";
 import { get } from "./source.js";
 import { bngLink, findLink, heading, link, note, section, table } from "./ui.js";
@@ -93,12 +92,14 @@ function matchTable(matches) {
   const lines = (/** @type {import("./ui.js").Content[]} */ items) => items.length > 0 && items.map((item) => el("div", {}, item));
   const distinct = (/** @type {Match} */ match, /** @type {"gateway_id" | "circuit_id"} */ field) =>
     [...new Set(match.leases.map((lease) => lease[field]))].filter(Boolean);
-  return table(matches, [
+  /** @type {[string, (match: Match) => import("./ui.js").Content][]} */
+  const columns = [
     ["Match", (match) => [matchLink(match), match.name && ` (${match.name})`, note(`${KINDS[match.kind]}, by ${reason(match)}`)]],
     ["Addresses", (match) => lines(match.leases.map((lease) => findLink(lease.address)))],
     ["BNG", (match) => lines(distinct(match, "gateway_id").map(bngLink))],
     ["Circuit", (match) => lines(distinct(match, "circuit_id"))],
-  ]);
+  ];
+  return table(matches, matches.some((match) => match.leases.length > 0) ? columns : columns.slice(0, 1));
 }
 
 /** @param {Match} match */

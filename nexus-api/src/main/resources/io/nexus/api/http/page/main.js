@@ -19,6 +19,7 @@ const STATUS_SECONDS = 2;
 /** Keeps the status current over a slow link and on a busy node, when an operator needs it most. */
 const STATUS_SECONDS_MAX = 4;
 const POOLS_SECONDS = 10;
+const GROUPS_SECONDS = 30;
 const ALERTS_SECONDS = 5;
 const ALERTS_SECONDS_MAX = 10;
 const ACTIVITY_SECONDS = 10;
@@ -32,6 +33,7 @@ let status = null;
 let poolList = null;
 let alerts = null;
 let busy = new Map();
+let groupsByPool = new Map();
 let model = null;
 
 const showPools = (filter) => go({ view: "pools", filter });
@@ -40,13 +42,14 @@ const drawRing = ring(part("ring"), showPools);
 const drawNodes = nodes(part("nodes"));
 const drawActivity = identity.scope ? () => {} : activity(part("activity"));
 part("find").hidden = !mayRead;
+say(part("zone"), `Times without a zone are in ${Intl.DateTimeFormat().resolvedOptions().timeZone}, the browser's time zone.`);
 part("limited").hidden = !identity.scope;
 
 function draw() {
   if (status === null) {
     return;
   }
-  model = cluster(status, poolList, busy, alerts);
+  model = cluster(status, poolList, busy, alerts, groupsByPool);
   drawState();
   part("cluster").hidden = status.cluster_id === "";
   drawRing(model);
@@ -112,6 +115,11 @@ const alertsHeard = poll("api/v1/alerts", ALERTS_SECONDS, (answer) => {
 }, ALERTS_SECONDS_MAX);
 poll("api/v1/pools", POOLS_SECONDS, (answer) => {
   poolList = answer.pools;
+  draw();
+});
+poll("api/v1/groups", GROUPS_SECONDS, (answer) => {
+  groupsByPool = new Map();
+  answer.groups.forEach((group) => group.pools.forEach((id) => groupsByPool.set(id, [...groupsByPool.get(id) ?? [], group.id])));
   draw();
 });
 poll("api/v1/activity", ACTIVITY_SECONDS, (answer) => {

@@ -5,8 +5,9 @@
  * @param pools of /api/v1/pools; null: not heard of yet
  * @param busy allocations that begin a second, by pool
  * @param alerts the last response of /api/v1/alerts, or null
+ * @param groupsByPool the ids of the groups that contain a pool, by pool id
  */
-export function cluster(status, pools, busy, alerts) {
+export function cluster(status, pools, busy, alerts, groupsByPool) {
   const pressures = new Map([
     ...(alerts?.nearly_full_pools ?? []).map((id) => [id, "warn"]),
     ...(alerts?.full_pools ?? []).map((id) => [id, "bad"]),
@@ -22,7 +23,7 @@ export function cluster(status, pools, busy, alerts) {
     poolList: [],
   }));
   const bySegment = new Map(all.map((segment) => [segment.segment, segment]));
-  const shown = (pools ?? []).map((pool) => shownPool(pool, bySegment.get(pool.segment), busy, pressures));
+  const shown = (pools ?? []).map((pool) => shownPool(pool, bySegment.get(pool.segment), busy, pressures, groupsByPool));
   shown.forEach((pool) => bySegment.get(pool.segment)?.poolList.push(pool));
   return {
     status,
@@ -35,7 +36,7 @@ export function cluster(status, pools, busy, alerts) {
   };
 }
 
-function shownPool(pool, segment, busy, pressures) {
+function shownPool(pool, segment, busy, pressures, groupsByPool) {
   const left = pool.size - pool.allocated;
   return {
     ...pool,
@@ -43,6 +44,7 @@ function shownPool(pool, segment, busy, pressures) {
     begun: busy.get(pool.id) ?? 0,
     net: pool.forecast.net_per_hour_1h ?? 0, // missing: not known yet
     pressure: pressures.get(pool.id) ?? "",
+    groups: groupsByPool.get(pool.id) ?? [],
     full: left <= 0 && pool.size > 0,
     fullIn: left <= 0 ? 0 : (pool.forecast.full_in_seconds ?? Infinity),
     space: pool.space === "default" ? "" : pool.space,

@@ -19,13 +19,19 @@ export function poolView(context) {
   return view("Pool", context, (id) => get(`api/v1/pools/${encodeURIComponent(id)}`), (pool) => {
     const groups = loadGroups().then((all) => all.filter((group) => group.pools.includes(pool.id)));
     return {
-      top: section("", async () => (await groups).map((group) => note(["When this pool is full, the group ", groupLink(group.id),
-        ` allocates from its other pools. The group has ${plural(Math.max(0, group.size - group.allocated), "unallocated address", "unallocated addresses")}.`]))),
+      top: section("", async () => (await groups).map(groupRoom)),
       isInGroup: groups.then((found) => found.length > 0, () => false),
       settings: async () => [poolSettings(pool), await ispsOf([pool.id, ...(await groups).map((group) => group.id)], context)],
       remedies: async () => remedies([pool], (await groups)[0], await loadPools(context, [])),
     };
   });
+}
+
+/** @param {{id: string, size: number, allocated: number}} group a group that contains the shown pool */
+function groupRoom({ id, size, allocated }) {
+  return allocated >= size ? el("p", { class: "bad" }, "The group ", groupLink(id), " is full.")
+    : el("p", {}, "When this pool is full, the group ", groupLink(id),
+      ` allocates from its other pools. The group has ${plural(size - allocated, "unallocated address", "unallocated addresses")}.`);
 }
 
 /** @param {ViewContext} context */

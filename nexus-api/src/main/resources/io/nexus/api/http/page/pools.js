@@ -2,7 +2,7 @@
 
 import { overlap, owned, parse } from "./address.js";
 import { el, keep, mark, say } from "./dom.js";
-import { percent, plural, rate, size, span } from "./format.js";
+import { names, percent, plural, rate, size, span } from "./format.js";
 import { pressure } from "./model.js";
 import { poolLink } from "./ui.js";
 
@@ -79,7 +79,7 @@ export function pools(section, isLimited) {
   };
 }
 
-/** Every word must be in the name, prefix, space, owner or state; a prefix, "segment 3", "full" and "nearly full" are understood. */
+/** Every word must be in the name, prefix, group, space, owner or state; a prefix, "segment 3", "full" and "nearly full" are understood. */
 function matcher(words) {
   const wanted = words.trim().toLowerCase();
   if (wanted === "full" || wanted === "nearly full") {
@@ -95,7 +95,7 @@ function matcher(words) {
   }
   const parts = wanted.split(/\s+/).filter(Boolean);
   return (pool) => {
-    const here = `${pool.id} ${pool.range ?? pool.cidr} ${pool.space} ${pool.owner?.name ?? ""} ${pool.state}`.toLowerCase();
+    const here = `${pool.id} ${pool.range ?? pool.cidr} ${pool.groups.join(" ")} ${pool.space} ${pool.owner?.name ?? ""} ${pool.state}`.toLowerCase();
     return parts.every((part) => here.includes(part));
   };
 }
@@ -118,7 +118,8 @@ function update(row, pool) {
   mark(row, "class", pressure(pool));
   const state = pool.state === "ACTIVE" ? "" : pool.state.toLowerCase();
   const given = pool.cidr.includes(":") ? `allocates /${pool.prefix}` : "";
-  say(name.lastChild, [pool.range ?? pool.cidr, given, pool.space && `space ${pool.space}`, state].filter(Boolean).join(" · "));
+  const groups = pool.groups.length > 0 && `${pool.groups.length > 1 ? "groups" : "group"} ${names(pool.groups, 2)}`;
+  say(name.lastChild, [pool.range ?? pool.cidr, given, groups, pool.space && `space ${pool.space}`, state].filter(Boolean).join(" · "));
 
   const [taken, resting, ...ticks] = use.firstChild.children;
   const share = Math.min(1, pool.utilization);

@@ -140,7 +140,8 @@ export function command(words) {
 
 /** @param {string} line a command that the node has already quoted */
 export function commandLine(line) {
-  const code = el("code", {}, line);
+  // Each word is an element, so that a line breaks between options and not at their hyphens.
+  const code = el("code", {}, line.split(/( +)/).map((part) => (part.trim() ? el("span", {}, part) : part)));
   const button = el("button", { type: "button", class: "quiet", "aria-label": `Copy ${line}`, click: copy }, "Copy");
 
   // The clipboard needs TLS or localhost. Elsewhere the command is selected, and the user copies it.

@@ -73,14 +73,15 @@ function addressOf({ ip, prefix_length: length }) {
 }
 
 /**
- * @param {Pick<Lease, "address" | "pool_id" | "space" | "state" | "subscriber_id">} unit
+ * @param {Pick<Lease, "address" | "pool_id" | "space" | "state" | "subscriber_id"> & Partial<Pick<Lease, "sessions">>} unit
  * @param {string} why
  * @param {import("./views.js").ViewContext} context
  * @param {import("./ui.js").Content} details
  */
-function card({ address, pool_id: pool, space, state, subscriber_id: subscriber }, why, { identity }, details) {
-  return el("article", { class: state.toLowerCase() },
-    el("h3", {}, findLink(address), chip(state === "ACTIVE" ? "allocated" : state.toLowerCase())),
+function card({ address, pool_id: pool, space, state, subscriber_id: subscriber, sessions }, why, { identity }, details) {
+  const hasConflict = sessions?.some((session) => session.state === "CONFLICT");
+  return el("article", { class: hasConflict ? "conflict" : state.toLowerCase() },
+    el("h3", {}, findLink(address), chip(state === "ACTIVE" ? "allocated" : state.toLowerCase()), hasConflict && chip("conflict", "bad")),
     el("p", {}, sentence(why, subscriber), " Pool: ", poolLink(pool), ". ",
       identity.permissions.includes("history") && link({ view: "history", ip: address, space: space === "default" ? "" : space }, "Who had it before?")),
     details);

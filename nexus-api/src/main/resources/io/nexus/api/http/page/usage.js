@@ -45,8 +45,8 @@ export function usageSection(id, context, isInGroup) {
       usage.as_of.some((replica) => replica.staleness_ms < 0 || replica.staleness_ms > REFRESH_SECONDS * 1000)
         && el("p", { class: "warn" }, "This node has not heard from a leader recently, so the figures may be out of date."),
       facts([
-        ["Allocated", `${size(usage.allocated)} of ${size(usage.size)} (${percent(usage.allocated / Math.max(1, usage.size))})`],
-        ["Available", `${size(usage.available)}${usage.held > 0 ? `, with ${size(usage.held)} held` : ""}`],
+        ["Allocated", `${size(usage.allocated)} of ${size(usage.size)} (${percent(usage.allocated / Math.max(1, usage.size)).replace(" %", "\u00a0%")})`],
+        ["Available", `${size(usage.available)}${usage.held > 0 ? `, including ${size(usage.held)} held` : ""}`],
         ["Net rate, last hour and day", forecast.net_per_hour_1h === undefined ? "not known yet"
           : `${signed(forecast.net_per_hour_1h)} and ${signed(forecast.net_per_hour_24h ?? 0)} per hour${fullIn(forecast.full_in_seconds)}`],
         ["Trend of the daily peak", trend.days < TREND_DAYS_MIN ? `needs ${TREND_DAYS_MIN} days of history`
@@ -106,7 +106,8 @@ function history({ samples, trend }) {
     series.push({ label: "Size", color: "--ink", dashed: true, values: hours.map((hour) => (hour > latest.time ? latest : byHour.get(hour))?.size ?? null) });
   }
   if (hasTrend) {
-    const projected = (/** @type {number} */ hour) => Math.max(0, trend.peak + (trend.per_day * (hour - latest.time)) / DAY);
+    const projected = (/** @type {number} */ hour) =>
+      Math.min(latest.size, Math.max(0, trend.peak + (trend.per_day * (hour - latest.time)) / DAY));
     series.push({ label: "Projected peak", color: "--link", dashed: true, values: hours.map((hour) => (hour < latest.time ? null : projected(hour))) });
   }
   return chart(hours, series, {
