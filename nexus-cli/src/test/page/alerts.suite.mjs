@@ -19,7 +19,10 @@ export function alertsSuite(shared) {
     return cluster.nexus(...line.replace(/[A-Z_]{4,}/g, (word) => values[word]).split(" ").slice(1));
   }
 
-  const disappears = (tab, text) => tab.page.locator("#state").filter({ hasNotText: text }).waitFor();
+  async function disappears(tab, text) {
+    await tab.poll();
+    await tab.page.locator("#state").filter({ hasNotText: text }).waitFor();
+  }
 
   describe("alerts and BNGs", () => {
     it("judges a group as a whole, and its remedy works", async () => {
@@ -34,15 +37,19 @@ export function alertsSuite(shared) {
       const tab = await shared.signedIn();
       await tab.sees("#state.bad", "Pool kiosk is full");
       await tab.sees("#pools tr.bad", "kiosk");
-      await tab.sees("#pools tr:not(.bad, .warn)", /york-1.*2 of 2/);
+      await tab.sees("#pools tr:not(.bad, .warn)", /york-1.*group york.*2 of 2/);
       assert.doesNotMatch(await tab.page.innerText("#state"), /(Group|Pool) york/);
       await run(tab, "pool update kiosk", { WIDER_CIDR: "10.70.2.0/24" });
 
       await allocate("y3", "york");
       await allocate("y4", "york");
+      await tab.poll();
       await tab.sees("#state.bad", "Group york is full");
       await tab.sees("#state a[href='?view=group&id=york']", "Show group");
       await tab.screenshot("alert-group");
+      await tab.visit({ view: "pool", id: "york-1" });
+      await tab.sees("#view p.bad", "The group york is full");
+      await tab.follow("Show details", "#state");
       assert.match(await cluster.nexus("alerts"), /critical: Group york is full/);
       await run(tab, "pool create", { NEW_POOL: "york-3", CIDR: "10.70.3.0/24" });
       await run(tab, "group update york", { NEW_POOL: "york-3" });
@@ -84,20 +91,34 @@ export function alertsSuite(shared) {
       await tab.page.close();
     });
 
+    // Real silence takes two minutes, so this test changes the state in the node's response. AlertHttpTest covers the detection.
+    it("marks a silent BNG, and shows how to release its leases", async () => {
+      await cluster.api("POST", "pools", { id: "wells", cidr: "10.74.0.0/24", ttl: 3600 });
+      await account("wells-ann", "bng-wells", "Start", "10.74.0.6");
+      const tab = await shared.signedIn();
+      await tab.page.route(/api\/v1\/bngs/, async (route) => {
+        const list = await (await route.fetch()).json();
+        await route.fulfill({ json: { ...list, bngs: list.bngs.map((bng) => ({ ...bng, state: "SILENT" })) } });
+      });
+      assert.match(await tab.follow("BNGs", "#tabs"), /bng-wells\s+silent/);
+      assert.match(await tab.follow("bng-wells", "#view"), /This BNG is silent[^]*nexus release --all-of-gateway=bng-wells[^]*wells-ann/);
+      await tab.assertIntact();
+      await tab.page.close();
+      await account("wells-ann", "bng-wells", "Stop", "10.74.0.6");
+    });
+
     it("shows a limited key only its own BNGs, and warns of a key that expires", async () => {
-      await cluster.api("POST", "pools", { id: "bath", cidr: "10.73.0.0/24" });
-      const key = await cluster.nexus("key", "create", "bath-noc", "--role", "reader", "--pool", "bath");
-      const tab = await shared.signedIn(key);
+      const tab = await shared.signedIn(shared.keys.shopsReader);
       assert.match(await tab.visit({ view: "shadow" }), /needs a credential without limits/);
       assert.match(await tab.follow("BNGs", "#tabs"), /No BNG has a RADIUS session/);
       assert.match(await tab.visit({ view: "alerts" }), /There are no alerts/);
       await tab.page.close();
 
-      await cluster.nexus("key", "expire", "bath-noc", "--in", "1s");
+      await cluster.nexus("key", "expire", "shops-noc", "--in", "1s");
       const noc = await shared.signedIn();
-      await noc.sees("#state", /The reader credential 'bath-noc' expire[sd] at/);
-      await run(noc, "key expire bath-noc");
-      await disappears(noc, "bath-noc");
+      await noc.sees("#state", /The reader credential 'shops-noc' expire[sd] at/);
+      await run(noc, "key expire shops-noc");
+      await disappears(noc, "shops-noc");
       await noc.page.close();
     });
   });

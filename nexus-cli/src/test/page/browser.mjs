@@ -82,6 +82,11 @@ export class Tab {
     }
   }
 
+  /** Makes the page poll at once, as it does when the user returns to its tab. A slow node is otherwise polled rarely. */
+  async poll() {
+    await this.page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
+  }
+
   /**
    * Searches, and resolves to the text of the results.
    *

@@ -33,6 +33,7 @@ export class Cluster {
     const inherited = Object.entries(process.env).filter(([name]) => !name.startsWith("NEXUS_"));
     this.#environment = { ...Object.fromEntries(inherited), NEXUS_COMPILER: "quick" };
     process.on("exit", () => this.#signal(this.nodes, "SIGKILL"));
+    process.once("SIGTERM", () => process.exit(1)); // by default, the signal would skip the exit handler
   }
 
   /** Resolves when every node is ready. */

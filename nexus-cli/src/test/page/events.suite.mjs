@@ -5,7 +5,7 @@ import { it } from "node:test";
 import { markup } from "./browser.mjs";
 
 /** @param {any} shared see page.test.mjs */
-export function eventsSuite({ cluster, allocate, release, signedIn }) {
+export function eventsSuite({ cluster, allocate, release, keys, signedIn }) {
   const hostile = markup("late");
 
   it("lists what happened, once for all nodes, and filters it by kind", async () => {
@@ -39,14 +39,13 @@ export function eventsSuite({ cluster, allocate, release, signedIn }) {
     await tab.screenshot("events");
     await tab.page.close();
 
-    const [shown, listed, key] = await Promise.all([
+    const [shown, listed] = await Promise.all([
       cluster.nexus("pool", "show", "night"),
       cluster.nexus("refusals", "--subscriber=moth", "--output=json"),
-      cluster.nexus("key", "create", "day", "--role", "reader", "--pool", "shops"),
     ]);
     assert.match(shown, /100\.70\.0\.0/);
     assert.deepEqual(JSON.parse(listed), await cluster.api("GET", "refusals?subscriber=moth"));
-    const tenant = await signedIn(key);
+    const tenant = await signedIn(keys.shopsReader);
     assert.doesNotMatch(await tenant.visit({ view: "events" }), /night|moth/);
     await tenant.page.close();
 

@@ -9,7 +9,7 @@ const IP = "203.0.113.7";
 const FIRST = `=${markup("first")}`;
 
 /** @param {any} shared see page.test.mjs */
-export function historySuite({ cluster, allocate, release, signedIn }) {
+export function historySuite({ cluster, allocate, release, keys, signedIn }) {
   describe("history view", () => {
     /** @type {import("./browser.mjs").Tab} */
     let tab;
@@ -73,7 +73,7 @@ export function historySuite({ cluster, allocate, release, signedIn }) {
     });
 
     it("shows a scoped key nothing of another pool", async () => {
-      const tenant = await signedIn(await cluster.nexus("key", "create", "reported-tenant", "--role", "reader", "--pool", "reported-vpn"));
+      const tenant = await signedIn(keys.shopsReader);
       const shown = await tenant.visit({ view: "history", ip: IP, at: during });
       assert.match(shown, /no record of a holder[^]*this credential's scope/);
       assert.doesNotMatch(shown, /first|successor|bng-reported/);

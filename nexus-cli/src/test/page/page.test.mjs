@@ -21,7 +21,8 @@ describe("status page", () => {
   /** @type {string[]} */
   const faults = [];
   let browser;
-  let keys;
+  /** API keys. Each costs the start of a JVM, so the suites share them. `shopsReader` reads only the pool "shops". */
+  const keys = { reader: "", tenant: "", monitor: "", shopsReader: "" };
   /** The tab of the unlimited reader, which stays open throughout. */
   let tab;
 
@@ -29,11 +30,12 @@ describe("status page", () => {
   const allocate = (subscriber, pool, more = {}) => cluster.api("POST", "allocations", { subscriber_id: subscriber, pool_id: pool, ...more });
   const release = (subscriber, pool) => cluster.api("DELETE", `allocations/${encodeURIComponent(subscriber)}?pool_id=${pool}`);
 
-  /** What the suites of the single views share. Each uses pools, names and keys of its own. */
+  /** What the suites of the single views share. Each uses pools, addresses and names of its own. */
   const shared = {
     cluster,
     allocate,
     release,
+    keys,
     /** Opens a tab and signs in, by default as the unlimited reader. */
     async signedIn(key = keys.reader) {
       const opened = await open();
@@ -46,15 +48,16 @@ describe("status page", () => {
   before(async () => {
     browser = await launchChromium();
     await cluster.start();
-    const [reader, tenant, monitor] = await Promise.all([
+    const [reader, tenant, monitor, shopsReader] = await Promise.all([
       cluster.nexus("key", "create", "noc", "--role", "reader"),
       cluster.nexus("key", "create", "tenant", "--role", "bng", "--pool", "shops"),
       cluster.nexus("key", "create", "wall", "--role", "monitor"),
+      cluster.nexus("key", "create", "shops-noc", "--role", "reader", "--pool", "shops"),
       cluster.api("POST", "pools", { id: "homes", cidr: "100.64.0.0/24" }),
       cluster.api("POST", "pools", { id: "shops", cidr: "100.64.1.0/28" }),
       cluster.api("POST", "pools", { id: "homes-v6", cidr: "2001:db8::/40", prefix: 56 }),
     ]);
-    keys = { reader, tenant, monitor };
+    Object.assign(keys, { reader, tenant, monitor, shopsReader });
     await allocate("jane@isp.example", "homes", { ip: "100.64.0.7", gateway_id: "bng-1", circuit_id: "olt-3/1/4", ttl: 3600 });
     await allocate("jane@isp.example", "homes-v6", { ip: "2001:db8:0:700::/56" });
     await allocate("bakery", "shops", { ip: "100.64.1.5" });
@@ -211,6 +214,7 @@ describe("status page", () => {
     for (const text of [subscriber, pool]) {
       await tab.sees("#changes li", text);
     }
+    await tab.poll();
     await tab.sees("#pools", pool);
     await tab.assertIntact();
 

@@ -7,7 +7,7 @@ import { markup } from "./browser.mjs";
 const LONG_LIST = 12;
 
 /** @param {any} shared see page.test.mjs */
-export function usageSuite({ cluster, allocate, release, signedIn }) {
+export function usageSuite({ cluster, allocate, release, keys, signedIn }) {
   describe("pool, group and ISP views", () => {
     /** @type {import("./browser.mjs").Tab} */
     let tab;
@@ -23,15 +23,15 @@ export function usageSuite({ cluster, allocate, release, signedIn }) {
     }
 
     before(async () => {
-      await cluster.api("POST", "pools", { id: "town-a", cidr: "10.70.0.0/31", all_addresses: true });
-      await cluster.api("POST", "pools", { id: "town-b", cidr: "10.71.0.0/20", hold_policy: "strict", metadata: { note: markup("metadata") } });
+      await cluster.api("POST", "pools", { id: "town-a", cidr: "10.80.0.0/31", all_addresses: true });
+      await cluster.api("POST", "pools", { id: "town-b", cidr: "10.81.0.0/20", hold_policy: "strict", metadata: { note: markup("metadata") } });
       await cluster.api("POST", "groups", { id: "town", pools: ["town-a", "town-b"] });
       await cluster.api("PUT", "isps/town-isp", { name: markup("name"), realm: "town.example", pools: ["town"] });
-      await cluster.api("POST", "pools/town-b/reservations", { ip: "10.71.1.1", subscriber_id: markup("reserved") });
+      await cluster.api("POST", "pools/town-b/reservations", { ip: "10.81.1.1", subscriber_id: markup("reserved") });
       await allocate("town-first", "town-a");
       await allocate("town-second", "town-a");
       for (let i = 0; i <= LONG_LIST; i++) {
-        await allocate(`town-${i}`, "town-b", { ip: `10.71.0.${16 + i}`, circuit_id: markup("circuit") });
+        await allocate(`town-${i}`, "town-b", { ip: `10.81.0.${16 + i}`, circuit_id: markup("circuit") });
       }
       await release(`town-${LONG_LIST}`, "town-b");
       tab = await signedIn();
@@ -52,6 +52,7 @@ export function usageSuite({ cluster, allocate, release, signedIn }) {
       await tab.screenshot("group");
 
       assert.match(await tab.follow("town-a", "#view"), /the group town allocates from its other pools.*This pool alone: full\./s);
+      assert.equal(await tab.page.locator("#view :is(.bad, .warn)").count(), 0, "a full pool of a group with room is normal");
     });
 
     it("maps a pool, and opens a cell with the keyboard", async () => {
@@ -59,14 +60,14 @@ export function usageSuite({ cluster, allocate, release, signedIn }) {
       await tab.assertIntact();
       await tab.screenshot("pool");
 
-      await cell("10.71.0.0/28: 2 excluded, 14 free").press("ArrowRight");
-      await tab.sees(".cell-detail", "10.71.0.16/28: 12 allocated, 1 held, 3 free");
+      await cell("10.81.0.0/28: 2 excluded, 14 free").press("ArrowRight");
+      await tab.sees(".cell-detail", "10.81.0.16/28: 12 allocated, 1 held, 3 free");
       await tab.page.keyboard.press("Enter");
       const part = await tab.results();
-      assert.equal(new URL(tab.page.url()).searchParams.get("prefix"), "10.71.0.16/28");
+      assert.equal(new URL(tab.page.url()).searchParams.get("prefix"), "10.81.0.16/28");
       assert.match(part, /town-0\b.*town-11\b/s);
       assert.ok(!part.includes(markup("reserved")));
-      assert.equal(await cell("10.71.0.28/32: 1 held").getAttribute("href"), "?find=10.71.0.28");
+      assert.equal(await cell("10.81.0.28/32: 1 held").getAttribute("href"), "?find=10.81.0.28");
     });
 
     it("gives each page of the allocations a URL", async () => {
@@ -79,9 +80,9 @@ export function usageSuite({ cluster, allocate, release, signedIn }) {
 
     it("shows commands that make room", async () => {
       await tab.visit({ view: "group", id: "town" });
-      await runRemedies(/town-b|town-3/, "CIDR", "10.72.0.0/24");
+      await runRemedies(/town-b|town-3/, "CIDR", "10.82.0.0/24");
       const pool = await cluster.api("GET", "pools/town-b");
-      assert.deepEqual([pool.cidr, pool.hold_seconds], ["10.71.0.0/19", 900]);
+      assert.deepEqual([pool.cidr, pool.hold_seconds], ["10.81.0.0/19", 900]);
       assert.deepEqual((await cluster.api("GET", "groups/town")).pools, ["town-a", "town-b", "town-3"]);
 
       await tab.visit({ view: "isp", id: "town-isp" });
@@ -92,7 +93,7 @@ export function usageSuite({ cluster, allocate, release, signedIn }) {
     it("shows a tenant nothing of another pool, and a monitor no addresses", async () => {
       const [tenant, monitor] = await Promise.all([
         cluster.nexus("key", "create", "town-tenant", "--role", "reader", "--pool", "town-a").then(signedIn),
-        cluster.nexus("key", "create", "town-wall", "--role", "monitor").then(signedIn),
+        signedIn(keys.monitor),
       ]);
       assert.doesNotMatch(await tenant.visit({ view: "pool", id: "town-a" }), /Request failed|town-b|town-isp/);
       assert.match(await tenant.visit({ view: "group", id: "town" }), /^Pool group town\s+Request failed[^\n]*$/);
