@@ -1,7 +1,7 @@
 // Times each view of the status page for scripts/bench-page. A load is a full navigation: it begins with the request
 // for the page, and ends at the first frame in which the view has all of its data.
 
-import { fill } from "./bench-data.mjs";
+import { fill, sampleOf } from "./bench-data.mjs";
 import { launchChromium, Tab } from "./browser.mjs";
 
 const TARGET_MILLIS = 1000;
@@ -10,8 +10,9 @@ const [launcher, url, dir, ...numbers] = process.argv.slice(2);
 const [allocations, pools, warmup, rounds] = numbers.map(Number);
 
 const started = performance.now();
-const sample = await fill({ launcher, url, dir, allocations, pools });
-console.log(`Loaded ${allocations} allocations into ${pools} pools in ${Math.round((performance.now() - started) / 1000)} s.`);
+await fill({ launcher, url, dir, allocations, pools });
+const sample = sampleOf(allocations, pools);
+console.log(`The node has ${allocations} allocations in ${pools} pools after ${Math.round((performance.now() - started) / 1000)} s.`);
 
 /**
  * The name and URL parameters of each view, and an element that shows that its data has arrived.
