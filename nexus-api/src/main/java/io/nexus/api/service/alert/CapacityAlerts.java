@@ -17,8 +17,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Finds each {@link Capacity} that is full or nearly full. It is nearly full from 90%, or if the forecast gives it less
- * than a day. For a pool outside every group, the pool's own thresholds replace the 90%.
+ * Finds each {@link Capacity} that is full or nearly full. It is nearly full from 90%, if the forecast gives it less
+ * than a day, or if all its room may be quarantined. For a pool outside every group, the pool's own thresholds replace
+ * the 90%.
  */
 final class CapacityAlerts {
     private static final double NEARLY_FULL = 0.9;
@@ -36,7 +37,7 @@ final class CapacityAlerts {
         for (Capacity capacity : capacities) {
             long secondsToFull = capacity.forecast(directory).secondsToFull();
             boolean isFullSoon = secondsToFull >= 0 && secondsToFull < FULL_SOON.toSeconds();
-            if (capacity.isFull() || isFullSoon || isHigh(capacity)) {
+            if (capacity.mayBeFull() || isFullSoon || isHigh(capacity)) {
                 alerts.add(alert(capacity, isFullSoon ? forecast(secondsToFull) : ""));
                 Set<String> ids = capacity.isFull() ? full : nearlyFull;
                 capacity.pools().forEach(pool -> ids.add(pool.spec().id()));
@@ -73,11 +74,11 @@ final class CapacityAlerts {
                         .alert(
                                 Severity.WARNING,
                                 capacity.id(),
-                                name + " is " + (int) (100 * capacity.allocated() / capacity.size()) + "% allocated"
-                                        + forecast);
-        String free = capacity.isFull()
-                ? ""
-                : String.format(Locale.ROOT, "It has room for %,.0f more. ", capacity.size() - capacity.allocated());
+                                capacity.mayBeFull()
+                                        ? name + " has no free address and may refuse new subscribers"
+                                        : name + " is " + (int) (100 * capacity.allocated() / capacity.size())
+                                                + "% allocated" + forecast);
+        String free = describeRoom(capacity);
         PoolSpec last = capacity.pools().get(capacity.pools().size() - 1).spec();
         return (group == null
                         ? alert.setAdvice(free + "Grow the pool.").addCommands(grow(last))
@@ -85,6 +86,16 @@ final class CapacityAlerts {
                                 .addCommands(createLike(last))
                                 .addCommands(extend(group)))
                 .build();
+    }
+
+    private static String describeRoom(Capacity capacity) {
+        if (!capacity.mayBeFull()) {
+            return String.format(Locale.ROOT, "It has room for %,.0f more. ", capacity.room());
+        }
+        double held = capacity.blocked() + capacity.possiblyBlocked();
+        return held == 0
+                ? ""
+                : String.format(Locale.ROOT, "Holds, quarantines or declines cover the remaining %,.0f. ", held);
     }
 
     private static String grow(PoolSpec pool) {

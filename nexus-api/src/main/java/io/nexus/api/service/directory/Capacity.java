@@ -2,7 +2,9 @@ package io.nexus.api.service.directory;
 
 import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.statemachine.model.GroupEntry;
+import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.PoolTerms;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -17,10 +19,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param group null for a pool outside every group
  * @param pools the pools that count; not empty
+ * @param blocked the unallocated units that no new subscriber can get, because of a strict hold, a quarantine or a decline
+ * @param possiblyBlocked the unallocated units that are on soft hold or quarantined. A pool's counters do not separate
+ *     the two, and a new subscriber can get only the former.
  * @param crossedThreshold the highest utilization threshold that one of the pools has crossed, in percent; 0 for none
  */
 public record Capacity(
-        @Nullable GroupEntry group, List<PoolEntry> pools, double allocated, double size, int crossedThreshold) {
+        @Nullable GroupEntry group,
+        List<PoolEntry> pools,
+        double allocated,
+        double blocked,
+        double possiblyBlocked,
+        double size,
+        int crossedThreshold) {
 
     /** Returns the capacity of each of these groups, and of each pool of the directory that none of them contains. */
     public static List<Capacity> all(PoolDirectory directory, List<GroupEntry> groups) {
@@ -46,6 +57,8 @@ public record Capacity(
     private static Capacity of(@Nullable GroupEntry group, List<PoolEntry> members, PoolDirectory directory) {
         List<PoolEntry> open = new ArrayList<>();
         double allocated = 0;
+        double blocked = 0;
+        double possiblyBlocked = 0;
         double size = 0;
         int crossedThreshold = 0;
         for (PoolEntry pool : members) {
@@ -55,11 +68,18 @@ public record Capacity(
                 // The excess of a pool that is above 100% takes no room from the next pool.
                 long used = Math.max(0, usage.allocated() - usage.toVacate());
                 allocated += (double) (members.size() > 1 ? Math.min(used, usage.size()) : used);
+                double held = (double) Math.min(usage.onHold(), Math.max(0, usage.size() - used));
+                PoolTerms terms = pool.spec().terms();
+                if (terms.holdPolicy() == HoldPolicy.STRICT || terms.holdSeconds() == 0) {
+                    blocked += held;
+                } else if (terms.quarantineSeconds() > 0) {
+                    possiblyBlocked += held;
+                }
                 size += (double) usage.size();
                 crossedThreshold = Math.max(crossedThreshold, usage.crossedThreshold());
             }
         }
-        return new Capacity(group, open, allocated, size, crossedThreshold);
+        return new Capacity(group, open, allocated, blocked, possiblyBlocked, size, crossedThreshold);
     }
 
     /** Returns the id of the group or pool. */
@@ -71,8 +91,18 @@ public record Capacity(
         return allocated / size;
     }
 
+    /** Returns the number of units that are neither allocated nor blocked. */
+    public double room() {
+        return Math.max(0, size - allocated - blocked);
+    }
+
     public boolean isFull() {
-        return allocated >= size;
+        return room() == 0;
+    }
+
+    /** Returns true if the room consists only of units that may be blocked. */
+    public boolean mayBeFull() {
+        return room() <= possiblyBlocked;
     }
 
     /** Returns the forecast of all pools together. */

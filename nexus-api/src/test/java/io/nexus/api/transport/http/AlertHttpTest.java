@@ -9,6 +9,7 @@ import io.nexus.statemachine.model.Role;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -68,6 +69,46 @@ final class AlertHttpTest {
         fill("full", 0, 2);
 
         assertThat(headlines(alerts())).containsExactly("CRITICAL POOL_FULL full", "WARNING POOL_NEARLY_FULL early");
+    }
+
+    @Test
+    void holdsAndQuarantines_fillAPool_unlessANewSubscriberCanTakeTheAddress() {
+        Map<String, String> policies = Map.of(
+                "soft", "'hold_policy':'soft'",
+                "strict", "'hold_policy':'strict'",
+                "quarantine", "'hold_seconds':0,'quarantine_seconds':600",
+                "both", "'hold_seconds':600,'quarantine_seconds':600");
+        int subnet = 0;
+        for (String pool : policies.keySet()) {
+            http.pool(
+                    pool,
+                    "10.0." + subnet++ + ".0/31",
+                    ALL_ADDRESSES,
+                    policies.get(pool).replace('\'', '"'));
+            fill(pool, 0, 2);
+            release("user0", pool);
+        }
+
+        assertThat(headlines(alerts()))
+                .containsExactly(
+                        "CRITICAL POOL_FULL quarantine", "CRITICAL POOL_FULL strict", "WARNING POOL_NEARLY_FULL both");
+        assertThat(alerts().findValuesAsText("advice")).allMatch(advice -> advice.contains("the remaining 1."));
+        assertThat(policies.keySet())
+                .filteredOn(pool -> http.allocate("new", pool).status() < 300)
+                .containsExactly("soft");
+    }
+
+    @Test
+    void group_isFull_ifStrictHoldsTakeItsLastRoom() {
+        http.pool("first", "10.0.0.0/31", ALL_ADDRESSES, "\"hold_policy\":\"strict\"");
+        http.pool("second", "10.0.1.0/31", ALL_ADDRESSES);
+        http.post("/api/v1/groups", "{\"id\":\"town\",\"pools\":[\"first\",\"second\"]}");
+        fill("town", 0, 3);
+        release("user0", "first");
+        assertThat(headlines(alerts())).isEmpty();
+
+        fill("town", 3, 4);
+        assertThat(headlines(alerts())).containsExactly("CRITICAL GROUP_FULL town");
     }
 
     @Test
@@ -154,6 +195,12 @@ final class AlertHttpTest {
         for (int i = from; i < to; i++) {
             assertThat(http.allocate("user" + i, pool).status()).isLessThan(300);
         }
+    }
+
+    private void release(String subscriber, String pool) {
+        assertThat(http.delete("/api/v1/allocations/" + subscriber + "?pool_id=" + pool)
+                        .status())
+                .isLessThan(300);
     }
 
     private void account(String user, String bng, String type, String address) {
