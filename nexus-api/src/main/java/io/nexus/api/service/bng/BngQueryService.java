@@ -8,9 +8,13 @@ import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.service.read.ReplicaFreshness;
+import io.nexus.statemachine.model.AddressText;
+import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Prefix;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -86,15 +91,22 @@ public final class BngQueryService {
         }
         boolean isSearch = !nameOrAddress.isEmpty();
         List<PoolEntry> pools = context.directory().all();
-        List<BngStatus> matches = BngSurvey.of(pools, context.directory(), positions, clock.millis()).stream()
-                .filter(bng -> !isSearch || bng.isKnownAs(nameOrAddress))
-                .toList();
+        List<BngStatus> matches = BngSurvey.matching(
+                isSearch ? knownAs(nameOrAddress) : bng -> true, pools, context.directory(), positions, clock.millis());
         return new Listing(
                 matches.stream().limit(limit).toList(),
                 matches.size(),
                 isSearch,
                 ReplicaFreshness.select(positions, pools.stream()),
                 replicas.selfId());
+    }
+
+    /** Selects the identities with this name, or with this address in any notation. */
+    private static Predicate<Bng> knownAs(String nameOrAddress) {
+        Parsed<Prefix> parsed = AddressText.parseAddress(nameOrAddress);
+        String address = parsed.isOk() ? parsed.get().address() : nameOrAddress;
+        return bng -> Stream.of(bng.name(), bng.ipv4(), bng.ipv6(), bng.source())
+                .anyMatch(text -> text.equals(nameOrAddress) || text.equals(address));
     }
 
     /** Returns all BNGs, except in replicas of unknown staleness, whose rows prove no silence. */

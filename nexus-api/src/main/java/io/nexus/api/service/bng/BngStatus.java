@@ -1,16 +1,12 @@
 package io.nexus.api.service.bng;
 
-import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Bng;
-import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.PoolEntry;
-import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * One BNG, summed over its pools and identities. An identity is the exact set of attributes by which RADIUS packets name
@@ -92,14 +88,5 @@ public record BngStatus(List<Bng> identities, State state, List<InPool> pools) {
     public boolean isIntervalTooLong() {
         InPool slowest = slowestPool();
         return 2 * slowest.observedMillis > 3 * slowest.requestedMillis;
-    }
-
-    /** True if an identity has this name, or this address in any notation. */
-    boolean isKnownAs(String nameOrAddress) {
-        Parsed<Prefix> parsed = AddressText.parseAddress(nameOrAddress);
-        String address = parsed.isOk() ? parsed.get().address() : nameOrAddress;
-        return identities.stream()
-                .flatMap(bng -> Stream.of(bng.name(), bng.ipv4(), bng.ipv6(), bng.source()))
-                .anyMatch(text -> text.equals(nameOrAddress) || text.equals(address));
     }
 }

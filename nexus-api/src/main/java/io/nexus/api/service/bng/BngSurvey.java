@@ -12,10 +12,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Groups the {@link BngRow}s of many pools into BNGs, and judges each BNG's state. Rows belong to one BNG if they have the
@@ -25,12 +23,16 @@ import java.util.stream.Stream;
 public final class BngSurvey {
     private static final int INTERVALS_WITHOUT_INTERIM_UPDATE = 3;
 
-    private final List<Row> rows = new ArrayList<>();
+    /** An identity that occurs only as an alias has an empty list. */
+    private final Map<Bng, List<Row>> rowsByIdentity = new HashMap<>();
     /** A disjoint-set forest of identities. A root has no entry. */
     private final Map<Bng, Bng> parents = new HashMap<>();
 
-    /** @param asOfMillis the replica has every report up to this time */
-    private record Row(PoolEntry pool, BngRow value, long asOfMillis) {}
+    /**
+     * @param poolRank the position of the pool in the order of ids
+     * @param asOfMillis the replica has every report up to this time
+     */
+    private record Row(PoolEntry pool, int poolRank, BngRow value, long asOfMillis) {}
 
     private BngSurvey() {}
 
@@ -43,29 +45,51 @@ public final class BngSurvey {
      */
     public static List<BngStatus> of(
             List<PoolEntry> pools, PoolDirectory directory, Map<Integer, ReadPosition> positions, long nowMillis) {
+        return matching(identity -> true, pools, directory, positions, nowMillis);
+    }
+
+    /** Like {@link #of}, but returns only the BNGs of which an identity passes the filter. */
+    static List<BngStatus> matching(
+            Predicate<Bng> filter,
+            List<PoolEntry> pools,
+            PoolDirectory directory,
+            Map<Integer, ReadPosition> positions,
+            long nowMillis) {
         BngSurvey survey = new BngSurvey();
-        for (PoolEntry pool : pools) {
+        List<PoolEntry> byId = pools.stream()
+                .sorted(Comparator.comparing(pool -> pool.spec().id()))
+                .toList();
+        for (int rank = 0; rank < byId.size(); rank++) {
+            PoolEntry pool = byId.get(rank);
             ReadPosition position = positions.get(pool.segment());
             long asOfMillis = nowMillis - (position == null ? 0 : Math.max(0, position.stalenessMillis()));
-            directory.bngsIn(pool.instance()).forEach(row -> survey.add(new Row(pool, row, asOfMillis)));
+            for (BngRow row : directory.bngsIn(pool.instance())) {
+                survey.add(new Row(pool, rank, row, asOfMillis));
+            }
         }
-        return survey.rows.stream()
-                .collect(Collectors.groupingBy(row -> survey.root(row.value.bng())))
-                .values()
-                .stream()
-                .map(BngSurvey::status)
+        return survey.rowsByIdentity.keySet().stream().collect(Collectors.groupingBy(survey::root)).values().stream()
+                .filter(identities -> identities.stream().anyMatch(filter))
+                .map(survey::status)
                 .sorted(Comparator.comparing(BngStatus::state)
                         .thenComparing(bng -> bng.identities().get(0)))
                 .toList();
     }
 
     private void add(Row row) {
-        rows.add(row);
-        Bng own = root(row.value.bng());
-        Bng alias = root(Objects.requireNonNullElse(row.value.alias(), own));
-        if (!own.equals(alias)) {
-            parents.put(own, alias);
+        rowsOf(row.value.bng()).add(row);
+        Bng alias = row.value.alias();
+        if (alias != null) {
+            rowsByIdentity.putIfAbsent(alias, new ArrayList<>());
+            Bng ownRoot = root(row.value.bng());
+            Bng aliasRoot = root(alias);
+            if (!ownRoot.equals(aliasRoot)) {
+                parents.put(ownRoot, aliasRoot);
+            }
         }
+    }
+
+    private List<Row> rowsOf(Bng identity) {
+        return rowsByIdentity.computeIfAbsent(identity, absent -> new ArrayList<>());
     }
 
     private Bng root(Bng identity) {
@@ -77,29 +101,33 @@ public final class BngSurvey {
         return root;
     }
 
-    private static BngStatus status(List<Row> rows) {
-        Map<String, InPool> pools = new TreeMap<>();
-        for (Row row : rows) {
-            BngRow value = row.value;
-            pools.merge(
-                    row.pool.spec().id(),
-                    new InPool(
-                            row.pool,
-                            value.leases(),
-                            value.conflicts(),
-                            value.reportedAtMillis(),
-                            value.requestedMillis(),
-                            value.observedMillis()),
-                    InPool::plus);
-        }
-        List<Bng> identities = rows.stream()
-                .flatMap(row -> Stream.concat(Stream.of(row.value.bng()), Stream.ofNullable(row.value.alias())))
-                .distinct()
+    private BngStatus status(List<Bng> identities) {
+        List<Bng> sorted = identities.stream()
                 .sorted(Comparator.comparing((Bng bng) -> bng.name().isEmpty())
                         .thenComparing(bng -> !bng.hasAddress())
                         .thenComparing(Comparator.naturalOrder()))
                 .toList();
-        return new BngStatus(identities, state(rows), List.copyOf(pools.values()));
+        List<Row> rows = new ArrayList<>();
+        sorted.forEach(identity -> rows.addAll(rowsOf(identity)));
+        rows.sort(Comparator.comparingInt(Row::poolRank));
+        List<InPool> pools = new ArrayList<>();
+        int previousRank = -1;
+        for (Row row : rows) {
+            BngRow value = row.value;
+            InPool part = new InPool(
+                    row.pool,
+                    value.leases(),
+                    value.conflicts(),
+                    value.reportedAtMillis(),
+                    value.requestedMillis(),
+                    value.observedMillis());
+            pools.add(
+                    row.poolRank == previousRank
+                            ? pools.remove(pools.size() - 1).plus(part)
+                            : part);
+            previousRank = row.poolRank;
+        }
+        return new BngStatus(sorted, state(rows), List.copyOf(pools));
     }
 
     /** A report in any pool counts for all pools, and the pool that expects reports most often decides. */

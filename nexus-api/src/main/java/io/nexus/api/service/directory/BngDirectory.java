@@ -1,5 +1,7 @@
 package io.nexus.api.service.directory;
 
+import com.google.common.collect.Interner;
+import com.google.common.collect.Interners;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.RowKeys;
@@ -13,15 +15,30 @@ import org.jspecify.annotations.Nullable;
 /** The {@link BngRow}s of this node's replicas. The segments' writer threads update it; any thread may read it. */
 final class BngDirectory {
     private final Map<Integer, Map<ByteBuffer, BngRow>> byPool = new ConcurrentHashMap<>();
+    /** A BNG has a row in each of its pools. Shared identities save heap, and let a survey compare rows by reference. */
+    private final Interner<Bng> identities = Interners.newWeakInterner();
 
     /** Applies one row; a null value deletes it. */
     void apply(byte[] key, byte @Nullable [] value) {
         Map<ByteBuffer, BngRow> rows = byPool.computeIfAbsent(RowKeys.instance(key), pool -> new ConcurrentHashMap<>());
         if (value != null) {
-            rows.put(ByteBuffer.wrap(key.clone()), BngRow.decode(value));
+            rows.put(ByteBuffer.wrap(key.clone()), withSharedIdentities(BngRow.decode(value)));
         } else if (rows.remove(ByteBuffer.wrap(key)) != null && rows.isEmpty()) {
             forget(RowKeys.instance(key));
         }
+    }
+
+    private BngRow withSharedIdentities(BngRow row) {
+        Bng alias = row.alias();
+        return new BngRow(
+                identities.intern(row.bng()),
+                alias == null ? null : identities.intern(alias),
+                row.leases(),
+                row.conflicts(),
+                row.reportedAtMillis(),
+                row.requestedMillis(),
+                row.observedMillis(),
+                row.heard());
     }
 
     void forget(int instance) {

@@ -12,12 +12,12 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.AllocationRow;
-import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.CutoffsRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.storage.NodeStore;
 import io.nexus.statemachine.storage.Rows;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -39,16 +39,14 @@ final class DirectorySearch {
 
     List<SearchMatch> run(CatalogueDirectory catalogue, CallContext context) {
         Prefix prefix = text.prefix();
-        Set<Bng> bngs = new TreeSet<>();
+        Set<Bng> bngs = new HashSet<>();
         for (PoolEntry pool : context.directory().all()) {
             if (prefix != null && pool.spec().addresses().overlaps(prefix)) {
                 matches.add(byAddress(pool, prefix));
             } else {
                 addIfNamed("POOL", pool.spec().id(), "id", pool.spec().id());
             }
-            context.directory().bngsIn(pool.instance()).stream()
-                    .map(BngRow::bng)
-                    .forEach(bngs::add);
+            context.directory().bngsIn(pool.instance()).forEach(row -> bngs.add(row.bng()));
         }
         for (GroupEntry group : catalogue.groups()) {
             if (context.scope().allowsGroup(group)) {
@@ -64,7 +62,7 @@ final class DirectorySearch {
             }
         }
         String address = prefix != null && prefix.isAddress() ? prefix.address() : null;
-        for (Bng bng : bngs) {
+        for (Bng bng : new TreeSet<>(bngs)) {
             addIfNamed("BNG", bng.name(), "id", bng.name());
             if (address != null && List.of(bng.ipv4(), bng.ipv6(), bng.source()).contains(address)) {
                 matches.add(SearchMatches.of("BNG", SearchMatches.label(bng), "address", true)
