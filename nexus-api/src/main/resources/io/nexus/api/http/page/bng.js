@@ -14,6 +14,7 @@ import { command, facts, findLink, heading, link, note, operand, poolLink, secti
 /** @typedef {{subscriber_id: string, ip: string, pool_id: string, circuit_id?: string, expires_at?: string}} Allocation */
 
 const PAGE_ROWS = 25;
+const FIRST_POOLS = 50;
 /** No index lists a BNG's allocations. Each request scans a bounded number of rows, and so does one page of this view. */
 const REQUESTS_PER_PAGE = 4;
 
@@ -34,7 +35,7 @@ export function bngView(context) {
       section(null, async () => {
         const list = first ?? await matches(id);
         first = null;
-        return [staleness(list.as_of), statuses(id, list.bngs)];
+        return [staleness(list.as_of), statuses(id, list.bngs, context.params.get("all") === "pools")];
       }, { seconds: REFRESH_SECONDS, signal: context.signal }),
       bngs.length > 0 && !context.identity.scope
         && section("Conflicts and dropped packets of the last day", () => traffic(bngs), { seconds: REFRESH_SECONDS, signal: context.signal }),
@@ -63,8 +64,9 @@ function matches(id) {
 /**
  * @param {string} id
  * @param {Bng[]} bngs
+ * @param {boolean} showsAllPools
  */
-function statuses(id, bngs) {
+function statuses(id, bngs, showsAllPools) {
   if (bngs.length === 0) {
     return [
       note("No BNG with this name or address has a RADIUS session. An API client that uses it as its gateway id sends no reports."),
@@ -73,7 +75,7 @@ function statuses(id, bngs) {
   }
   return [
     bngs.length > 1 && el("p", { class: "warn" }, `${bngs.length} BNGs share this name or address.`),
-    bngs.map((bng) => status(id, bng, bngs.length > 1)),
+    bngs.map((bng) => status(id, bng, bngs.length > 1, showsAllPools)),
     el("p", {}, command(["nexus", "bng", "show", ...operand(id)])),
   ];
 }
@@ -85,8 +87,11 @@ const release = (gateway) => command(["nexus", "release", `--all-of-gateway=${ga
  * @param {string} id
  * @param {Bng} bng
  * @param {boolean} isShared whether the id also selects other BNGs
+ * @param {boolean} showsAllPools
  */
-function status(id, bng, isShared) {
+function status(id, bng, isShared, showsAllPools) {
+  const isCut = !showsAllPools && bng.pools.length > FIRST_POOLS;
+  const pools = isCut ? [...bng.pools].sort((a, b) => b.leases - a.leases).slice(0, FIRST_POOLS) : bng.pools;
   const [first] = bng.identities;
   // A release by name covers every BNG of that name, so it needs the name to be this BNG's alone.
   const releasedBy = first.name === id && !isShared ? id : addressOf(first) || first.name;
@@ -105,7 +110,7 @@ function status(id, bng, isShared) {
       releasedBy && ["Release its leases only if its sessions have ended: ", release(releasedBy)]),
     bng.state === "NO_INTERIM_UPDATES" && el("p", { class: "warn" }, "This BNG's leases cannot expire. Enable its interim accounting at the requested interval."),
     bng.interval_too_long && el("p", { class: "warn" }, "This BNG's leases expire late. Shorten its interim interval, or raise the pool's ttl."),
-    el("section", { class: "long" }, el("h3", {}, "Pools"), table(bng.pools, [
+    el("section", { class: "long" }, el("h3", {}, "Pools"), table(pools, [
       ["Pool", (pool) => poolLink(pool.pool_id)],
       ["Leases", (pool) => link({ view: "bng", id, pool: pool.pool_id }, whole(pool.leases)), "number"],
       ["Conflicts", (pool) => pool.conflicts > 0 && whole(pool.conflicts), "number"],
@@ -113,6 +118,7 @@ function status(id, bng, isShared) {
       ["Requested", (pool) => interval(pool.requested_interval_seconds), "number"],
       ["Observed", (pool) => interval(pool.observed_interval_seconds), "number"],
     ])),
+    isCut && note([`These ${FIRST_POOLS} pools have the most leases. `, link({ view: "bng", id, all: "pools" }, `Show all ${whole(bng.pools.length)}`)]),
   ];
 }
 
