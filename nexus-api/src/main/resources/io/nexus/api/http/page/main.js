@@ -42,7 +42,7 @@ const drawRing = ring(part("ring"), showPools);
 const drawNodes = nodes(part("nodes"));
 const drawActivity = identity.scope ? () => {} : activity(part("activity"));
 part("find").hidden = !mayRead;
-say(part("zone"), `Times without a zone are in ${Intl.DateTimeFormat().resolvedOptions().timeZone}, the browser's time zone.`);
+say(part("zone"), `The page shows times in ${Intl.DateTimeFormat().resolvedOptions().timeZone} unless it names another zone.`);
 part("limited").hidden = !identity.scope;
 
 function draw() {

@@ -82,7 +82,10 @@ export function timeline(tenures, { zone, at, from, to }) {
   const rows = tenures.slice(0, last).slice(-ROWS_MAX);
   const marks = at ? [instant] : [];
   const left = Math.max(Math.min(start(rows[0]), ...marks), from ? Date.parse(from) : 0);
-  const right = Math.min(Math.max(...rows.map(end), ...marks), to ? Date.parse(to) : Infinity);
+  // Around a marked time, the current holder gets at most half of the width, so that short earlier periods stay visible.
+  const lastChange = Math.max(...rows.map((tenure) => Date.parse(tenure.to || tenure.from)), ...marks);
+  const limit = at && lastChange > left ? lastChange + (lastChange - left) : Infinity;
+  const right = Math.min(Math.max(...rows.map(end), ...marks), to ? Date.parse(to) : Infinity, limit);
   const position = (/** @type {number} */ millis) => Math.min(Math.max((millis - left) / Math.max(1, right - left), 0), 1) * 100;
 
   /** @param {Tenure} tenure */
