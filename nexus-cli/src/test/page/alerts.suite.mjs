@@ -50,8 +50,8 @@ export function alertsSuite(shared) {
       await tab.visit({ view: "pool", id: "york-1" });
       await tab.sees("#view p.bad", "The group york is full");
       await tab.follow("Show details", "#state");
-      assert.match(await cluster.nexus("alerts"), /critical: Group york is full/);
-      await run(tab, "pool create", { NEW_POOL: "york-3", CIDR: "10.70.3.0/24" });
+      const [listed] = await Promise.all([cluster.nexus("alerts"), run(tab, "pool create", { NEW_POOL: "york-3", CIDR: "10.70.3.0/24" })]);
+      assert.match(listed, /critical: Group york is full/);
       await run(tab, "group update york", { NEW_POOL: "york-3" });
       await disappears(tab, /york|kiosk/);
       await tab.page.close();
@@ -66,6 +66,7 @@ export function alertsSuite(shared) {
       await account("hull-cat", bng, "Start", "10.72.0.9");
       const tab = await shared.signedIn();
       try {
+        await tab.poll();
         await tab.sees("#state.bad", "Two sessions use 10.71.0.5 in pool hull");
         await tab.sees("#state code", "nexus disconnect 10.71.0.5 --in-conflict");
         assert.match(await run(tab, "explain 10.71.0.5"), /hull-bob/);

@@ -53,9 +53,9 @@ export function searchSuite({ cluster, allocate, signedIn }) {
       await tab.assertIntact();
       assert.match(await tab.follow(USER, "#found"), /Wendy Lindström/);
 
-      const listed = JSON.parse(await cluster.nexus("search", "wend", "--output", "json"));
-      assert.deepEqual(listed.matches, (await cluster.api("GET", "search?q=wend")).matches);
-      assert.match(await cluster.nexus("search", "flat-77"), /subscriber +wendy\.li@found\.example .*remote id .*session-77 open/);
+      const [json, table] = await Promise.all([cluster.nexus("search", "wend", "--output", "json"), cluster.nexus("search", "flat-77")]);
+      assert.deepEqual(JSON.parse(json).matches, (await cluster.api("GET", "search?q=wend")).matches);
+      assert.match(table, /subscriber +wendy\.li@found\.example .*remote id .*session-77 open/);
     });
 
     it("links to the views of pools, groups, BNGs and the history", async () => {

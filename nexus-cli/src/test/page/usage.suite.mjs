@@ -80,7 +80,7 @@ export function usageSuite({ cluster, allocate, release, keys, signedIn }) {
 
     it("shows commands that make room", async () => {
       await tab.visit({ view: "group", id: "town" });
-      await runRemedies(/town-b|town-3/, "CIDR", "10.82.0.0/24");
+      await Promise.all([runRemedies(/pool update town-b/), runRemedies(/town-3/, "CIDR", "10.82.0.0/24")]);
       const pool = await cluster.api("GET", "pools/town-b");
       assert.deepEqual([pool.cidr, pool.hold_seconds], ["10.81.0.0/19", 900]);
       assert.deepEqual((await cluster.api("GET", "groups/town")).pools, ["town-a", "town-b", "town-3"]);
