@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * {@value #BLOCK_ROWS} rows, and has a Bloom filter of their {@linkplain SearchTerms terms}.
  *
  * <p>A write only adds terms, so the index never misses a row, but the reader must check each row. A block drops its filter
- * when the filter is full. Every search then reads that block, until {@link #refresh} has built a new filter from the
+ * when the filter is full, or when many of its rows are gone. Every search then reads that block, until {@link #refresh} has built a new filter from the
  * current rows. A new index is one block without a filter.
  *
  * <p>Thread-safe, but only one thread may refresh.
@@ -55,6 +55,8 @@ final class BlockIndex {
     private static final class Block {
         @Nullable
         BloomFilter filter;
+        /** The rows that have been deleted since the filter was built. */
+        int removals;
         /** Not null during a rebuild, whose scan may miss these writes. */
         @Nullable
         List<Write> writesDuringRebuild;
@@ -78,6 +80,14 @@ final class BlockIndex {
             }
         } else if (block.writesDuringRebuild != null) {
             block.writesDuringRebuild.add(new Write(key, row));
+        }
+    }
+
+    /** Counts a deleted row, so that the filters of a deleted pool return their memory to the budget. */
+    synchronized void remove(byte[] key) {
+        Block block = blockOf(key).getValue();
+        if (++block.removals >= BLOCK_ROWS / 4) {
+            dropFilter(block);
         }
     }
 
@@ -137,6 +147,7 @@ final class BlockIndex {
         byte[] end;
         synchronized (this) {
             block.writesDuringRebuild = writes;
+            block.removals = 0;
             end = blocks.higherKey(start);
         }
         try {

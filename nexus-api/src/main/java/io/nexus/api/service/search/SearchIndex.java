@@ -89,7 +89,12 @@ public final class SearchIndex implements FeedListener, RecordListener, AutoClos
         for (RowChange change : changeSet.changes()) {
             byte kind = RowKeys.kind(change.key());
             byte[] value = change.value();
-            if (value != null && (kind == RowKeys.ALLOCATION || kind == RowKeys.RESERVATION)) {
+            if (kind != RowKeys.ALLOCATION && kind != RowKeys.RESERVATION) {
+                continue;
+            }
+            if (value == null) {
+                rowIndex(changeSet.stream(), kind).remove(change.key());
+            } else {
                 rowIndex(changeSet.stream(), kind).add(change.key(), Searchable.ofRow(change.key(), value));
             }
         }
@@ -106,6 +111,8 @@ public final class SearchIndex implements FeedListener, RecordListener, AutoClos
             Revision after = change.after();
             if (after != null && after.live()) {
                 recordIndex.add(after.key().getBytes(UTF_8), Searchable.ofRecord(after));
+            } else if (after != null) {
+                recordIndex.remove(after.key().getBytes(UTF_8));
             }
         }
     }

@@ -63,6 +63,21 @@ final class BlockIndexTest {
     }
 
     @Test
+    void deletedRows_returnTheirMemory() {
+        for (int unit = 0; unit < 10 * BlockIndex.BLOCK_ROWS; unit++) {
+            put(unit, Integer.toHexString(unit * 0x9e3779b9) + "@isp.example");
+        }
+        index.refresh();
+        long used = MEMORY - bytesLeft.get();
+
+        rows.keySet().forEach(unit -> index.remove(key(unit)));
+        rows.clear();
+        index.refresh();
+
+        assertThat(MEMORY - bytesLeft.get()).isLessThan(used / 10);
+    }
+
+    @Test
     void writeDuringARebuild_isFound() {
         afterScan = () -> put(1, "latecomer");
         index.refresh();
