@@ -185,8 +185,7 @@ public final class AllocationService {
                 .whenComplete((granted, thrown) -> {
                     recordMetrics(request.getPoolId(), startNanos, granted, thrown, context);
                     if (thrown != null) {
-                        RefusedRequest refused = RefusedRequest.of(request, Problems.of(thrown), context.scope());
-                        refusals.add(() -> refused);
+                        refusals.add(RefusedRequest.of(request, Problems.of(thrown), context.scope()));
                     }
                 });
     }

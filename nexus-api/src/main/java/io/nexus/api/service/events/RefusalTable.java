@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * the {@link RefusalQueue}.
  *
  * <p>A limited credential sees the refusals of callers with the same limits. It also sees those in its own pools, but
- * without the message, which may name other pools. It never sees the id of a pool outside its scope.
+ * without the message, which may name other pools, and without the subscribers of {@linkplain Scope#allowsRealm foreign
+ * realms}, whom a shared BNG may have sent there. It never sees the id of a pool outside its scope.
  */
 public final class RefusalTable {
     static final int CAPACITY = 4_096;
@@ -126,13 +127,14 @@ public final class RefusalTable {
         CallerLimits limits = JournalQueries.limitsOf(reader);
         Predicate<Row> isOwn = row -> reader.isUnlimited() || row.key.caller.equals(limits);
         Map<Target, Boolean> allowed = new HashMap<>();
+        Predicate<Row> isInOwnPool = row -> row.key.target != null
+                && allowed.computeIfAbsent(
+                        row.key.target, target -> target.equals(target(target.id)) && reader.allowsTarget(target.id))
+                && reader.allowsRealm(row.latest.realm())
+                && reader.allowsRealm(Ids.realm(row.key.subscriber));
         return newestFirst.stream()
                 .filter(matcher(query))
-                .filter(row -> isOwn.test(row)
-                        || (row.key.target != null
-                                && allowed.computeIfAbsent(
-                                        row.key.target,
-                                        target -> target.equals(target(target.id)) && reader.allowsTarget(target.id))))
+                .filter(isOwn.or(isInOwnPool))
                 .limit(JournalQueries.LIMIT_MAX + 1)
                 .map(row -> row.key.poolId.isEmpty() || reader.allowsTarget(row.key.poolId)
                         ? refusal(row, isOwn.test(row))

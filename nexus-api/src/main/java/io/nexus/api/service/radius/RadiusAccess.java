@@ -11,7 +11,6 @@ import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.events.RefusalQueue;
-import io.nexus.api.service.events.RefusedRequest;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.radius.packet.RadiusPacket;
@@ -117,9 +116,7 @@ public final class RadiusAccess {
         }
 
         void record(String poolId, Problem problem, String preface) {
-            RefusedRequest refused =
-                    packet.refused(poolId, problem.reason().name(), preface + problem.message(), caller);
-            refusals.add(() -> refused);
+            refusals.add(packet.refused(poolId, problem.reason().name(), preface + problem.message(), caller));
         }
     }
 

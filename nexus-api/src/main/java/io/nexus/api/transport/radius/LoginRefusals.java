@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  */
 record LoginRefusals(RefusalQueue queue, AccessControl access) {
     void rejectedUpstream(ClientPacket request, RadiusMessage reject) {
-        queue.add(() -> {
+        queue.add(request.client().name(), () -> {
             List<String> texts = AttributeDictionary.decode(reject.all(Attribute.REPLY_MESSAGE))
                     .getOrDefault("Reply-Message", List.of());
             String said = texts.stream()
@@ -42,11 +42,13 @@ record LoginRefusals(RefusalQueue queue, AccessControl access) {
             case TOO_LARGE -> Reason.MESSAGE_TOO_LARGE.name();
             default -> Reason.OVERLOADED.name();
         };
-        queue.add(() -> describe(request, reason, cause.advice()));
+        queue.add(request.client().name(), () -> describe(request, reason, cause.advice()));
     }
 
     void failed(ClientPacket request, Problem problem) {
-        queue.add(() -> describe(request, problem.reason().name(), problem.message()));
+        queue.add(
+                request.client().name(),
+                () -> describe(request, problem.reason().name(), problem.message()));
     }
 
     private RefusedRequest describe(ClientPacket request, String reason, String message) {

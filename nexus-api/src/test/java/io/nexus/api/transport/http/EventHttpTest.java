@@ -101,6 +101,29 @@ final class EventHttpTest {
     }
 
     @Test
+    void limitedCredential_seesNoSubscriberOfAForeignRealm() {
+        http.send("PUT", "/api/v1/isps/blue", "{\"name\":\"Blue\",\"realm\":\"blue.example\",\"pools\":[\"b\"]}");
+        login("eve@Blue.example", "a");
+        http.allocate("fay@blue.example", "a");
+        login("gil@elsewhere.example", "a");
+
+        assertThat(subscribers("?pool=a")).hasSize(3);
+        assertThat(subscribers("", tenant("red", "a"))).containsExactly("gil@elsewhere.example");
+    }
+
+    @Test
+    void floodBetweenTwoUpdates_leavesRoomForOtherSenders() {
+        RefusedRequest guess = new RefusedRequest(
+                "guess", List.of(), List.of("edge"), "b", "", RefusedRequest.UPSTREAM_REJECT, "", Scope.ALL);
+        for (int i = 0; i < 20_000; i++) {
+            http.cluster.allocations.refusals().add("flooding client", () -> guess);
+        }
+        login("eve", "a");
+
+        assertThat(subscribers("")).containsExactly("eve", "guess");
+    }
+
+    @Test
     void laterPoolWithTheSameId_inheritsNoRefusals() {
         http.allocate("eve", "later");
         assertThat(subscribers("")).containsExactly("eve");
@@ -117,7 +140,7 @@ final class EventHttpTest {
         for (int i = 0; i < 10_000; i++) {
             RefusedRequest refused = new RefusedRequest(
                     "guess-" + i, List.of(), List.of("edge"), "b", "", RefusedRequest.UPSTREAM_REJECT, "", Scope.ALL);
-            http.cluster.allocations.refusals().add(() -> refused);
+            http.cluster.allocations.refusals().add(refused);
             if (i % 2_000 == 0) {
                 subscribers("?limit=1"); // a read empties the queue
             }
