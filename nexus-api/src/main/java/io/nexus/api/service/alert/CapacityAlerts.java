@@ -1,5 +1,6 @@
 package io.nexus.api.service.alert;
 
+import io.nexus.api.common.Remedy;
 import io.nexus.api.service.alert.AlertKind.Severity;
 import io.nexus.api.service.directory.Capacity;
 import io.nexus.api.service.directory.PoolDirectory;

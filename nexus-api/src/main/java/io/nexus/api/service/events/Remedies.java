@@ -1,10 +1,8 @@
 package io.nexus.api.service.events;
 
-import io.nexus.api.common.ShellWords;
+import io.nexus.api.common.Remedy;
 import io.nexus.api.v1.Refusal;
 import io.nexus.statemachine.model.Ids;
-import java.util.ArrayList;
-import java.util.List;
 
 /** Knows the advice and the command for each reason of a refusal. */
 final class Remedies {
@@ -13,8 +11,9 @@ final class Remedies {
     /** Returns the refusal with its advice and remedy, as far as its reason has them. */
     static Refusal addTo(Refusal refusal) {
         String pool = refusal.getPoolId();
-        String show = command(pool, refusal.getIsGroup() ? "group" : "pool", "show");
-        String explain = command(refusal.getSubscriberId(), "explain", "--by-subscriber");
+        String show = about(pool, Remedy.nexus(refusal.getIsGroup() ? "group show" : "pool show"));
+        String explain =
+                about(refusal.getSubscriberId(), Remedy.nexus("explain").option("--by-subscriber"));
         return switch (refusal.getReason()) {
             case "POOL_EXHAUSTED" ->
                 with(
@@ -25,7 +24,9 @@ final class Remedies {
                 with(
                         refusal,
                         "Use another pool, or end the drain.",
-                        refusal.getIsGroup() ? show : command(pool, "pool", "update", "--no-drain"));
+                        refusal.getIsGroup()
+                                ? show
+                                : about(pool, Remedy.nexus("pool update").option("--no-drain")));
             case "NO_SUCH_POOL", "POOL_SEALED" ->
                 with(refusal, "Create the pool, or correct its id in the request.", "nexus pool list");
             case "NOT_ALLOCATABLE" -> with(refusal, "Request an address that the pool can allocate.", show);
@@ -57,17 +58,8 @@ final class Remedies {
         return refusal.toBuilder().setAdvice(advice).setRemedy(remedy).build();
     }
 
-    /** Returns a command whose operand the CLI reads neither as an option nor as an {@code @file}; empty for an invalid id. */
-    private static String command(String operand, String... words) {
-        if (Ids.subscriberProblem(operand) != null) {
-            return "";
-        }
-        List<String> all = new ArrayList<>(List.of("nexus"));
-        all.addAll(List.of(words));
-        if (operand.startsWith("-")) {
-            all.add("--");
-        }
-        all.add(operand.startsWith("@") ? "@" + operand : operand);
-        return ShellWords.join(all);
+    /** Returns the empty text for an invalid id, which no command accepts. */
+    private static String about(String id, Remedy command) {
+        return Ids.subscriberProblem(id) == null ? command.operand(id).text() : "";
     }
 }

@@ -1,7 +1,7 @@
 package io.nexus.cli.command.allocation;
 
-import io.grpc.Status;
-import io.nexus.api.client.NexusClientException;
+import static io.nexus.cli.command.option.Texts.orDash;
+
 import io.nexus.api.v1.BngIdentity;
 import io.nexus.api.v1.BngPool;
 import io.nexus.api.v1.BngStatus;
@@ -11,7 +11,6 @@ import io.nexus.cli.command.option.FreshnessOptions;
 import io.nexus.cli.command.option.NonEmptyConverter;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
-import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.output.Table;
@@ -45,16 +44,9 @@ public final class BngCommand {
                     .setNameOrAddress(nameOrAddress)
                     .setConsistency(freshness.consistency())
                     .build();
-            try {
-                return server.call(client -> client.listBngs(request));
-            } catch (NexusClientException e) {
-                if (e.code() != Status.Code.UNIMPLEMENTED) {
-                    throw e;
-                }
-                throw new CommandException(
-                        ExitCode.REFUSED,
-                        "The node runs an older version that does not list BNGs. Upgrade every node, then run `nexus upgrade finalize`.");
-            }
+            return server.callRecent(
+                    client -> client.listBngs(request),
+                    "does not list BNGs. Upgrade every node, then run `nexus upgrade finalize`.");
         }
 
         /** Prints the matching BNGs, and returns their number. */
@@ -215,9 +207,5 @@ public final class BngCommand {
 
     private static String interval(long seconds) {
         return seconds == 0 ? "-" : seconds + " s";
-    }
-
-    private static String orDash(String text) {
-        return text.isEmpty() ? "-" : text;
     }
 }

@@ -46,7 +46,8 @@ public final class EventsCommand implements Callable<Integer> {
                 .setSinceSeconds(filter.sinceSeconds)
                 .setLimit(filter.limit)
                 .build();
-        ListEventsResponse response = JournalOptions.fetch(server, client -> client.listEvents(request));
+        ListEventsResponse response =
+                server.callRecent(client -> client.listEvents(request), "records no events. Upgrade it.");
         if (server.json()) {
             server.show(response);
             return ExitCode.OK.code();

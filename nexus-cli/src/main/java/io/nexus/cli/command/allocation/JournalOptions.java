@@ -1,17 +1,10 @@
 package io.nexus.cli.command.allocation;
 
-import io.grpc.Status;
-import io.nexus.api.client.NexusClient;
-import io.nexus.api.client.NexusClientException;
 import io.nexus.api.v1.MissingNode;
 import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.command.option.ServerOptions;
-import io.nexus.cli.common.CommandException;
-import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.TerminalText;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import picocli.CommandLine.Option;
 
 /** The filters that {@code nexus events} and {@code nexus refusals} share, and the notes below their tables. */
@@ -38,19 +31,6 @@ final class JournalOptions {
             defaultValue = "100",
             description = "Maximum number of rows, up to 1000. Default: ${DEFAULT-VALUE}.")
     int limit;
-
-    /** Makes the call, and explains the error of a node that lacks it. */
-    static <T> T fetch(ServerOptions server, Function<NexusClient, CompletableFuture<T>> call) {
-        try {
-            return server.call(call);
-        } catch (NexusClientException e) {
-            if (e.code() != Status.Code.UNIMPLEMENTED) {
-                throw e;
-            }
-            throw new CommandException(
-                    ExitCode.REFUSED, "The node runs an older version, which records no events or refusals.");
-        }
-    }
 
     static void printGaps(ServerOptions server, boolean isTruncated, List<MissingNode> missing) {
         if (isTruncated) {

@@ -1,7 +1,7 @@
 package io.nexus.cli.command.allocation;
 
-import io.grpc.Status;
-import io.nexus.api.client.NexusClientException;
+import static io.nexus.cli.command.option.Texts.orDash;
+
 import io.nexus.api.common.ShellWords;
 import io.nexus.api.v1.GetRadiusReportRequest;
 import io.nexus.api.v1.RadiusConflict;
@@ -76,16 +76,9 @@ public final class RadiusCommand {
             GetRadiusReportRequest request = GetRadiusReportRequest.newBuilder()
                     .setSinceSeconds(sinceSeconds)
                     .build();
-            try {
-                return server.call(client -> client.radiusReport(request));
-            } catch (NexusClientException e) {
-                if (e.code() != Status.Code.UNIMPLEMENTED) {
-                    throw e;
-                }
-                throw new CommandException(
-                        ExitCode.REFUSED,
-                        "The node runs an older version without this report. Upgrade every node, then run `nexus upgrade finalize`.");
-            }
+            return server.callRecent(
+                    client -> client.radiusReport(request),
+                    "lacks this report. Upgrade every node, then run `nexus upgrade finalize`.");
         }
 
         private void printTraffic(RadiusReport report) {
@@ -197,10 +190,6 @@ public final class RadiusCommand {
 
         private static String party(RadiusConflictParty party) {
             return orDash(party.getSubscriberId()) + (party.getBng().isEmpty() ? "" : " at " + party.getBng());
-        }
-
-        private static String orDash(String text) {
-            return text.isEmpty() ? "-" : text;
         }
     }
 }

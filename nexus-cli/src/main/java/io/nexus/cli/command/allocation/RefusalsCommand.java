@@ -1,5 +1,7 @@
 package io.nexus.cli.command.allocation;
 
+import static io.nexus.cli.command.option.Texts.orDash;
+
 import io.nexus.api.v1.ListRefusalsRequest;
 import io.nexus.api.v1.ListRefusalsResponse;
 import io.nexus.api.v1.Refusal;
@@ -47,7 +49,8 @@ public final class RefusalsCommand implements Callable<Integer> {
                 .setSinceSeconds(filter.sinceSeconds)
                 .setLimit(filter.limit)
                 .build();
-        ListRefusalsResponse response = JournalOptions.fetch(server, client -> client.listRefusals(request));
+        ListRefusalsResponse response =
+                server.callRecent(client -> client.listRefusals(request), "records no refusals. Upgrade it.");
         if (server.json()) {
             server.show(response);
             return ExitCode.OK.code();
@@ -80,9 +83,5 @@ public final class RefusalsCommand implements Callable<Integer> {
         }
         server.show(table);
         adviceByReason.forEach((reason, advice) -> server.print(TerminalText.escape(reason + ": " + advice)));
-    }
-
-    private static String orDash(String text) {
-        return text.isEmpty() ? "-" : text;
     }
 }

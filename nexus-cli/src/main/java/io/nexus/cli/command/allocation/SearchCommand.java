@@ -1,7 +1,7 @@
 package io.nexus.cli.command.allocation;
 
-import io.grpc.Status;
-import io.nexus.api.client.NexusClientException;
+import static io.nexus.cli.command.option.Texts.orDash;
+
 import io.nexus.api.v1.SearchLease;
 import io.nexus.api.v1.SearchMatch;
 import io.nexus.api.v1.SearchRequest;
@@ -10,7 +10,6 @@ import io.nexus.cli.command.option.FreshnessOptions;
 import io.nexus.cli.command.option.NonEmptyConverter;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
-import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.Table;
 import java.util.List;
@@ -64,16 +63,8 @@ public final class SearchCommand implements Callable<Integer> {
                 .setQ(text)
                 .setConsistency(freshness.consistency())
                 .build();
-        try {
-            return server.call(client -> client.search(request));
-        } catch (NexusClientException e) {
-            if (e.code() != Status.Code.UNIMPLEMENTED) {
-                throw e;
-            }
-            throw new CommandException(
-                    ExitCode.REFUSED,
-                    "The node runs an older version that cannot search. Upgrade it, or use `nexus explain`.");
-        }
+        return server.callRecent(
+                client -> client.search(request), "cannot search. Upgrade it, or use `nexus explain`.");
     }
 
     /** Gives each lease a row. */
@@ -116,9 +107,5 @@ public final class SearchCommand implements Callable<Integer> {
 
     private static String lower(String text) {
         return text.toLowerCase(Locale.ROOT);
-    }
-
-    private static String orDash(String text) {
-        return text.isEmpty() ? "-" : text;
     }
 }

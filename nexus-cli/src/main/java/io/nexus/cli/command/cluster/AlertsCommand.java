@@ -1,12 +1,9 @@
 package io.nexus.cli.command.cluster;
 
-import io.grpc.Status;
 import io.nexus.api.client.NexusClient;
-import io.nexus.api.client.NexusClientException;
 import io.nexus.api.v1.Alert;
 import io.nexus.api.v1.ListAlertsResponse;
 import io.nexus.cli.command.option.ServerOptions;
-import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.TerminalText;
 import java.util.Locale;
@@ -31,25 +28,14 @@ public final class AlertsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        ListAlertsResponse response = fetch();
+        ListAlertsResponse response =
+                server.callRecent(NexusClient::listAlerts, "does not list alerts. Run `nexus status`.");
         if (server.json()) {
             server.show(response);
         } else {
             print(response);
         }
         return ExitCode.OK.code();
-    }
-
-    private ListAlertsResponse fetch() {
-        try {
-            return server.call(NexusClient::listAlerts);
-        } catch (NexusClientException e) {
-            if (e.code() != Status.Code.UNIMPLEMENTED) {
-                throw e;
-            }
-            throw new CommandException(
-                    ExitCode.REFUSED, "The node runs an older version that does not list alerts. Run `nexus status`.");
-        }
     }
 
     private void print(ListAlertsResponse response) {

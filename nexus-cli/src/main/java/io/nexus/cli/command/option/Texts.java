@@ -92,4 +92,9 @@ public final class Texts {
                 ? "age unknown (no contact yet with a node that writes this data)"
                 : "at most " + millis + " ms old";
     }
+
+    /** Returns the text for a table's cell, in which a dash stands for no value. */
+    public static String orDash(String text) {
+        return text.isEmpty() ? "-" : text;
+    }
 }

@@ -1,11 +1,10 @@
-package io.nexus.api.service.alert;
+package io.nexus.api.common;
 
-import io.nexus.api.common.ShellWords;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Writes a {@code nexus} command in which neither the shell nor the CLI can mistake a name for anything else. */
-final class Remedy {
+public final class Remedy {
     private final List<String> command;
     private final List<String> operands = new ArrayList<>();
     private final List<String> options = new ArrayList<>();
@@ -15,26 +14,26 @@ final class Remedy {
     }
 
     /** Starts a command such as {@code "pool show"}. */
-    static Remedy nexus(String subcommand) {
+    public static Remedy nexus(String subcommand) {
         return new Remedy(List.of(("nexus " + subcommand).split(" ", -1)));
     }
 
     /** Doubles a leading {@code @}, which would name a file of arguments. */
-    Remedy operand(String text) {
+    public Remedy operand(String text) {
         operands.add(text.startsWith("@") ? "@" + text : text);
         return this;
     }
 
-    Remedy option(String name) {
+    public Remedy option(String name) {
         options.add(name);
         return this;
     }
 
-    Remedy option(String name, Object value) {
+    public Remedy option(String name, Object value) {
         return option(name + "=" + value);
     }
 
-    String text() {
+    public String text() {
         List<String> words = new ArrayList<>(command);
         if (operands.stream().anyMatch(operand -> operand.startsWith("-"))) {
             words.addAll(options);
