@@ -1,16 +1,18 @@
 package io.nexus.api.service.history;
 
+import io.nexus.api.service.access.Scope;
 import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.rows.AllocationRow;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Describes the line and the RADIUS sessions of a lease for {@code explain}. Pure. */
+/** Describes the line and the RADIUS sessions of a lease for {@code explain}. */
 final class LeaseUsageText {
     private LeaseUsageText() {}
 
     /** Clauses that each begin with a semicolon; empty for a lease that RADIUS has not touched. */
-    static String of(AllocationRow lease) {
+    static String of(AllocationRow lease, Scope reader) {
         if (lease.usage().isNone()) {
             return "";
         }
@@ -23,13 +25,13 @@ final class LeaseUsageText {
         }
         for (AccountingSession session : lease.usage().sessions()) {
             if (session.state() != AccountingSession.State.STOPPED) {
-                clauses.add(clause(session));
+                clauses.add(clause(session, reader));
             }
         }
         return clauses.isEmpty() ? "" : "; " + String.join("; ", clauses);
     }
 
-    private static String clause(AccountingSession session) {
+    private static String clause(AccountingSession session, Scope reader) {
         String id = session.id().isEmpty() ? "" : " " + session.id();
         String where = session.bng().isAnonymous() ? "" : " at " + session.bng().describe();
         return switch (session.state()) {
@@ -37,7 +39,12 @@ final class LeaseUsageText {
             case PENDING, PENDING_CREATOR, PENDING_ADOPTER -> "login" + id + where + " has not reported yet";
             case INHERITED -> "sessions from before the first report may exist";
             case OVERFLOW -> "further sessions are not listed";
-            case FOREIGN -> "CONFLICT: session" + id + " of " + session.related() + where + " reports it too";
+            case FOREIGN -> "CONFLICT: session" + id + " of " + reporter(session, reader) + where + " reports it too";
         };
+    }
+
+    /** A BNG that several ISPs share can report the reader's address for another ISP's subscriber. */
+    private static String reporter(AccountingSession session, Scope reader) {
+        return reader.allowsRealm(Ids.realm(session.related())) ? session.related() : "another ISP's subscriber";
     }
 }

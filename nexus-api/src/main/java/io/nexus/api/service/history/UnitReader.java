@@ -1,5 +1,6 @@
 package io.nexus.api.service.history;
 
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.history.UnitView.State;
 import io.nexus.crdt.Position;
@@ -37,10 +38,17 @@ import org.jspecify.annotations.Nullable;
 public final class UnitReader {
     private final NodeStore store;
     private final PoolDirectory directory;
+    private final Scope scope;
 
     public UnitReader(NodeStore store, PoolDirectory directory) {
+        this(store, directory, Scope.ALL);
+    }
+
+    /** Creates a reader that reveals only what is in the scope. */
+    public UnitReader(NodeStore store, PoolDirectory directory, Scope scope) {
         this.store = store;
-        this.directory = directory;
+        this.directory = scope.restrict(directory);
+        this.scope = scope;
     }
 
     /** An address or prefix that only the claimant may receive. */
@@ -232,7 +240,7 @@ public final class UnitReader {
     private record Description(
             State state, @Nullable Identity holder, long sinceMillis, long untilMillis, String explanation) {}
 
-    private static Description describeAllocation(AllocationRow row, long nowMillis) {
+    private Description describeAllocation(AllocationRow row, long nowMillis) {
         State state = row.stage().isOffer() ? State.OFFERED : State.ACTIVE;
         String explanation = row.stage().isOffer()
                 ? "offered to " + row.holder().subscriber() + "; the offer expires unless it is confirmed by "
@@ -248,7 +256,7 @@ public final class UnitReader {
                 row.holder(),
                 row.allocatedAtMillis(),
                 row.expiresAtMillis(),
-                explanation + LeaseUsageText.of(row));
+                explanation + LeaseUsageText.of(row, scope));
     }
 
     private static Description describeFormer(FormerRow former, long nowMillis) {

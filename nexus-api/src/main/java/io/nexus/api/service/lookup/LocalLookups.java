@@ -209,7 +209,7 @@ public final class LocalLookups implements Lookups {
     private UnitReader unitReader(CallContext context) {
         return context.scope().isUnlimited()
                 ? unitReader
-                : new UnitReader(sources.store(), context.scope().restrict(sources.directory()));
+                : new UnitReader(sources.store(), sources.directory(), context.scope());
     }
 
     /** Runs a read on a thread that may block on disk. */

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.metrics.MetricNames;
+import io.nexus.statemachine.model.Credential.Limits;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.Role;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -168,6 +170,20 @@ final class RadiusSessionHttpTest extends RadiusSessionTestBase {
         http.cluster.passSeconds(3_000);
         assertThat(line.leased()).containsExactly(true, true);
         assertThat(line.report("Stop", bare).leased()).containsExactly(false, false);
+    }
+
+    @Test
+    void conflict_namesNoSubscriberOfAForeignRealmToATenant() {
+        http.send("PUT", "/api/v1/isps/blue", "{\"name\":\"Blue\",\"realm\":\"blue.example\"}");
+        RadiusLine holder = line("jane", 1).up();
+        line("joe@blue.example", 2).with("Framed-IP-Address", holder.ip()).accounting("Start");
+        String key = http.cluster.access.key("tenant", Role.READER, new Limits(List.of("v4"), List.of(), List.of()));
+        String explain = "/api/v1/explain?ip=" + holder.ip();
+
+        assertThat(http.get(explain).body()).contains("of joe@blue.example");
+        assertThat(http.get(explain, "Authorization", "Bearer " + key).body())
+                .contains("CONFLICT: session S2 of another ISP's subscriber")
+                .doesNotContain("joe");
     }
 
     @Test
