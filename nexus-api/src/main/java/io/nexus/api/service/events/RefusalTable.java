@@ -155,9 +155,16 @@ public final class RefusalTable {
         return row -> row.lastMillis >= since
                 && (query.getSubscriber().isEmpty()
                         || spellings.contains(row.key.subscriber)
+                        || isUserName(query.getSubscriber(), row.key.subscriber)
                         || !Collections.disjoint(spellings, row.latest.aliases()))
                 && (query.getBng().isEmpty() || row.latest.bngNames().contains(query.getBng()))
                 && (query.getPool().isEmpty() || poolIds.contains(row.key.poolId));
+    }
+
+    /** Ignores case, and the realm if the text has none: {@code jane} is the user name of {@code Jane@isp.example}. */
+    private static boolean isUserName(String text, String subscriber) {
+        return subscriber.regionMatches(true, 0, text, 0, text.length())
+                && (subscriber.length() == text.length() || subscriber.lastIndexOf('@') == text.length());
     }
 
     private static Refusal refusal(Row row, boolean showsMessage) {

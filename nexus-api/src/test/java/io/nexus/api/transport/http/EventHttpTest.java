@@ -71,6 +71,15 @@ final class EventHttpTest {
     }
 
     @Test
+    void subscriberFilter_needsNeitherTheCaseNorTheRealm() {
+        List.of("Jane@isp.example", "janet@isp.example").forEach(user -> login(user, "a"));
+
+        assertThat(subscribers("?subscriber=jane")).containsExactly("Jane@isp.example");
+        assertThat(subscribers("?subscriber=jane@isp.example")).containsExactly("Jane@isp.example");
+        assertThat(subscribers("?subscriber=jane@isp")).isEmpty();
+    }
+
+    @Test
     void dualStackLogin_blamesThePoolThatFailed_evenIfItIsAdmitted() {
         http.pool("v6", "2001:db8::/48", "\"ttl\":180,\"prefix\":56");
 
