@@ -48,6 +48,9 @@ public final class ClusterObserver {
     private final Map<String, Boolean> isUp = new HashMap<>();
 
     private final Set<Bng> silentBngs = new HashSet<>();
+    /** The subjects of the BNGs that the previous run left as silent, until this run has surveyed them. */
+    private final Set<String> silentBeforeStart = new HashSet<>();
+
     private Map<String, String> namesById = Map.of();
     private Map<String, Warning> warnings = Map.of();
     private boolean wasReady;
@@ -100,6 +103,7 @@ public final class ClusterObserver {
         }
         namesById = current;
         if (before.isEmpty()) {
+            recallSilentBngs();
             String how = endedUncleanly() ? " after a crash or power failure" : "";
             addAboutNode(
                     EventKind.NODE_STARTED,
@@ -109,6 +113,16 @@ public final class ClusterObserver {
             current.keySet().stream()
                     .filter(id -> !before.containsKey(id))
                     .forEach(id -> addAboutNode(EventKind.NODE_JOINED, id, "joined the cluster."));
+        }
+    }
+
+    private void recallSilentBngs() {
+        for (StoredEvent event : events.all()) {
+            if (EventKind.BNG_SILENT.matches(event)) {
+                silentBeforeStart.add(event.getSubject());
+            } else if (EventKind.BNG_REPORTING.matches(event)) {
+                silentBeforeStart.remove(event.getSubject());
+            }
         }
     }
 
@@ -182,7 +196,9 @@ public final class ClusterObserver {
             if (isSilent) {
                 silentBngs.addAll(bng.identities());
             }
-            if (isSilent != bng.identities().stream().anyMatch(before::contains)) {
+            boolean isRecorded = !silentBeforeStart.isEmpty()
+                    && silentBeforeStart.remove(bng.identities().get(0).describe());
+            if (!isRecorded && isSilent != bng.identities().stream().anyMatch(before::contains)) {
                 addAboutBng(
                         isSilent ? EventKind.BNG_SILENT : EventKind.BNG_REPORTING,
                         bng,

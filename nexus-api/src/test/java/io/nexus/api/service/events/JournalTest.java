@@ -167,7 +167,7 @@ final class JournalTest {
     }
 
     @Test
-    void silentBng_isRecordedOnlyWhileTheReplicasAreCurrent() {
+    void silentBng_isRecordedOnce_andOnlyWhileTheReplicasAreCurrent() {
         observe();
         local.pools
                 .create(
@@ -183,6 +183,8 @@ final class JournalTest {
         assertThat(observe()).isEmpty();
         world.writeObstacles = List.of();
         assertThat(observe()).containsExactly("BNG edge is silent, so it keeps its leases.");
+        restart(new EventFile(directory.resolve("events")));
+        assertThat(observe()).singleElement().asString().startsWith("Node n1 started");
         world.bngs = List.of(new BngStatus(List.of(Bng.named("edge")), BngStatus.State.REPORTING, pools));
         assertThat(observe()).containsExactly("BNG edge reports again.");
     }
