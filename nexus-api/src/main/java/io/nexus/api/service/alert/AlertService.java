@@ -87,7 +87,7 @@ public final class AlertService {
         alerts.addAll(CredentialAlerts.of(
                 sources.credentials, credential -> isUnlimited || caller.owns(credential), clock.instant()));
         if (isUnlimited || caller.mayRead) {
-            alerts.addAll(BngAlerts.of(sources.bngs.recent(context)));
+            alerts.addAll(BngAlerts.of(sources.bngs.recent(context.scope())));
         }
         if (isUnlimited) {
             alerts.addAll(sources.nodes.alerts());

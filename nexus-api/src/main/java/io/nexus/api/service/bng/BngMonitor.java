@@ -3,7 +3,7 @@ package io.nexus.api.service.bng;
 import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
-import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.bng.BngStatus.State;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.statemachine.model.Bng;
@@ -168,8 +168,8 @@ public final class BngMonitor implements AutoCloseable {
     }
 
     /** Returns the latest survey. A limited caller gets a new one of its own pools, because others must not affect it. */
-    public List<BngStatus> recent(CallContext context) {
-        return context.scope().isUnlimited() ? bngs : queries.survey(context.directory());
+    public List<BngStatus> recent(Scope scope) {
+        return scope.isUnlimited() ? bngs : queries.survey(scope.restrict(directory));
     }
 
     /** Returns the result of the latest survey. */
