@@ -152,14 +152,14 @@ public final class ScanningLookups implements Lookups {
 
     @Override
     public CompletableFuture<Explanation> explain(String space, Prefix address, CallContext context) {
-        return CompletableFuture.completedFuture(
-                new Explanation(new UnitReader(store, directory(context)).byAddress(space, address), List.of()));
+        return CompletableFuture.completedFuture(new Explanation(
+                new UnitReader(store, directory, context.scope()).byAddress(space, address), List.of()));
     }
 
     @Override
     public CompletableFuture<Explanation> explain(String subscriber, CallContext context) {
         return CompletableFuture.completedFuture(
-                new Explanation(new UnitReader(store, directory(context)).bySubscriber(subscriber), List.of()));
+                new Explanation(new UnitReader(store, directory, context.scope()).bySubscriber(subscriber), List.of()));
     }
 
     @Override

@@ -174,7 +174,9 @@ final class RadiusSessionHttpTest extends RadiusSessionTestBase {
 
     @Test
     void conflict_namesNoSubscriberOfAForeignRealmToATenant() {
-        http.send("PUT", "/api/v1/isps/blue", "{\"name\":\"Blue\",\"realm\":\"blue.example\"}");
+        http.pool("blue", "10.77.0.0/24", "\"ttl\":180");
+        String isp = "{\"name\":\"Blue\",\"realm\":\"blue.example\",\"pools\":[\"blue\"]}";
+        assertThat(http.send("PUT", "/api/v1/isps/blue", isp).status()).isLessThan(300);
         RadiusLine holder = line("jane", 1).up();
         line("joe@blue.example", 2).with("Framed-IP-Address", holder.ip()).accounting("Start");
         String key = http.cluster.access.key("tenant", Role.READER, new Limits(List.of("v4"), List.of(), List.of()));
