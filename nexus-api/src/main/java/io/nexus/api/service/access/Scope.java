@@ -8,6 +8,7 @@ import io.nexus.api.service.directory.IspPools;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.directory.PoolSet;
+import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.Ids;
@@ -116,6 +117,14 @@ public final class Scope {
         return isp == null
                 || allowsIsp(isp.spec().id())
                 || new IspPools(limited.catalogue).of(isp.spec()).anyMatch(this::allowsTarget);
+    }
+
+    /**
+     * Returns false for a session of a {@linkplain #allowsRealm foreign realm} that is in conflict with one of the scope's leases.
+     * A BNG that several ISPs share can report the caller's address for another ISP's subscriber.
+     */
+    public boolean allowsSession(AccountingSession session) {
+        return session.state() != AccountingSession.State.FOREIGN || allowsRealm(Ids.realm(session.related()));
     }
 
     /** Throws PERMISSION_DENIED if the subscriber id has a {@linkplain #allowsRealm foreign realm}. */

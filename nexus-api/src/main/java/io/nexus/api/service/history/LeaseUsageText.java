@@ -2,7 +2,6 @@ package io.nexus.api.service.history;
 
 import io.nexus.api.service.access.Scope;
 import io.nexus.statemachine.model.AccountingSession;
-import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.rows.AllocationRow;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,13 +24,16 @@ final class LeaseUsageText {
         }
         for (AccountingSession session : lease.usage().sessions()) {
             if (session.state() != AccountingSession.State.STOPPED) {
-                clauses.add(clause(session, reader));
+                clauses.add(
+                        reader.allowsSession(session)
+                                ? clause(session)
+                                : "CONFLICT: another ISP's subscriber reports it too");
             }
         }
         return clauses.isEmpty() ? "" : "; " + String.join("; ", clauses);
     }
 
-    private static String clause(AccountingSession session, Scope reader) {
+    private static String clause(AccountingSession session) {
         String id = session.id().isEmpty() ? "" : " " + session.id();
         String where = session.bng().isAnonymous() ? "" : " at " + session.bng().describe();
         return switch (session.state()) {
@@ -39,12 +41,7 @@ final class LeaseUsageText {
             case PENDING, PENDING_CREATOR, PENDING_ADOPTER -> "login" + id + where + " has not reported yet";
             case INHERITED -> "sessions from before the first report may exist";
             case OVERFLOW -> "further sessions are not listed";
-            case FOREIGN -> "CONFLICT: session" + id + " of " + reporter(session, reader) + where + " reports it too";
+            case FOREIGN -> "CONFLICT: session" + id + " of " + session.related() + where + " reports it too";
         };
-    }
-
-    /** A BNG that several ISPs share can report the reader's address for another ISP's subscriber. */
-    private static String reporter(AccountingSession session, Scope reader) {
-        return reader.allowsRealm(Ids.realm(session.related())) ? session.related() : "another ISP's subscriber";
     }
 }

@@ -1,6 +1,7 @@
 package io.nexus.api.service.search;
 
 import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.directory.CatalogueDirectory;
 import io.nexus.api.v1.SearchMatch;
 import io.nexus.statemachine.model.AddressPlan;
@@ -42,7 +43,7 @@ final class DirectorySearch {
         Set<Bng> bngs = new HashSet<>();
         for (PoolEntry pool : context.directory().all()) {
             if (prefix != null && pool.spec().addresses().overlaps(prefix)) {
-                matches.add(byAddress(pool, prefix));
+                matches.add(byAddress(pool, prefix, context.scope()));
             } else {
                 addIfNamed("POOL", pool.spec().id(), "id", pool.spec().id());
             }
@@ -79,7 +80,7 @@ final class DirectorySearch {
     }
 
     /** Returns the pool's unit that contains the prefix, or the pool if the prefix is wider than a unit. */
-    private SearchMatch byAddress(PoolEntry pool, Prefix prefix) {
+    private SearchMatch byAddress(PoolEntry pool, Prefix prefix, Scope reader) {
         PoolSpec spec = pool.spec();
         OptionalLong unit = AddressPlan.unitContaining(spec, prefix);
         if (unit.isEmpty()) {
@@ -95,7 +96,7 @@ final class DirectorySearch {
         CutoffsRow cutoffs = CutoffsRow.in(rows, pool.instance()); // must be read before the row that they apply to
         byte[] value = rows.get(RowKeys.allocation(pool.instance(), unit.getAsLong()));
         if (value != null && cutoffs.isHeld(value)) {
-            match.addLeases(SearchMatches.lease(store, pool, unit.getAsLong(), AllocationRow.decode(value)));
+            match.addLeases(SearchMatches.lease(store, pool, unit.getAsLong(), AllocationRow.decode(value), reader));
         }
         return match.build();
     }

@@ -167,7 +167,7 @@ final class RowSearch {
         if (lease == null || (hasMoreLeases && match.getLeasesCount() == LEASES_MAX)) {
             return;
         }
-        SearchLease found = SearchMatches.lease(store, row.pool, RowKeys.unit(row.key), lease);
+        SearchLease found = SearchMatches.lease(store, row.pool, RowKeys.unit(row.key), lease, context.scope());
         if (match.getLeasesList().stream()
                 .anyMatch(other -> other.getAddress().equals(found.getAddress())
                         && other.getPoolId().equals(found.getPoolId()))) {

@@ -1,5 +1,6 @@
 package io.nexus.api.service.search;
 
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.v1.SearchLease;
 import io.nexus.api.v1.SearchMatch;
 import io.nexus.api.v1.SearchSession;
@@ -35,7 +36,7 @@ final class SearchMatches {
         return prefix.isAddress() ? prefix.address() : prefix.toString();
     }
 
-    static SearchLease lease(NodeStore store, PoolEntry pool, long unit, AllocationRow row) {
+    static SearchLease lease(NodeStore store, PoolEntry pool, long unit, AllocationRow row, Scope reader) {
         SearchLease.Builder lease = SearchLease.newBuilder()
                 .setAddress(address(store, pool, unit))
                 .setPoolId(pool.spec().id())
@@ -51,7 +52,11 @@ final class SearchMatches {
                 .setRenewedAtMs(row.renewedAtMillis())
                 .setExpiresAtMs(row.expiresAtMillis());
         for (AccountingSession session : row.usage().sessions()) {
-            if (session.state() != AccountingSession.State.STOPPED) {
+            if (!reader.allowsSession(session)) {
+                lease.addSessions(SearchSession.newBuilder()
+                        .setState(state(session.state()))
+                        .setLastSeenMs(session.seenAtMillis()));
+            } else if (session.state() != AccountingSession.State.STOPPED) {
                 lease.addSessions(SearchSession.newBuilder()
                         .setId(session.id())
                         .setState(state(session.state()))

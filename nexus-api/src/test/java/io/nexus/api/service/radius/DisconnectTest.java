@@ -15,6 +15,7 @@ import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.access.CallContextFactory;
 import io.nexus.api.service.access.RevocationFence;
 import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.pool.IspService;
 import io.nexus.api.service.radius.disconnect.DisconnectPlan;
 import io.nexus.api.service.radius.disconnect.DisconnectPlanner;
 import io.nexus.api.service.radius.disconnect.DisconnectService;
@@ -117,6 +118,22 @@ final class DisconnectTest {
         assertThat(request(both.get(1)).userName()).isEqualTo("joe");
         assertThat(request(both.get(1)).destination()).isEqualTo(new InetSocketAddress("127.1.0.2", 3799));
         assertThat(request(only("jane")).sessionId()).isEqualTo("s1");
+    }
+
+    @Test
+    void tenant_cannotSelectAnotherIspsSessionThatIsInConflictWithItsLease() {
+        IspService.Request blue =
+                new IspService.Request("blue", "", "blue.example", List.of("blue"), List.of(), Map.of(), "", "");
+        cluster.catalogue.isps().put(blue, null, Idempotency.NONE, admin()).join();
+        report("Start", "jane", "s1", BNG, "10.0.0.7");
+        assertThatThrownBy(() -> report("Start", "joe@blue.example", "s2", BNG, "10.0.0.7"))
+                .hasMessageContaining("10.0.0.7");
+        Selection address = new Selection("", "10.0.0.7", "", "", 0);
+
+        assertThat(plan(address).sessions()).hasSize(2);
+        assertThat(service.plan(address, tenant("red")).join().sessions())
+                .extracting(planned -> planned.session().subscriber())
+                .containsExactly("jane");
     }
 
     @Test

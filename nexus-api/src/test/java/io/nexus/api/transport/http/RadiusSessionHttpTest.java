@@ -184,8 +184,12 @@ final class RadiusSessionHttpTest extends RadiusSessionTestBase {
 
         assertThat(http.get(explain).body()).contains("of joe@blue.example");
         assertThat(http.get(explain, "Authorization", "Bearer " + key).body())
-                .contains("CONFLICT: session S2 of another ISP's subscriber")
-                .doesNotContain("joe");
+                .contains("CONFLICT: another ISP's subscriber")
+                .doesNotContain("joe", "session S2");
+        assertThat(http.get("/api/v1/search?q=" + holder.ip(), "Authorization", "Bearer " + key)
+                        .body())
+                .contains("\"S1\"", "CONFLICT")
+                .doesNotContain("\"S2\"");
     }
 
     @Test

@@ -86,7 +86,7 @@ public final class SessionFinder {
         replicas.store().holdings(SubscriberHash.of(subscriber), (segment, key, value) -> {
             PoolEntry pool = context.directory().byInstance(RowKeys.instance(key));
             if (pool != null) {
-                found.addAll(sessions(pool, RowKeys.unit(key), value));
+                found.addAll(sessions(pool, RowKeys.unit(key), value, context));
             }
         });
         found.removeIf(
@@ -107,7 +107,8 @@ public final class SessionFinder {
             Prefix address = RequestValidator.address(ip);
             String validSpace = RequestValidator.space(space);
             Supplier<@Nullable PoolEntry> pool = () -> context.directory().containing(validSpace, address);
-            return read(() -> Stream.ofNullable(pool.get()), context, () -> new Page(at(pool.get(), address), 0));
+            return read(
+                    () -> Stream.ofNullable(pool.get()), context, () -> new Page(at(pool.get(), address, context), 0));
         });
     }
 
@@ -126,11 +127,11 @@ public final class SessionFinder {
                 throw Problem.field("from_unit", "is not the next_unit of a page.")
                         .exception();
             }
-            return page(pool, fromUnit);
+            return page(pool, fromUnit, context);
         });
     }
 
-    private Page page(PoolEntry pool, long fromUnit) {
+    private Page page(PoolEntry pool, long fromUnit, CallContext context) {
         List<LeaseSession> found = new ArrayList<>();
         List<Long> units = new ArrayList<>();
         replicas.store()
@@ -143,7 +144,7 @@ public final class SessionFinder {
                             if (units.size() > UNITS_PER_PAGE) {
                                 return false;
                             }
-                            found.addAll(sessions(pool, RowKeys.unit(key), value));
+                            found.addAll(sessions(pool, RowKeys.unit(key), value, context));
                             return true;
                         });
         return new Page(found, units.size() > UNITS_PER_PAGE ? units.get(UNITS_PER_PAGE) : 0);
@@ -154,7 +155,7 @@ public final class SessionFinder {
         return read(
                 () -> Stream.ofNullable(context.directory().byId(key.poolId())),
                 context,
-                () -> at(pool(key.poolId(), context), RequestValidator.address(key.ip())).stream()
+                () -> at(pool(key.poolId(), context), RequestValidator.address(key.ip()), context).stream()
                         .filter(session -> session.key().equals(key))
                         .toList());
     }
@@ -168,17 +169,17 @@ public final class SessionFinder {
         return pool;
     }
 
-    private List<LeaseSession> at(@Nullable PoolEntry pool, Prefix address) {
+    private List<LeaseSession> at(@Nullable PoolEntry pool, Prefix address, CallContext context) {
         OptionalLong unit = pool == null ? OptionalLong.empty() : AddressPlan.unitContaining(pool.spec(), address);
         if (pool == null || unit.isEmpty()) {
             return List.of();
         }
         byte[] row =
                 replicas.store().segment(pool.segment()).get(RowKeys.allocation(pool.instance(), unit.getAsLong()));
-        return row == null ? List.of() : sessions(pool, unit.getAsLong(), row);
+        return row == null ? List.of() : sessions(pool, unit.getAsLong(), row, context);
     }
 
-    private List<LeaseSession> sessions(PoolEntry pool, long unit, byte[] row) {
+    private List<LeaseSession> sessions(PoolEntry pool, long unit, byte[] row, CallContext context) {
         if (!(UnitRow.decode(row) instanceof AllocationRow lease)
                 || CutoffsRow.in(replicas.store().segment(pool.segment()), pool.instance())
                                 .of(lease)
@@ -188,6 +189,7 @@ public final class SessionFinder {
         List<AccountingSession> entries = lease.usage().sessions();
         return entries.stream()
                 .filter(entry -> entry.state() != State.STOPPED && !endsWithParent(entry, entries))
+                .filter(context.scope()::allowsSession)
                 .map(entry -> new LeaseSession(
                         pool,
                         AddressPlan.prefix(pool.spec(), unit),
