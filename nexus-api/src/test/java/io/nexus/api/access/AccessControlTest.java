@@ -293,7 +293,8 @@ class AccessControlTest {
         String recover = "nexus.v1.RecoveryService/Recover";
         assertThat(served(access, adminKey))
                 .contains(LOOKUP, STATUS, DIAGNOSE, recover, "nexus.v1.BackupService/ReadSegment")
-                .filteredOn(operation -> !operation.matches("GET .*|.*/(Get|List|Lookup|Read|Describe|Stream|Watch).*"))
+                .filteredOn(operation ->
+                        !operation.matches("GET .*|.*/(Get|List|Lookup|Search|Read|Describe|Stream|Watch).*"))
                 .allMatch(operation ->
                         operation.matches(".*(Reflection|Status|Diagnose|Recover|Audit|verify|History|Calls).*"));
         Admission stream = access.admit("nexus.v1.StreamService/Calls", bearer(adminKey));
