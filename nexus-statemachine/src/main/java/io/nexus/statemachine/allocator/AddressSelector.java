@@ -1,11 +1,13 @@
 package io.nexus.statemachine.allocator;
 
 import io.nexus.statemachine.command.Outcome.Rejected;
+import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Prospect;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.FormerRow;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,11 +26,17 @@ import org.jspecify.annotations.Nullable;
  *   <li>An expired lease that the {@link ExpiryGuard} does not keep, so that late expiry refuses nobody.
  * </ol>
  *
+ * <p>In a pool with {@linkplain io.nexus.statemachine.model.BlockLayout blocks}, a request with a gateway id first tries
+ * {@linkplain #selectInBlocks its BNG's blocks} before rule 5. It falls back to the other rules, so blocks refuse nobody.
+ *
  * <p>A unit in a {@linkplain WidePrefixIndex wide prefix} of a session is in use, so no rule selects it.
  */
 final class AddressSelector {
     /** The number of expired leases that are examined when the pool has no other unit. Expire commands end the rest. */
     static final int EXPIRED_CANDIDATES_MAX = 8;
+
+    /** The number of the oldest released units in which policy LRU looks for one in the BNG's blocks. */
+    private static final int LRU_CANDIDATES_MAX = 256;
 
     private final BatchTransaction transaction;
 
@@ -43,7 +51,12 @@ final class AddressSelector {
     /** The result of a selection. */
     sealed interface Selection {}
 
-    record Selected(Prospect prospect, long unit) implements Selection {}
+    /** @param bindsBlock the unit's block has to be bound to the request's BNG */
+    record Selected(Prospect prospect, long unit, boolean bindsBlock) implements Selection {
+        Selected(Prospect prospect, long unit) {
+            this(prospect, unit, false);
+        }
+    }
 
     /**
      * No unit was selected.
@@ -58,9 +71,11 @@ final class AddressSelector {
      * @param current the subscriber's allocation in the pool, or the unit that it may return to; null if neither exists
      * @param requestedUnit the requested unit, or {@link UnitBitmap#NONE} for any
      * @param seed the seed for policy RANDOM
+     * @param gateway the gateway id of the BNG; empty if unknown
      */
     @SuppressWarnings("ArrayRecordComponent")
-    record Request(Identity holder, byte[] mac, @Nullable UnitState current, long requestedUnit, long seed) {}
+    record Request(
+            Identity holder, byte[] mac, @Nullable UnitState current, long requestedUnit, long seed, String gateway) {}
 
     Selection select(PoolState pool, Request request) {
         UnitState current = request.current;
@@ -140,8 +155,15 @@ final class AddressSelector {
     private Selection selectAny(PoolState pool, Request request) {
         UnitState previous = request.current;
         if (previous != null
-                && !pool.plan().isWithheld(previous.unit())
-                && !pool.widePrefixes().covers(previous.unit())) {
+                && (pool.plan().isWithheld(previous.unit())
+                        || pool.widePrefixes().covers(previous.unit()))) {
+            previous = null;
+        }
+        Selected inBlock = previous != null && keepsPrevious(previous, request) ? null : selectInBlocks(pool, request);
+        if (inBlock != null) {
+            return inBlock;
+        }
+        if (previous != null) {
             return new Selected(Prospect.RETURNED, previous.unit());
         }
         long next = pool.nextFree(request.seed);
@@ -166,6 +188,47 @@ final class AddressSelector {
                 yielding == null ? Long.MAX_VALUE : yielding.restedAtMillis(),
                 kept == null ? Long.MAX_VALUE : kept.freeAtMillis());
         return poolFull(pool, availableAtMillis == Long.MAX_VALUE ? 0 : availableAtMillis - transaction.clockMillis());
+    }
+
+    /** True if the previous unit lies in a block of the BNG, or if a strict hold or a sticky lease promises it. */
+    private static boolean keepsPrevious(UnitState previous, Request request) {
+        FormerRow former = previous.former();
+        return (former != null && former.kind() == FormerRow.Kind.KEPT)
+                || previous.pool().blocks().isBoundTo(previous.unit(), request.gateway);
+    }
+
+    /**
+     * Selects a free unit in the BNG's blocks, or else in a block that can be bound to it; null if neither exists. Under policy
+     * LRU a released unit never becomes free, so the oldest released units come last.
+     */
+    private @Nullable Selected selectInBlocks(PoolState pool, Request request) {
+        BlockIndex blocks = pool.blocks().index();
+        if (blocks == null || request.gateway.isEmpty()) {
+            return null;
+        }
+        long now = transaction.clockMillis();
+        LongUnaryOperator search =
+                block -> pool.nextFree(request.seed, block, blocks.layout().size());
+        long unit = blocks.nextInBound(request.gateway, pool.widePrefixes(), search);
+        if (unit != UnitBitmap.NONE) {
+            return new Selected(Prospect.NEXT_FREE, unit);
+        }
+        unit = now < pool.blocks().pausedUntilMillis()
+                ? UnitBitmap.NONE
+                : blocks.nextInBindable(now, pool.widePrefixes(), search);
+        if (unit != UnitBitmap.NONE) {
+            return new Selected(Prospect.NEXT_FREE, unit, true);
+        }
+        if (pool.terms().policy() != AllocPolicy.LRU || request.current != null) {
+            return null;
+        }
+        unit = pool.holds()
+                .firstYieldingAmong(
+                        LRU_CANDIDATES_MAX,
+                        pool.widePrefixes()::covers,
+                        held -> pool.blocks().isBoundTo(held, request.gateway));
+        FormerRow released = formerRow(pool, unit);
+        return released != null && released.restedAtMillis() <= now ? new Selected(Prospect.YIELDED, unit) : null;
     }
 
     /** Returns one of the earliest expired leases whose unit would be available to the subscriber if it ended now. */

@@ -167,6 +167,9 @@ final class AllocateHandler {
         }
         AllocationRow row = newRow(
                 commandId, request, pool.nextCausalLength(), request.isOffer ? offerStage(former) : Stage.ACTIVE);
+        if (selected.bindsBlock()) {
+            pool.blocks().bind(selected.unit(), request.attachment.gateway());
+        }
         boolean advancesCursor = selected.prospect() == Prospect.NEXT_FREE;
         return Accepted.of(
                 true,
@@ -193,7 +196,13 @@ final class AllocateHandler {
 
     private static AddressSelector.Request toSelectorRequest(
             Request request, @Nullable UnitState unitState, PoolState pool, long seed) {
-        return new AddressSelector.Request(request.holder, request.mac, unitState, requestedUnit(request, pool), seed);
+        return new AddressSelector.Request(
+                request.holder,
+                request.mac,
+                unitState,
+                requestedUnit(request, pool),
+                seed,
+                request.attachment.gateway());
     }
 
     /** Returns the unit of the requested address, or {@link UnitBitmap#NONE} if the request names none. */

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator;
 
+import io.nexus.statemachine.command.BlockCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.ExpiryCommand;
@@ -92,6 +93,10 @@ final class BatchDispatcher {
         if (command.requiredFeatureLevel() >= FeatureLevel.LEVEL_2) {
             state.guard.activate(transaction, command);
         }
+        if (state.needsBlockPause && !(command instanceof Command.BeginIncarnation)) { // whose entry has the old clock
+            pools.values().forEach(pool -> recovery.pauseBlocks(pool, transaction));
+            state.needsBlockPause = false;
+        }
         if (!state.poolsWithCutoffs.isEmpty()) { // first, so that no command sees a released allocation as live
             for (CommandScope scope : CommandScope.allOf(step)) {
                 bngReleases.applyCutoff(scope, pools.get(scope.instance()));
@@ -144,6 +149,8 @@ final class BatchDispatcher {
             return bindingHandler.apply(commandId, seat);
         } else if (command instanceof SessionCommand session) {
             return dispatchSession(commandId, session);
+        } else if (command instanceof BlockCommand block) {
+            return new BlockHandler(transaction).apply(block, pools.get(block.instance()));
         } else if (command instanceof ExpiryCommand expiryCommand) {
             return state.guard.apply(expiryCommand);
         } else if (command instanceof DedupCommand.Pin pin) {
@@ -151,12 +158,14 @@ final class BatchDispatcher {
         } else if (command instanceof Command.Tick) {
             return Accepted.UNCHANGED;
         } else if (command instanceof Command.BeginIncarnation begin) {
-            return recovery.begin(begin.incarnation());
+            Outcome begun = recovery.begin(begin.incarnation());
+            state.needsBlockPause = recovery.needsBlockPause(pools.values());
+            return begun;
         } else if (command instanceof Command.AdoptOrphans adopt) {
             return recovery.adopt(adopt, transaction, pools);
         } else if (command instanceof RestoreCommand restore) {
             return new RestoreHandler(recovery.restoreProgress(), transaction, reserveHandler, pools)
-                    .apply(restore, this::openPool, old -> sealHandler.seal(commandId, old, pools.get(old)));
+                    .apply(restore, this::openPool, old -> sealHandler.sealDeleted(commandId, old));
         } else if (command instanceof Command.OpenPool open) {
             return openPool(open.pool());
         } else if (command instanceof ShrinkPool shrink) {
@@ -221,6 +230,7 @@ final class BatchDispatcher {
         state.setHistoryRetention(entry);
         transaction.pools().put(pool, false, transaction.clockMillis());
         recovery.restoreProgress().onPoolOpened(pool);
+        recovery.pauseBlocks(pool, transaction);
         return Accepted.of(true, entry);
     }
 
@@ -230,7 +240,7 @@ final class BatchDispatcher {
         }
         shrinkHandler.endAllocations(pool);
         return pool.allocated() == 0
-                ? sealHandler.seal(commandId, pool.instance(), pool)
+                ? sealHandler.sealDeleted(commandId, pool)
                 : Rejected.because(
                         Reason.OVERLOADED,
                         "Pool instance %d still has %s. Send the command again.",
@@ -245,7 +255,7 @@ final class BatchDispatcher {
         boolean leavesLru =
                 pool.terms().policy() == AllocPolicy.LRU && next.spec().terms().policy() != AllocPolicy.LRU;
         try {
-            pool.update(next);
+            pool.update(next, transaction.clockMillis());
         } catch (IllegalArgumentException e) { // the catalogue should have rejected this pool
             return Rejections.invalid("cidr", String.valueOf(e.getMessage()));
         }
@@ -255,6 +265,7 @@ final class BatchDispatcher {
             transaction.trackHolds(pool, pool.holds().units());
         }
         shrinkHandler.clearRemovedRange(pool);
+        recovery.pauseBlocks(pool, transaction);
         return Accepted.of(true, next);
     }
 

@@ -282,6 +282,9 @@ final class BatchTransaction implements AutoCloseable {
             guard.touchBngs(unitState.pool(), unitState.currentRow());
             guard.touchBngs(unitState.pool(), row);
         }
+        if (unitState.pool().blocks().leaseChanged(unitState.unit())) {
+            pools.touch(unitState.pool());
+        }
         crowds.changed(unitState.pool(), unitState.unit(), unitState.currentRow(), row);
         if (changed.putIfAbsent(id(unitState.pool(), unitState.unit()), unitState) == null) {
             changedInOrder.add(unitState);

@@ -64,6 +64,12 @@ final class GatewayIdIndex {
         return ofGateway == null ? 0 : ofGateway.getLongCardinality();
     }
 
+    /** Like {@link #count(String)}, for the units from {@code first} to {@code end}, exclusive. */
+    long count(String gateway, long first, long end) {
+        RoaringBitmap ofGateway = units.get(gateway);
+        return ofGateway == null ? 0 : ofGateway.rangeCardinality(first, end);
+    }
+
     /** Returns up to {@code max} units with this gateway id, in ascending order from {@code unit}. */
     List<Long> unitsFrom(String gateway, long unit, int max) {
         List<Long> found = new ArrayList<>();

@@ -35,6 +35,11 @@ final class HoldIndex {
         return yielding.first(isInUse);
     }
 
+    /** Returns the first wanted unit among the {@code limit} that {@link #firstYielding} would return next. */
+    long firstYieldingAmong(int limit, LongPredicate isInUse, LongPredicate isWanted) {
+        return yielding.firstAmong(limit, isInUse, isWanted);
+    }
+
     /** Of the units that are kept for their last holder, returns the one that becomes free first. */
     long firstKept(LongPredicate isInUse) {
         return kept.first(isInUse);

@@ -44,6 +44,7 @@ final class PoolState {
     private final BngIndex bngs = new BngIndex();
     private final BngTable bngTable = new BngTable();
     private final WidePrefixIndex widePrefixes = new WidePrefixIndex(holds::stopSkipping);
+    private final BlockTable blocks = new BlockTable();
     private long allocated;
     private boolean sealed;
     private int floor;
@@ -59,6 +60,9 @@ final class PoolState {
         this.units = UnitBitmap.of(plan);
         this.sealed = sealed;
         holds.withhold(plan);
+        if (!sealed) {
+            blocks.reshape(entry.spec(), units, 0);
+        }
     }
 
     /**
@@ -69,7 +73,7 @@ final class PoolState {
      * @param next a revision of the same instance, in which the units have the same indexes
      * @throws IllegalArgumentException if the revision is invalid or lacks a taken unit; nothing has changed then
      */
-    void update(PoolEntry next) {
+    void update(PoolEntry next, long nowMillis) {
         AddressPlan nextPlan = AddressPlan.of(next.spec());
         List<RoaringBitmap> takenUnits = List.of(allocatedUnits, holds.units(), reserved);
         if (takenUnits.stream()
@@ -82,8 +86,9 @@ final class PoolState {
         holds.withhold(plan);
         cursor = cursor < plan.unitCount() ? cursor : 0;
         for (RoaringBitmap taken : takenUnits) {
-            taken.forEach((int unit) -> occupy(unit & UNSIGNED));
+            taken.forEach((int unit) -> take(unit & UNSIGNED));
         }
+        blocks.reshape(next.spec(), units, nowMillis);
     }
 
     int instance() {
@@ -105,6 +110,7 @@ final class PoolState {
     void seal() {
         Invariant.check(!sealed && allocated() == 0, "pool %d cannot be sealed", instance());
         sealed = true;
+        blocks.clear();
     }
 
     PoolTerms terms() {
@@ -138,6 +144,10 @@ final class PoolState {
         return bngTable;
     }
 
+    BlockTable blocks() {
+        return blocks;
+    }
+
     WidePrefixIndex widePrefixes() {
         return widePrefixes;
     }
@@ -161,12 +171,22 @@ final class PoolState {
      * @param seed the start of the search under policy RANDOM; any number that is the same on every replica
      */
     long nextFree(long seed) {
-        long from = switch (terms().policy()) {
+        return widePrefixes.nextFree(units, searchStart(seed));
+    }
+
+    /** Like {@link #nextFree(long)}, within an aligned block. The search starts at the same offset as in the pool. */
+    long nextFree(long seed, long block, int size) {
+        long from = block | (searchStart(seed) & (size - 1));
+        long unit = widePrefixes.firstFree(units, from, block + size);
+        return unit != UnitBitmap.NONE ? unit : widePrefixes.firstFree(units, block, from);
+    }
+
+    private long searchStart(long seed) {
+        return switch (terms().policy()) {
             case ROTATE -> cursor;
             case LOWEST, LRU -> 0;
             case RANDOM -> plan.stayingUnitAt(UnitBitmap.mix(seed));
         };
-        return widePrefixes.nextFree(units, from);
     }
 
     /** Returns true if a unit is neither allocated, held, reserved nor withheld. A wide prefix may still cover it. */
@@ -231,9 +251,18 @@ final class PoolState {
 
     /** Hides the unit from the search for a free unit. */
     private void occupy(long unit) {
-        if (!units.isTaken(unit)) {
+        if (take(unit)) {
+            blocks.addFree(unit, -1);
+        }
+    }
+
+    /** Marks the unit as taken in the bitmap alone, and returns true if it was free. */
+    private boolean take(long unit) {
+        boolean isFree = !units.isTaken(unit);
+        if (isFree) {
             units.set(unit);
         }
+        return isFree;
     }
 
     /** Makes the unit free, unless it is still allocated, held, reserved or withheld. */
@@ -242,6 +271,7 @@ final class PoolState {
         boolean isKept = allocatedUnits.contains(bit) || holds.contains(unit) || reserved.contains(bit);
         if (!isKept && !plan.isWithheld(unit)) {
             units.clear(unit);
+            blocks.addFree(unit, 1);
         }
     }
 

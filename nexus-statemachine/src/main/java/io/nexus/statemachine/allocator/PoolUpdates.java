@@ -32,7 +32,7 @@ final class PoolUpdates {
         this.rows = rows;
     }
 
-    /** Marks a pool whose counters or cutoffs may have changed. */
+    /** Marks a pool whose counters, cutoffs or blocks may have changed. */
     void touch(PoolState pool) {
         touched.put(pool.instance(), pool);
     }
@@ -84,7 +84,7 @@ final class PoolUpdates {
         return now == null ? null : ReservationRow.decode(now);
     }
 
-    /** Appends the updates of pool, counter and cutoff rows. */
+    /** Appends the updates of pool, counter, cutoff and block rows. */
     void addPools(List<RowUpdate> updates) {
         pools.forEach((instance, update) ->
                 updates.add(new RowUpdate(RowKeys.pool(instance), update.before, update.after.encode())));
@@ -97,6 +97,7 @@ final class PoolUpdates {
                 pool.countersStored(after);
             }
             addCutoffs(pool, updates);
+            pool.blocks().write(pool, updates);
         }
     }
 

@@ -12,6 +12,7 @@ import io.nexus.statemachine.command.ShrinkPool;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.BlockLayout;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.Incarnation;
@@ -24,6 +25,7 @@ import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.RowUpdate;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -90,6 +92,30 @@ final class RecoveryHandler {
         }
         row = new RecoveryRow(incarnation.number(), !incarnation.holding(), 0, 0, 0);
         return Accepted.CHANGED;
+    }
+
+    /**
+     * Pauses the blocks of a pool if the segment was rebuilt, because a BNG may still announce a binding that was lost. The
+     * hour begins with the first call after the recovery, so it also covers a pool that reaches the segment later.
+     */
+    void pauseBlocks(PoolState pool, BatchTransaction transaction) {
+        RecoveryRow now = row;
+        if (now == null || pool.blocks().index() == null) {
+            return;
+        }
+        long since =
+                now.blocksPausedAtMillis() == 0 ? Math.max(1, transaction.clockMillis()) : now.blocksPausedAtMillis();
+        row = new RecoveryRow(
+                now.incarnation(), now.settled(), now.adopted(), now.quarantined(), now.collided(), since);
+        pool.blocks().pauseUntil(since + BlockLayout.REST_MILLIS);
+        transaction.pools().touch(pool);
+    }
+
+    /** True if {@link #pauseBlocks} has yet to be called for one of the pools. */
+    boolean needsBlockPause(Collection<PoolState> pools) {
+        return row != null
+                && row.blocksPausedAtMillis() == 0
+                && pools.stream().anyMatch(pool -> pool.blocks().index() != null);
     }
 
     /** Returns the rejection for a command that must wait until recovery or a restore is complete, or null. */
@@ -166,7 +192,8 @@ final class RecoveryHandler {
                     command.last(),
                     now.adopted() + count.adopted,
                     now.quarantined() + count.quarantined,
-                    now.collided() + count.collided);
+                    now.collided() + count.collided,
+                    now.blocksPausedAtMillis());
         }
         return new Accepted(true, allocations, null);
     }

@@ -11,6 +11,7 @@ import io.nexus.statemachine.command.Outcome.Restored;
 import io.nexus.statemachine.command.RestoreCommand;
 import io.nexus.statemachine.command.RestoreCommand.BeginRestore;
 import io.nexus.statemachine.command.RestoreCommand.RestoreRows;
+import io.nexus.statemachine.model.BlockLayout;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.model.LeftOut;
@@ -20,6 +21,7 @@ import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.Restoration;
 import io.nexus.statemachine.model.Restoration.Stage;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.BlockRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.ReservationRow;
 import io.nexus.statemachine.rows.RowKeys;
@@ -28,7 +30,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,9 +61,9 @@ final class RestoreHandler {
      * Applies a restore command.
      *
      * @param open opens a pool in this segment
-     * @param seal seals a pool instance
+     * @param seal seals a pool that was deleted before the backup
      */
-    Outcome apply(RestoreCommand command, Function<PoolEntry, Outcome> open, IntFunction<Outcome> seal) {
+    Outcome apply(RestoreCommand command, Function<PoolEntry, Outcome> open, Function<PoolState, Outcome> seal) {
         if (command instanceof BeginRestore begin) {
             return begin(begin, open, seal);
         } else if (command instanceof RestoreRows rows) {
@@ -74,7 +75,7 @@ final class RestoreHandler {
 
     /* --------------- the pool --------------- */
 
-    private Outcome begin(BeginRestore begin, Function<PoolEntry, Outcome> open, IntFunction<Outcome> seal) {
+    private Outcome begin(BeginRestore begin, Function<PoolEntry, Outcome> open, Function<PoolState, Outcome> seal) {
         int instance = begin.pool().instance();
         if (!pools.containsKey(instance) && open.apply(begin.pool()) instanceof Rejected rejected) {
             return rejected;
@@ -87,9 +88,13 @@ final class RestoreHandler {
         if (Restoration.AWAITED.equals(progress)) {
             pool.setCounters(begin.floor() & ~1, begin.cursor(), Math.min(begin.crossed(), PERCENT_MAX));
             transaction.pools().touch(pool);
-            if (begin.ended() && seal.apply(instance) instanceof Rejected notSealed) {
+            if (begin.ended() && seal.apply(pool) instanceof Rejected notSealed) {
                 return notSealed;
             }
+        }
+        if (pool.blocks().index() != null) { // BNGs may announce bindings that are newer than the backup
+            pool.blocks().pauseUntil(transaction.clockMillis() + BlockLayout.REST_MILLIS);
+            transaction.pools().touch(pool);
         }
         if (begin.historyFromMillis() > 0) {
             transaction.pools().markHistoryIncomplete(pool, begin.historyFromMillis());
@@ -153,6 +158,7 @@ final class RestoreHandler {
                 case RowKeys.HISTORY, RowKeys.PAST_RESERVATION ->
                     restoreHistory(pool, unit, Entry.of(row.key(), value), write);
                 case RowKeys.RESERVATION -> restoreReservation(pool, unit, ReservationRow.decode(value), write);
+                case RowKeys.BLOCK -> restoreBlock(pool, unit, BlockRow.decode(value), write);
                 default -> restoreUnit(pool, unit, UnitRow.decode(value), exact, write);
             };
         } catch (MalformedBytes | IllegalArgumentException e) {
@@ -167,6 +173,21 @@ final class RestoreHandler {
                     : units.conflict(pool, unit, allocation, exact);
         }
         return units.restoreFormer(pool, unit, (FormerRow) row, write);
+    }
+
+    /** Restores a binding, unless the block has been bound or released in this cluster. A routing hint is never a conflict. */
+    private @Nullable Conflict restoreBlock(PoolState pool, long unit, BlockRow row, boolean write) {
+        BlockIndex index = pool.blocks().index();
+        if (write
+                && row.isBound()
+                && index != null
+                && index.row(unit) == null
+                && index.layout().stays(unit)) {
+            pool.blocks()
+                    .pauseUntil(transaction.clockMillis() + BlockLayout.REST_MILLIS); // a restore may resume days later
+            pool.blocks().bind(unit, row.gateway());
+        }
+        return null;
     }
 
     private @Nullable Conflict restoreReservation(PoolState pool, long unit, ReservationRow row, boolean write) {

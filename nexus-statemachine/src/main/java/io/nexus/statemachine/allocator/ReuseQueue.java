@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
+import org.roaringbitmap.IntIterator;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
@@ -60,6 +61,26 @@ final class ReuseQueue {
             remove(unit, millis);
             skipped.add((int) unit);
             add(unit, millis);
+        }
+        return UnitBitmap.NONE;
+    }
+
+    /** Returns the first wanted unit among the first {@code limit} units that {@link #first} could return, or {@link UnitBitmap#NONE}. */
+    long firstAmong(int limit, LongPredicate isInUse, LongPredicate isWanted) {
+        int examined = 0;
+        for (RoaringBitmap units : bySecond.values()) {
+            for (IntIterator each = units.getIntIterator(); each.hasNext(); ) {
+                long unit = each.next() & 0xffff_ffffL;
+                if (isInUse.test(unit)) {
+                    continue;
+                } // not counted, because another replica may have skipped it
+                if (examined++ == limit) {
+                    return UnitBitmap.NONE;
+                }
+                if (isWanted.test(unit)) {
+                    return unit;
+                }
+            }
         }
         return UnitBitmap.NONE;
     }

@@ -32,7 +32,16 @@ final class SealHandler {
         this.restoreProgress = restoreProgress;
     }
 
+    /** Seals a pool that the catalogue has deleted. The deletion has waited for its blocks already. */
+    Outcome sealDeleted(long commandId, PoolState pool) {
+        return seal(commandId, pool.instance(), pool, false);
+    }
+
     Outcome seal(long commandId, int instance, @Nullable PoolState pool) {
+        return seal(commandId, instance, pool, true);
+    }
+
+    private Outcome seal(long commandId, int instance, @Nullable PoolState pool, boolean waitsForBlocks) {
         if (pool == null) {
             return recordRejection(commandId, instance, Rejections.unknownPool(instance));
         }
@@ -40,6 +49,9 @@ final class SealHandler {
             return Accepted.of(false, pool.entry());
         }
         Rejected inUse = checkEmpty(pool);
+        if (inUse == null && waitsForBlocks) {
+            inUse = BlockHandler.checkUnannounced(pool, block -> true, transaction.clockMillis());
+        }
         if (inUse != null) {
             return recordRejection(commandId, instance, inUse);
         }

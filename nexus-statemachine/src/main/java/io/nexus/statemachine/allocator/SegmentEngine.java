@@ -141,8 +141,9 @@ public final class SegmentEngine implements Engine {
         ExpiryGuardRow guarded = state.guard.row();
         List<Command> due = new ArrayList<>(state.expiry.due(
                 nowMillis, limit, guarded == null ? 0 : guarded.limits().silenceMillis()));
-        if (guarded != null && guarded.graceEndsMillis() != 0 && guarded.graceEndsMillis() <= nowMillis) {
-            due.add(new Command.Tick()); // any entry ends the grace period
+        if (state.needsBlockPause
+                || (guarded != null && guarded.graceEndsMillis() != 0 && guarded.graceEndsMillis() <= nowMillis)) {
+            due.add(new Command.Tick()); // any entry begins the pause, and ends the grace period
         }
         due.addAll(state.sweeper.due(rows, nowMillis));
         state.poolsWithCutoffs.forEach(instance -> due.add(new Command.FinishRelease(instance)));

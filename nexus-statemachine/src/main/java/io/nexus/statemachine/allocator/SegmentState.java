@@ -3,6 +3,8 @@ package io.nexus.statemachine.allocator;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.BlockRow;
+import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.BranchesRow;
 import io.nexus.statemachine.rows.CountersRow;
@@ -38,6 +40,9 @@ final class SegmentState {
     final Set<Integer> poolsWithCutoffs = ConcurrentHashMap.newKeySet(); // pool instances with pending BNG releases
     volatile boolean hasPools;
 
+    /** The segment was rebuilt, and its next command has to {@linkplain RecoveryHandler#pauseBlocks pause its blocks}. */
+    volatile boolean needsBlockPause;
+
     SegmentState(int segment) {
         this.segment = segment;
     }
@@ -59,6 +64,7 @@ final class SegmentState {
         stored.scan(EVERYTHING, this::loadRow);
         pools.values().forEach(PoolState::checkLoaded);
         hasPools = !pools.isEmpty();
+        needsBlockPause = recovery.needsBlockPause(pools.values());
     }
 
     private void loadRow(byte[] key, byte[] value) {
@@ -79,6 +85,8 @@ final class SegmentState {
             case RowKeys.HISTORY, RowKeys.PAST_RESERVATION, RowKeys.SEAT -> {} // no derived state
             case RowKeys.RECENT -> recent.add(RowKeys.seq(key), RecentRow.decode(value));
             case RowKeys.BNG -> poolOf(key).bngTable().load(BngRow.decode(value));
+            case RowKeys.BLOCK -> poolOf(key).blocks().load(RowKeys.unit(key), BlockRow.decode(value));
+            case RowKeys.BLOCK_SUMMARY -> poolOf(key).blocks().load(BlockSummaryRow.decode(value));
             case RowKeys.EXPIRY_GUARD -> guard.load(value);
             case RowKeys.RECOVERY -> recovery.load(value);
             case RowKeys.RESTORATION -> recovery.restoreProgress().load(poolOf(key), value);

@@ -5,6 +5,7 @@ import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.command.ShrinkPool;
 import io.nexus.statemachine.model.AllocPolicy;
+import io.nexus.statemachine.model.BlockLayout;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
@@ -85,8 +86,16 @@ final class ShrinkHandler {
         }
         PoolEntry shrunk = pool.entry().shrunk();
         boolean changes = !shrunk.equals(pool.entry());
+        BlockLayout blocks = BlockLayout.of(pool.entry().spec());
+        Rejected announced = changes
+                ? BlockHandler.checkUnannounced(
+                        pool, block -> blocks != null && !blocks.stays(block), transaction.clockMillis())
+                : null;
+        if (announced != null) {
+            return announced;
+        }
         if (changes) {
-            pool.update(shrunk);
+            pool.update(shrunk, transaction.clockMillis());
             transaction.pools().put(pool, false, transaction.clockMillis());
             expireRemovedHolds(pool);
         }

@@ -127,6 +127,16 @@ final class UnitBitmap {
         return next;
     }
 
+    /** Counts the free units in a range that lies inside one chunk. */
+    int freeIn(long first, int count) {
+        return count - (int) taken.rangeCardinality(first, first + count);
+    }
+
+    /** Returns the first free unit from {@code from} to {@code end}, exclusive, or {@link #NONE}. They lie inside one chunk. */
+    long firstFree(long from, long end) {
+        return from < end && freeIn(from, (int) (end - from)) > 0 ? atOrAfter(from) : NONE;
+    }
+
     private long atOrAfter(long from) {
         if (!taken.contains((int) from)) {
             return from;

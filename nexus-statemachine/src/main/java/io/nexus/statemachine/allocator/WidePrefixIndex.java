@@ -55,8 +55,17 @@ final class WidePrefixIndex {
         return UnitBitmap.NONE;
     }
 
+    /** Like {@link UnitBitmap#firstFree}, for the units that no prefix covers. */
+    long firstFree(UnitBitmap units, long from, long end) {
+        long free = units.firstFree(from, end);
+        while (free != UnitBitmap.NONE && covers(free)) {
+            free = units.firstFree(lastCovered(free) + 1, end);
+        }
+        return free;
+    }
+
     /** Returns the last unit of the widest prefix that covers the unit, or {@link UnitBitmap#NONE}. */
-    private long lastCovered(long unit) {
+    long lastCovered(long unit) {
         for (Map.Entry<Integer, Map<Long, Integer>> ofWidth : leases.entrySet()) {
             int bits = ofWidth.getKey();
             if (ofWidth.getValue().containsKey(unit >>> bits)) {

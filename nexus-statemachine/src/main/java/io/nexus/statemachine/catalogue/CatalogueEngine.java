@@ -28,6 +28,7 @@ import io.nexus.statemachine.command.ShrinkPool;
 import io.nexus.statemachine.engine.Applied;
 import io.nexus.statemachine.engine.Engine;
 import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.BlockLayout;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.Invariant;
@@ -363,7 +364,8 @@ public final class CatalogueEngine implements Engine {
     static @Nullable Outcome checkAddressPlan(PoolSpec spec) {
         try {
             AddressPlan.of(spec);
-            return null;
+            String blockProblem = BlockLayout.problem(spec);
+            return blockProblem == null ? null : new Rejected(Reason.INVALID_FIELD, "block_length", blockProblem);
         } catch (IllegalArgumentException e) {
             return new Rejected(Reason.INVALID_FIELD, spec.addressesField(), String.valueOf(e.getMessage()));
         }

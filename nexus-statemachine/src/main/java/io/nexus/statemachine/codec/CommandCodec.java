@@ -1,5 +1,6 @@
 package io.nexus.statemachine.codec;
 
+import io.nexus.statemachine.command.BlockCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Command.Allocate;
 import io.nexus.statemachine.command.Command.Confirm;
@@ -87,6 +88,8 @@ public final class CommandCodec {
             SessionCommandCodec.write(writer, session);
         } else if (command instanceof ExpiryCommand expiry) {
             ExpiryCommandCodec.write(writer, expiry);
+        } else if (command instanceof BlockCommand block) {
+            BlockCommandCodec.write(writer, block);
         } else if (RecoveryCodec.handles(command)) {
             RecoveryCodec.write(writer, command);
         } else if (isOfferOrReservationCommand(command)) {
@@ -194,6 +197,7 @@ public final class CommandCodec {
                     SessionCommandCodec.END_BNG_SESSIONS_2 -> SessionCommandCodec.read(type, reader);
             case ExpiryCommandCodec.SET_LIMITS, ExpiryCommandCodec.RELAY_HEARTBEAT ->
                 ExpiryCommandCodec.read(type, reader);
+            case BlockCommandCodec.BIND, BlockCommandCodec.RELEASE -> BlockCommandCodec.read(type, reader);
             case OPEN_POOL -> new OpenPool(PoolEntryCodec.read(reader));
             case SEAL_POOL -> new SealPool(reader.vint31());
             case ALLOCATE -> readAllocate(reader);

@@ -10,6 +10,7 @@ final class PoolOptionsCodec {
     private static final int RADIUS_ATTRIBUTE = 0x01;
     private static final int ALL_ADDRESSES = 0x02;
     private static final int RANGE = 0x04;
+    private static final int BLOCK_LENGTH = 0x08;
 
     /** An attribute is stored as its index in this list. */
     private static final List<RadiusAttribute> ATTRIBUTES = List.of(
@@ -25,7 +26,8 @@ final class PoolOptionsCodec {
         PoolRange range = options.range();
         writer.u8((attribute != null ? RADIUS_ATTRIBUTE : 0)
                 | (options.allAddresses() ? ALL_ADDRESSES : 0)
-                | (range != null ? RANGE : 0));
+                | (range != null ? RANGE : 0)
+                | (options.blockLength() != 0 ? BLOCK_LENGTH : 0));
         if (attribute != null) {
             writer.vint31(ATTRIBUTES.indexOf(attribute));
         }
@@ -38,17 +40,29 @@ final class PoolOptionsCodec {
                 PrefixCodec.writeRange(writer, range.shrinksTo());
             }
         }
+        if (options.blockLength() != 0) {
+            writer.vint31(options.blockLength());
+        }
     }
 
     static PoolOptions read(ByteReader reader) {
         int flags = reader.u8();
-        if (flags == 0 || (flags & ~(RADIUS_ATTRIBUTE | ALL_ADDRESSES | RANGE)) != 0) {
+        if (flags == 0 || (flags & ~(RADIUS_ATTRIBUTE | ALL_ADDRESSES | RANGE | BLOCK_LENGTH)) != 0) {
             throw reader.malformed("Invalid pool option flags " + flags);
         }
         return new PoolOptions(
                 (flags & RADIUS_ATTRIBUTE) != 0 ? ATTRIBUTES.get(reader.vint(ATTRIBUTES.size() - 1)) : null,
                 (flags & ALL_ADDRESSES) != 0,
-                (flags & RANGE) != 0 ? readRange(reader) : null);
+                (flags & RANGE) != 0 ? readRange(reader) : null,
+                (flags & BLOCK_LENGTH) != 0 ? readBlockLength(reader) : 0);
+    }
+
+    private static int readBlockLength(ByteReader reader) {
+        int length = reader.vint31();
+        if (length == 0) {
+            throw reader.malformed("A pool without blocks has no block length");
+        }
+        return length;
     }
 
     private static PoolRange readRange(ByteReader reader) {

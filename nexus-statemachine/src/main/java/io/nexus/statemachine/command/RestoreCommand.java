@@ -39,7 +39,7 @@ public sealed interface RestoreCommand extends Command.Further {
      * @param first the number of the pool's rows in earlier commands
      * @param next the number of rows up to and including this command; it also counts rows that were left out because
      *     they do not fit the pool in this cluster
-     * @param rows ALLOCATION, RESERVATION and history rows, keyed by the pool's instance in this cluster
+     * @param rows ALLOCATION, RESERVATION, BLOCK and history rows, keyed by the pool's instance in this cluster
      * @param then the pool's stage after these rows
      */
     record RestoreRows(int instance, long backup, long first, long next, List<RowChange> rows, Restoration.Stage then)
@@ -48,19 +48,23 @@ public sealed interface RestoreCommand extends Command.Further {
         // A stored format never changes, and SessionCodecTest checks the values against encoded rows.
         private static final int ALLOCATION_KEY_BYTES = 9;
         private static final byte ALLOCATION_KEY_KIND = 0x03;
+        private static final byte BLOCK_KEY_KIND = 0x19;
         private static final int ROW_VERSION_WITH_SESSIONS = 5;
 
         public RestoreRows {
             rows = List.copyOf(rows);
         }
 
-        /** A replica of an earlier release cannot decode the later forms of a lease with RADIUS sessions. */
+        /** A replica of an earlier release cannot decode a block, or the later forms of a lease with RADIUS sessions. */
         @Override
         public int requiredFeatureLevel() {
             int version = 0;
             for (RowChange row : rows) {
                 byte[] key = row.key();
                 byte[] value = row.value();
+                if (key.length > 0 && key[0] == BLOCK_KEY_KIND) {
+                    return FeatureLevel.LEVEL_2;
+                }
                 boolean isAllocation = key.length == ALLOCATION_KEY_BYTES && key[0] == ALLOCATION_KEY_KIND;
                 if (isAllocation && value != null && value.length > 0) {
                     version = Math.max(version, value[0]);

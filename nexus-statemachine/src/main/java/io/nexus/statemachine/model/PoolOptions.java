@@ -8,19 +8,31 @@ import org.jspecify.annotations.Nullable;
  * @param radiusAttribute carries the pool's addresses in RADIUS; null: the default for the pool's length
  * @param allAddresses the pool withholds no network, broadcast or implied gateway address, as PPP needs none
  * @param range null: the pool owns its whole CIDR; set it through {@link PoolSpec#withRange}
+ * @param blockLength the prefix length of the pool's {@linkplain BlockLayout blocks}, which need {@link FeatureLevel#LEVEL_2};
+ *     0 for none
  */
 public record PoolOptions(
         @Nullable RadiusAttribute radiusAttribute,
         boolean allAddresses,
-        @Nullable PoolRange range) {
+        @Nullable PoolRange range,
+        int blockLength) {
     public static final PoolOptions DEFAULT = new PoolOptions(null, false);
 
-    /** For a pool that owns its whole CIDR. */
+    /** For a pool without blocks. */
+    public PoolOptions(@Nullable RadiusAttribute radiusAttribute, boolean allAddresses, @Nullable PoolRange range) {
+        this(radiusAttribute, allAddresses, range, 0);
+    }
+
+    /** For a pool without blocks that owns its whole CIDR. */
     public PoolOptions(@Nullable RadiusAttribute radiusAttribute, boolean allAddresses) {
         this(radiusAttribute, allAddresses, null);
     }
 
     PoolOptions withRange(@Nullable PoolRange newRange) {
-        return new PoolOptions(radiusAttribute, allAddresses, newRange);
+        return new PoolOptions(radiusAttribute, allAddresses, newRange, blockLength);
+    }
+
+    public PoolOptions withBlockLength(int length) {
+        return new PoolOptions(radiusAttribute, allAddresses, range, length);
     }
 }

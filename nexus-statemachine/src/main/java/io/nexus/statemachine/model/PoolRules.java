@@ -49,6 +49,9 @@ public final class PoolRules {
         checkMetadata();
         checkTerms(spec.terms());
         addIfPresent("radius_attribute", radiusAttributeProblem());
+        if (problems.stream().noneMatch(problem -> problem.field().equals("prefix_length"))) {
+            addIfPresent("block_length", BlockLayout.problem(spec));
+        }
         boolean canComputePlan = problems.stream().noneMatch(problem -> affectsAddressPlan(problem.field()));
         if (canComputePlan && AddressPlan.of(spec).allocatable() == 0) {
             addIfPresent(

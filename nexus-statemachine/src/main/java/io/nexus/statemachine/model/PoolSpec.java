@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param origin the CIDR that the pool was created with, from which units are numbered
  * @param replicas 0 for the cluster's replication factor, or 1 for a single-replica pool
  * @param extent the pool's widest CIDR so far, and its pending shrink
- * @param options the pool's range and RADIUS attribute, and whether it allocates every address
+ * @param options the pool's range, block length and RADIUS attribute, and whether it allocates every address
  */
 public record PoolSpec(
         String id,
@@ -272,6 +272,9 @@ public record PoolSpec(
 
     /** The lowest {@link FeatureLevel} at which a node may store this pool. */
     public int requiredFeatureLevel() {
+        if (options.blockLength() != 0) {
+            return FeatureLevel.LEVEL_2;
+        }
         return options.equals(PoolOptions.DEFAULT) ? FeatureLevel.BASE : FeatureLevel.LEVEL_1;
     }
 

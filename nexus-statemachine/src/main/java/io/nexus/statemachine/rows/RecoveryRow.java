@@ -14,14 +14,23 @@ import io.nexus.statemachine.storage.RowReader;
  * +---------+-----------------+---------+--------------+------------------+---------------+
  * </pre>
  *
+ * <p>Version 2 appends the time {@code blocksPausedAtMillis} as a vint. Only a segment with a pool that has blocks writes it.
+ *
  * @param incarnation the incarnation with which the recovery began
  * @param settled false while new allocations are blocked
  * @param adopted allocations from other replicas that were added to the segment
  * @param quarantined addresses from other replicas that are quarantined because their holder has another one
  * @param collided allocations from other replicas whose address has a different holder
+ * @param blocksPausedAtMillis when the hour began in which the rebuilt segment binds no block; 0 if it has not begun
  */
-public record RecoveryRow(int incarnation, boolean settled, long adopted, long quarantined, long collided) {
+public record RecoveryRow(
+        int incarnation, boolean settled, long adopted, long quarantined, long collided, long blocksPausedAtMillis) {
     private static final int VERSION = 1;
+    private static final int VERSION_WITH_PAUSE = 2;
+
+    public RecoveryRow(int incarnation, boolean settled, long adopted, long quarantined, long collided) {
+        this(incarnation, settled, adopted, quarantined, collided, 0);
+    }
 
     /** Returns false while a rebuilt segment awaits allocations from other replicas. May block on disk. */
     public static boolean isSettled(RowReader segment) {
@@ -30,14 +39,14 @@ public record RecoveryRow(int incarnation, boolean settled, long adopted, long q
     }
 
     public byte[] encode() {
-        return new ByteWriter()
-                .u8(VERSION)
+        ByteWriter out = new ByteWriter()
+                .u8(blocksPausedAtMillis == 0 ? VERSION : VERSION_WITH_PAUSE)
                 .u32(incarnation)
                 .bool(settled)
                 .vint(adopted)
                 .vint(quarantined)
-                .vint(collided)
-                .toByteArray();
+                .vint(collided);
+        return (blocksPausedAtMillis == 0 ? out : out.vint(blocksPausedAtMillis)).toByteArray();
     }
 
     /**
@@ -46,14 +55,18 @@ public record RecoveryRow(int incarnation, boolean settled, long adopted, long q
     public static RecoveryRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
-        if (version != VERSION) {
+        if (version != VERSION && version != VERSION_WITH_PAUSE) {
             throw in.malformed("recovery row has unknown version " + version);
         }
         long incarnation = in.u32();
         if (incarnation > Integer.MAX_VALUE) {
             throw in.malformed("recovery row has incarnation " + incarnation + ", which is out of range");
         }
-        RecoveryRow row = new RecoveryRow((int) incarnation, in.bool(), in.vint(), in.vint(), in.vint());
+        RecoveryRow row = new RecoveryRow(
+                (int) incarnation, in.bool(), in.vint(), in.vint(), in.vint(), version == VERSION ? 0 : in.vint());
+        if (version == VERSION_WITH_PAUSE && row.blocksPausedAtMillis == 0) {
+            throw in.malformed("recovery row of version 2 has no time");
+        }
         in.end();
         return row;
     }

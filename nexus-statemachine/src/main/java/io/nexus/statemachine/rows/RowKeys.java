@@ -22,6 +22,8 @@ public final class RowKeys {
     public static final byte BNG = 0x17;
 
     public static final byte EXPIRY_GUARD = 0x18;
+    public static final byte BLOCK = 0x19;
+    public static final byte BLOCK_SUMMARY = 0x1B;
     /** Pool group bindings, see {@link SeatKeys}. */
     public static final byte SEAT = 0x13;
 
@@ -162,6 +164,22 @@ public final class RowKeys {
         return ofInstance(RESERVATION, instance, INSTANCE_KEY_BYTES);
     }
 
+    /** Returns the key of the block that begins at this unit. */
+    public static byte[] block(int instance, long firstUnit) {
+        byte[] key = allocation(instance, firstUnit);
+        key[0] = BLOCK;
+        return key;
+    }
+
+    /** Returns the key prefix of a pool instance's BLOCK rows, which sort by unit. */
+    public static byte[] blocksOf(int instance) {
+        return ofInstance(BLOCK, instance, INSTANCE_KEY_BYTES);
+    }
+
+    public static byte[] blockSummary(int instance) {
+        return ofInstance(BLOCK_SUMMARY, instance, INSTANCE_KEY_BYTES);
+    }
+
     /* --------------- parsing --------------- */
 
     /** Returns the key's first byte, which is one of the constants above or a kind unknown to this version. */
@@ -208,10 +226,14 @@ public final class RowKeys {
         return getInt(key, 1);
     }
 
-    /** Returns the unit, 0 to 2^32-1, in an ALLOCATION, HISTORY, RESERVATION or PAST_RESERVATION key. */
+    /** Returns the unit, 0 to 2^32-1, in an ALLOCATION, HISTORY, RESERVATION, PAST_RESERVATION or BLOCK key. */
     public static long unit(byte[] key) {
         byte kind = kind(key);
-        boolean hasUnit = isAllocation(key) || kind == HISTORY || kind == RESERVATION || kind == PAST_RESERVATION;
+        boolean hasUnit = isAllocation(key)
+                || kind == HISTORY
+                || kind == RESERVATION
+                || kind == PAST_RESERVATION
+                || kind == BLOCK;
         if (!hasUnit || key.length < LONG_KEY_BYTES) {
             throw new IllegalArgumentException("not the key of an allocation");
         }

@@ -28,8 +28,12 @@
  * | 0x17 | instance u32  | digest 16 B |  BNG         {@link io.nexus.statemachine.rows.BngRow}
  * +------+---------------+-------------+
  * | 0x18 |                                EXPIRY_GUARD {@link io.nexus.statemachine.rows.ExpiryGuardRow}
- * +------+---------------+
+ * +------+---------------+-----------+
+ * | 0x19 | instance u32  | unit u32  |    BLOCK       {@link io.nexus.statemachine.rows.BlockRow}
+ * +------+---------------+-----------+
  * | 0x1A | instance u32  |                RESTORATION {@link io.nexus.statemachine.rows.RestorationRow}
+ * +------+---------------+
+ * | 0x1B | instance u32  |                BLOCK_SUMMARY {@link io.nexus.statemachine.rows.BlockSummaryRow}
  * +------+---------------+
  * | 0x13 | group u32     |                REVISION    of a pool group, in its home segment, u32
  * +------+---------------+--------------+
