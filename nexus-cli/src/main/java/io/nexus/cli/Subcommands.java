@@ -43,6 +43,7 @@ import io.nexus.cli.command.data.ExportCommand;
 import io.nexus.cli.command.data.ImportCommand;
 import io.nexus.cli.command.data.RestoreBackupCommand;
 import io.nexus.cli.command.option.DurationConverter;
+import io.nexus.cli.command.pool.BlockCommand;
 import io.nexus.cli.command.pool.GroupCommand;
 import io.nexus.cli.command.pool.IspCommand;
 import io.nexus.cli.command.pool.PoolCommand;
@@ -104,6 +105,7 @@ public final class Subcommands {
                         "Configure pools",
                         new PoolCommand(),
                         new ReservationCommand(),
+                        new BlockCommand(),
                         new GroupCommand(),
                         new IspCommand()),
                 group(

@@ -95,6 +95,16 @@ public final class AccessRules {
                 "PUT /api/v1/groups/{id}",
                 "DELETE /api/v1/groups/{id}");
 
+        // Blocks
+        add(rules, needs(READ).scoped(), "nexus.v1.BlockService/ListBlocks", "GET /api/v1/blocks");
+        add(
+                rules,
+                needs(ADMINISTER).andAudited(),
+                "nexus.v1.BlockService/BindBlock",
+                "nexus.v1.BlockService/ReleaseBlocks",
+                "POST /api/v1/pools/{id}/blocks",
+                "POST /api/v1/pools/{id}/blocks/release");
+
         // ISPs
         add(
                 rules,

@@ -307,6 +307,11 @@ public final class NexusClient implements AutoCloseable {
         return new NexusReservations(this);
     }
 
+    /** Returns the calls that list, bind and release the blocks of pools. */
+    public NexusBlocks blocks() {
+        return new NexusBlocks(this);
+    }
+
     /** Returns the calls that manage pool groups and ISP configurations. */
     public NexusCatalogue catalogue() {
         return new NexusCatalogue(this);

@@ -15,6 +15,7 @@ import io.nexus.statemachine.model.PoolRange;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.rows.BlockSummaryRow;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
@@ -32,6 +33,9 @@ public final class ApiV1Json {
     private static final HexFormat DUID = HexFormat.of();
     /** The read-only fields of a pool. */
     public static final Set<String> READ_ONLY_POOL_FIELDS = Set.of(
+            "bound_blocks",
+            "outside_blocks",
+            "blocks_paused_until",
             "instance",
             "segment",
             "node_id",
@@ -134,6 +138,13 @@ public final class ApiV1Json {
         if (view.entry().spec().extent().shrinksTo() != null) {
             json.set("shrinking", shrinking(view));
         }
+        BlockSummaryRow blocks = view.usage().blocks();
+        if (view.entry().spec().options().blockLength() != 0) {
+            json.put("bound_blocks", blocks.boundBlocks()).put("outside_blocks", blocks.outsideLeases());
+        }
+        if (blocks.pausedUntilMillis() != 0) {
+            json.put("blocks_paused_until", time(blocks.pausedUntilMillis()));
+        }
         return json.put("size", view.usage().size())
                 .put("allocated", view.usage().allocated())
                 .put("resting", view.usage().onHold())
@@ -207,6 +218,9 @@ public final class ApiV1Json {
         }
         if (options.allAddresses()) {
             json.put("all_addresses", true);
+        }
+        if (options.blockLength() != 0) {
+            json.put("block_length", options.blockLength());
         }
         if (options.radiusAttribute() != null) {
             json.put("radius_attribute", options.radiusAttribute().text());

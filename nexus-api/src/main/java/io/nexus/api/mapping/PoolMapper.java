@@ -43,7 +43,8 @@ public final class PoolMapper {
                 spec.getMetadataMap(),
                 terms(spec),
                 Integer.toUnsignedLong(spec.getReplicas()),
-                new Requests.PoolOptions(spec.getRange(), spec.getAllAddresses(), spec.getRadiusAttribute()));
+                new Requests.PoolOptions(
+                        spec.getRange(), spec.getAllAddresses(), spec.getRadiusAttribute(), spec.getBlockLength()));
     }
 
     public static Requests.PoolChange request(UpdatePoolRequest request) {
@@ -71,6 +72,9 @@ public final class PoolMapper {
                 .setState(view.state())
                 .setResting(view.usage().onHold())
                 .setThresholdCrossed(view.usage().crossedThreshold())
+                .setBoundBlocks((int) view.usage().blocks().boundBlocks())
+                .setOutsideBlocks(view.usage().blocks().outsideLeases())
+                .setBlocksPausedUntil(view.usage().blocks().pausedUntilMillis() / 1_000)
                 .setForecast(forecast(view.forecast()));
         if (view.node() != null) {
             pool.setNode(view.node());
@@ -159,7 +163,7 @@ public final class PoolMapper {
     }
 
     private static void put(PoolOptions options, PoolSpec.Builder spec) {
-        spec.setAllAddresses(options.allAddresses());
+        spec.setAllAddresses(options.allAddresses()).setBlockLength(options.blockLength());
         if (options.range() != null) {
             spec.setRange(options.range().addresses().firstToLast());
         }

@@ -16,6 +16,7 @@ import io.nexus.api.service.Readiness;
 import io.nexus.api.transport.grpc.AccessInterceptor;
 import io.nexus.api.transport.grpc.AlertEndpoint;
 import io.nexus.api.transport.grpc.AllocationEndpoint;
+import io.nexus.api.transport.grpc.BlockEndpoint;
 import io.nexus.api.transport.grpc.BngEndpoint;
 import io.nexus.api.transport.grpc.ClusterEndpoint;
 import io.nexus.api.transport.grpc.CredentialEndpoint;
@@ -88,6 +89,7 @@ final class Endpoints implements AutoCloseable {
                 new AlertEndpoint(services.alerts),
                 new DiagnosticsEndpoint(services.diagnostics),
                 new UsageEndpoint(services.usage),
+                new BlockEndpoint(services.pools.blocks()),
                 new GroupEndpoint(services.catalogue.groups(), services.pools),
                 new IspEndpoint(services.catalogue.isps()),
                 new CredentialEndpoint(services.credentials, services.clock),

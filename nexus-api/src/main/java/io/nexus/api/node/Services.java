@@ -42,6 +42,7 @@ import io.nexus.api.service.events.PoolEvents;
 import io.nexus.api.service.events.RefusalTable;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.lookup.PoolGroupReader;
+import io.nexus.api.service.pool.BlockService;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.IspService;
 import io.nexus.api.service.pool.PoolGroupService;
@@ -174,7 +175,12 @@ final class Services implements AutoCloseable {
         search = new SearchService(base.searchIndex(), freshness, catalogueDirectory, base.records(), keyspaceThreads);
         records = new RecordService(base.records(), recordThreads, gate::isOpen);
 
-        pools = new PoolService(router, freshness, singleReplicaPools, gate.lookups());
+        pools = new PoolService(
+                router,
+                freshness,
+                singleReplicaPools,
+                gate.lookups(),
+                new BlockService(router, freshness, clock, keyspaceThreads));
         shrinkMonitor = newShrinkMonitor();
         catalogue = new CatalogueServices(
                 new PoolGroupService(catalogueDirectory, freshness, router),

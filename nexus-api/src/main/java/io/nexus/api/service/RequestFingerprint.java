@@ -86,6 +86,7 @@ final class RequestFingerprint {
         return "PoolOptions[range=" + options.range()
                 + ", allAddresses=" + options.allAddresses()
                 + ", radiusAttribute=" + options.radiusAttribute()
+                + (options.blockLength() == 0 ? "" : ", blockLength=" + options.blockLength())
                 + "]";
     }
 

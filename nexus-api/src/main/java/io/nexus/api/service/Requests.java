@@ -86,13 +86,14 @@ public final class Requests {
     }
 
     /**
-     * The settings of a pool that need feature level 1, as the caller wrote them.
+     * The settings of a pool that need feature level 1 or 2, as the caller wrote them.
      *
      * @param range {@code first-last}; empty: none
      * @param radiusAttribute the dictionary spelling; empty: the default for the pool's length
+     * @param blockLength 0: no blocks
      */
-    public record PoolOptions(String range, boolean allAddresses, String radiusAttribute) {
-        public static final PoolOptions DEFAULT = new PoolOptions("", false, "");
+    public record PoolOptions(String range, boolean allAddresses, String radiusAttribute, int blockLength) {
+        public static final PoolOptions DEFAULT = new PoolOptions("", false, "", 0);
     }
 
     /**

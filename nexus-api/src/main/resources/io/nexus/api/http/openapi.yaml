@@ -883,6 +883,104 @@ paths:
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
 
+  /api/v1/blocks:
+    get:
+      operationId: listBlocks
+      tags: [pools]
+      summary: List the blocks that are bound to BNGs or were released in the last hour
+      parameters:
+        - {name: gateway, in: query, schema: {type: string}, description: Only the blocks of this BNG.}
+        - {name: pool_id, in: query, schema: {type: string}, description: Only this pool.}
+        - {name: space, in: query, schema: {type: string}, description: Only this address space.}
+        - name: format
+          in: query
+          schema: {type: string, enum: [json, text]}
+          description: >-
+            `text` needs `gateway`, and returns up to 100,000 prefixes that the BNG may announce, one per line. They lie in one
+            address space, by default `default`, and come from replicas that are at most 60 s stale.
+        - $ref: '#/components/parameters/PageSize'
+          description: Page size from 1 to 10000; by default 1000.
+        - $ref: '#/components/parameters/PageToken'
+        - $ref: '#/components/parameters/Token'
+        - $ref: '#/components/parameters/MaxStaleness'
+        - $ref: '#/components/parameters/FromLeader'
+        - $ref: '#/components/parameters/TokenHeader'
+      responses:
+        '200':
+          description: The blocks.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/ListBlocksResponse'}}
+            text/plain: {schema: {type: string}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/PoolNotFound'}
+        '429': {$ref: '#/components/responses/RateLimited'}
+        '500': {$ref: '#/components/responses/WriteLost'}
+        '503': {$ref: '#/components/responses/ReadUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /api/v1/pools/{id}/blocks:
+    post:
+      operationId: bindBlock
+      tags: [pools]
+      summary: Bind a block to a BNG
+      parameters:
+        - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/RetryAge'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/BindBlockBody'}}}
+      responses:
+        '200':
+          description: The block was bound to this BNG already.
+          content: {application/json: {schema: {$ref: '#/components/schemas/BindBlockResponse'}}}
+        '201':
+          description: The block is now bound.
+          content: {application/json: {schema: {$ref: '#/components/schemas/BindBlockResponse'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/PoolNotFound'}
+        '409':
+          $ref: '#/components/responses/Error'
+          description: The request conflicts with the current state (ADDRESS_TAKEN, POOL_SEALED, REQUEST_ID_REUSED).
+        '410': {$ref: '#/components/responses/RetryExpired'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '429': {$ref: '#/components/responses/RateLimited'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /api/v1/pools/{id}/blocks/release:
+    post:
+      operationId: releaseBlocks
+      tags: [pools]
+      summary: Release up to 4,096 blocks
+      parameters:
+        - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/RetryAge'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/ReleaseBlocksBody'}}}
+      responses:
+        '200':
+          description: The number of released blocks. No BNG gets them for an hour.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ReleaseBlocksResponse'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/PoolNotFound'}
+        '409':
+          $ref: '#/components/responses/Error'
+          description: The request conflicts with the current state (POOL_SEALED, REQUEST_ID_REUSED).
+        '410': {$ref: '#/components/responses/RetryExpired'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '429': {$ref: '#/components/responses/RateLimited'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
   /api/v1/groups:
     get:
       operationId: listGroups
@@ -3147,6 +3245,9 @@ components:
         all_addresses:
           type: boolean
           description: Also allocate the network, broadcast and implied default gateway addresses.
+        block_length:
+          type: integer
+          description: The prefix length of the blocks that keep each BNG's addresses together; 0 for none.
         radius_attribute:
           type: string
           description: >-
@@ -3184,6 +3285,9 @@ components:
         all_addresses:
           type: boolean
           description: Also allocate the network, broadcast and implied default gateway addresses.
+        block_length:
+          type: integer
+          description: The prefix length of the blocks that keep each BNG's addresses together; 0 for none.
         radius_attribute:
           type: string
           description: >-
@@ -3235,6 +3339,9 @@ components:
         all_addresses:
           type: boolean
           description: Also allocate the network, broadcast and implied default gateway addresses.
+        block_length:
+          type: integer
+          description: The prefix length of the blocks that keep each BNG's addresses together; 0 for none.
         radius_attribute:
           type: string
           description: >-
@@ -3259,6 +3366,9 @@ components:
         size: {type: integer}
         allocated: {type: integer}
         resting: {type: integer}
+        bound_blocks: {type: integer}
+        outside_blocks: {type: integer, description: "Allocations outside their BNG's blocks, which need host routes."}
+        blocks_paused_until: {type: string, format: date-time, description: Until then the pool binds and publishes no block.}
         utilization: {type: number}
         threshold_crossed: {type: integer, description: 'Highest crossed threshold in percent, or 0.'}
         state: {type: string}
@@ -3366,6 +3476,62 @@ components:
         prefix_length: {type: integer}
         kind: {type: string}
         name: {type: string}
+
+    Block:
+      type: object
+      required: [prefix, pool_id, space, gateway_id, state, own_leases, other_leases, until]
+      properties:
+        prefix: {type: string}
+        pool_id: {type: string}
+        space: {type: string}
+        gateway_id: {type: string, description: Empty after a release.}
+        state:
+          type: string
+          description: 'BOUND: the BNG announces it. PAUSED: bound, but not to be announced yet. RESTING: released.'
+        own_leases: {type: integer}
+        other_leases: {type: integer, description: 'The leases of other BNGs, which need host routes.'}
+        until: {type: integer, description: 'Unix seconds when the pause or rest ends, or 0.'}
+
+    ListBlocksResponse:
+      type: object
+      required: [blocks, next_page_token, as_of, answered_by]
+      properties:
+        blocks: {type: array, items: {$ref: '#/components/schemas/Block'}}
+        next_page_token: {type: string}
+        as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
+        answered_by: {type: string}
+
+    BindBlockBody:
+      type: object
+      required: [prefix, gateway_id]
+      properties:
+        prefix: {type: string}
+        gateway_id: {type: string}
+        request_id: {type: string, description: Idempotency key of up to 64 bytes.}
+
+    BindBlockResponse:
+      type: object
+      required: [changed, token]
+      properties:
+        changed: {type: boolean}
+        token: {type: string}
+
+    ReleaseBlocksBody:
+      type: object
+      description: Needs `prefix`, `gateway_id`, both, or `all` alone.
+      properties:
+        prefix: {type: string}
+        gateway_id: {type: string}
+        all: {type: boolean, description: 'Release every block, and bind none for an hour.'}
+        request_id: {type: string, description: Idempotency key of up to 64 bytes.}
+
+    ReleaseBlocksResponse:
+      type: object
+      required: [released, more, token]
+      properties:
+        released: {type: integer}
+        more: {type: boolean, description: The call reached its limit; send another.}
+        token: {type: string}
 
     ReservationBody:
       type: object

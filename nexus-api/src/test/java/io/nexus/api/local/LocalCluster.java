@@ -45,6 +45,7 @@ import io.nexus.api.service.events.PoolEvents;
 import io.nexus.api.service.events.RefusalTable;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.lookup.PoolGroupReader;
+import io.nexus.api.service.pool.BlockService;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.IspService;
 import io.nexus.api.service.pool.PoolGroupService;
@@ -215,7 +216,12 @@ public final class LocalCluster implements AutoCloseable {
                 threads);
         allocations = new AllocationService(
                 new PoolGroupReader(store, threads), router, lookups, meters, bngMonitor::silentLeases);
-        pools = new PoolService(router, ages, new SingleReplicaPools(new SteadyCluster(NODE, plan()), 3), lookups);
+        pools = new PoolService(
+                router,
+                ages,
+                new SingleReplicaPools(new SteadyCluster(NODE, plan()), 3),
+                lookups,
+                new BlockService(router, ages, leaseClock, threads));
         usage = new UsageQueryService(
                 new UsageFiles(Path.of("target", "no-usage-history")),
                 ages,

@@ -8,6 +8,7 @@ import io.nexus.statemachine.command.ShrinkPool;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.PoolRow;
@@ -107,7 +108,14 @@ public final class LocalDirectory implements PoolDirectory {
             return null;
         }
         CountersRow row = CountersRow.decode(counters);
-        return new PoolUsage(row.allocated(), row.size(), pool.sealed(), row.resting(), row.crossed(), row.leaving());
+        return new PoolUsage(
+                row.allocated(),
+                row.size(),
+                pool.sealed(),
+                row.resting(),
+                row.crossed(),
+                row.leaving(),
+                BlockSummaryRow.of(store.segment(pool.entry().segment()), instance));
     }
 
     @Override

@@ -49,9 +49,14 @@ final class RandomCalls {
         add("Decline", 2, this::holder);
         add("ReleaseAll", 3, () -> subscriber() + scope());
         add("RenewAll", 2, () -> subscriber() + scope() + ttl());
-        add("ReleaseGateway", 3, () -> " gateway_id: 'bng-" + random.nextInt(2) + "'" + scope());
+        add("ReleaseGateway", 3, () -> bng() + scope());
         add("Reserve", 2, () -> address() + subscriber());
         add("Unreserve", 3, this::address);
+        add(
+                "BindBlock",
+                2,
+                () -> "pool_id: 'b' prefix: '%s%d/30'".formatted(network("b"), 4 * random.nextInt(2)) + bng());
+        add("ReleaseBlocks", 1, () -> "pool_id: 'b'" + bng());
         add("CreatePool", 4, () -> createPool(any(POOLS)));
         add("UpdatePool", 2, this::updatePool);
         add("DeletePool", 3, () -> "id: '" + any(List.of("c", "d", "d", "r")) + "'");
@@ -138,14 +143,19 @@ final class RandomCalls {
         return "pool_id: '" + pool + "' ip: '" + network(pool) + "2'";
     }
 
+    private String bng() {
+        return " gateway_id: 'bng-" + random.nextInt(2) + "'";
+    }
+
     private static String network(String pool) {
         return "10.0." + POOLS.indexOf(pool) + ".";
     }
 
     /** Pool a has a single address, so the group often needs its other pools. */
     private String createPool(String pool) {
-        return "spec { id: '%s' cidr: '%s0/%d' hold_seconds: %d decline_seconds: 5 }"
-                .formatted(pool, network(pool), pool.equals("a") ? 30 : 29, any(List.of(0, 60)));
+        boolean hasBlocks = pool.equals("b") && nexus.cluster.router.featureLevel() >= FeatureLevel.LEVEL_2;
+        return "spec { id: '%s' cidr: '%s0/%d' hold_seconds: %d decline_seconds: 5 block_length: %d }"
+                .formatted(pool, network(pool), pool.equals("a") ? 30 : 29, any(List.of(0, 60)), hasBlocks ? 30 : 0);
     }
 
     private String updatePool() {

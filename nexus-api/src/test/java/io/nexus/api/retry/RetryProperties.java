@@ -42,6 +42,7 @@ final class RetryProperties {
             "ListPools",
             "GetUsage",
             "GetAddressMap",
+            "ListBlocks",
             "ListReservations",
             "ListAllocations",
             "Search",
@@ -178,6 +179,7 @@ final class RetryProperties {
         try (RetrySimulation simulation = new RetrySimulation(1, FeatureLevel.BASE)) {
             Set<String> rpcs = new HashSet<>(simulation.rpcs());
             rpcs.removeAll(Set.of("CreateCredential", "ExpireCredential", "RevokeCredential")); // these need level 1
+            rpcs.removeAll(Set.of("BindBlock", "ReleaseBlocks")); // and these level 2
             for (int step = 0; step < 5_000 && !simulation.succeededRpcs.equals(rpcs); step++) {
                 simulation.newCall();
             }

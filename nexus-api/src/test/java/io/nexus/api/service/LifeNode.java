@@ -18,6 +18,7 @@ import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.api.service.lookup.Lookups;
 import io.nexus.api.service.lookup.PoolGroupReader;
+import io.nexus.api.service.pool.BlockService;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.pool.PoolShrinking;
 import io.nexus.api.service.pool.SingleReplicaPools;
@@ -33,6 +34,7 @@ import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.NexusIndexRule;
 import io.nexus.statemachine.storage.InMemoryNodeStore;
 import io.nexus.statemachine.storage.SegmentStore;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -86,7 +88,8 @@ final class LifeNode {
         SteadyCluster cluster = new SteadyCluster("n", plan);
         SingleReplicaPools lone = new SingleReplicaPools(cluster, 3);
         ReplicaFreshness ages = new ReplicaFreshness(store, cluster, new NobodyKnown(), lookups);
-        pools = new PoolService(router, ages, lone, lookups);
+        pools = new PoolService(
+                router, ages, lone, lookups, new BlockService(router, ages, InstantSource.system(), Runnable::run));
         shrinking = new PoolShrinking(router);
         restoring = new PoolRestorer(router, lone);
     }

@@ -66,7 +66,7 @@ final class BackupSegment {
             return historyFromMillis;
         }
 
-        /** Returns the approximate number of allocation, hold and reservation rows. */
+        /** Returns the approximate number of allocation, hold, reservation and block rows. */
         long addressRowCount() {
             return addressRowCount;
         }
@@ -116,7 +116,7 @@ final class BackupSegment {
             case RowKeys.POOL -> summaries.put(RowKeys.instance(key), new PoolSummary(PoolRow.decode(value)));
             case RowKeys.COUNTERS -> summaryOf(key).counters = CountersRow.decode(value);
             case RowKeys.CUTOFFS -> summaryOf(key).cutoffs = CutoffsRow.decode(value);
-            case RowKeys.ALLOCATION -> summaryOf(key).addressRowCount++;
+            case RowKeys.ALLOCATION, RowKeys.BLOCK -> summaryOf(key).addressRowCount++;
             case RowKeys.HISTORY, RowKeys.PAST_RESERVATION -> summaryOf(key).historyRowCount++;
             case RowKeys.RESERVATION -> {
                 summaryOf(key).addressRowCount++;
@@ -140,7 +140,7 @@ final class BackupSegment {
         return summaries;
     }
 
-    /** Visits the allocations, holds and reservations. Every call yields the same rows in the same order. */
+    /** Visits the allocations, holds, reservations and blocks. Every call yields the same rows in the same order. */
     void forEachAddressRow(RowConsumer consumer) throws IOException {
         forEachRow((kind, key, value) -> {
             if (kind == RowKeys.ALLOCATION) {
@@ -157,7 +157,7 @@ final class BackupSegment {
                     consumer.accept(
                             RowKeys.instance(key), new RowChange(key, holdRow == null ? value : holdRow.encode()));
                 }
-            } else if (kind == RowKeys.RESERVATION) {
+            } else if (kind == RowKeys.RESERVATION || kind == RowKeys.BLOCK) {
                 consumer.accept(RowKeys.instance(key), new RowChange(key, value));
             }
         });

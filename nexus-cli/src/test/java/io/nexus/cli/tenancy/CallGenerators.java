@@ -78,6 +78,8 @@ final class CallGenerators {
         add("ip subscriber_id request_id?", "POST /api/v1/pools/{id}/reservations");
         add("pool_id ip mac request_id?", "PoolService/Reserve");
         add("pool_id ip request_id?", "PoolService/Unreserve");
+        add("pool_id prefix=cidr gateway_id", "BlockService/BindBlock", "BlockService/ReleaseBlocks");
+        add("prefix=cidr gateway_id", "POST /api/v1/pools/{id}/blocks", "POST /api/v1/pools/{id}/blocks/release");
         add(
                 "id=group pools request_id?",
                 "POST /api/v1/groups",

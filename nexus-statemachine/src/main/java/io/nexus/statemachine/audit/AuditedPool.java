@@ -2,6 +2,7 @@ package io.nexus.statemachine.audit;
 
 import io.nexus.statemachine.audit.Violation.Kind;
 import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.BlockLayout;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -19,6 +20,7 @@ final class AuditedPool {
     private final boolean sealed;
     private final AddressPlan plan;
     private final Set<Claimant> claimants = new HashSet<>();
+    private final BlockAudit blocks;
     private @Nullable CountersRow counters;
     private long allocated;
     /** The allocations outside the range to which the pool is shrinking. */
@@ -31,6 +33,11 @@ final class AuditedPool {
         this.entry = row.entry();
         this.sealed = row.sealed();
         this.plan = AddressPlan.of(row.entry().spec());
+        this.blocks = new BlockAudit(entry.spec().id(), sealed ? null : BlockLayout.of(entry.spec()));
+    }
+
+    BlockAudit blocks() {
+        return blocks;
     }
 
     PoolEntry entry() {
@@ -64,6 +71,7 @@ final class AuditedPool {
         int floor = storedCounters == null ? 0 : storedCounters.floor();
         if (row instanceof AllocationRow allocation) {
             allocated++;
+            blocks.lease(unit, allocation);
             leaving += plan.stays(unit) ? 0 : 1;
             findings.check(!sealed, Kind.POOL, "%s is allocated in a deleted pool", describe(unit));
             findings.check(
@@ -125,6 +133,7 @@ final class AuditedPool {
 
     /** Compares the pool's counters with the rows seen. Call after the last row. */
     void end(Findings findings) {
+        blocks.end(findings);
         CountersRow storedCounters = counters;
         if (storedCounters == null) {
             findings.add(Kind.COUNTERS, "pool %s has no counters", entry.spec().id());

@@ -5,6 +5,8 @@ import io.nexus.statemachine.audit.Violation.Kind;
 import io.nexus.statemachine.codec.MalformedBytes;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.rows.BlockRow;
+import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.ExpiryGuardRow;
@@ -81,6 +83,18 @@ final class RowAudit {
                         "change set %d has two deduplication rows",
                         lastRecent);
                 lastRecent = RowKeys.seq(key);
+            }
+            case RowKeys.BLOCK -> {
+                AuditedPool pool = poolOf(key);
+                if (pool != null) {
+                    pool.blocks().block(RowKeys.unit(key), BlockRow.decode(value), findings);
+                }
+            }
+            case RowKeys.BLOCK_SUMMARY -> {
+                AuditedPool pool = poolOf(key);
+                if (pool != null) {
+                    pool.blocks().summary(BlockSummaryRow.decode(value));
+                }
             }
             case RowKeys.BNG -> BngRow.decode(value);
             case RowKeys.EXPIRY_GUARD -> ExpiryGuardRow.decode(value);

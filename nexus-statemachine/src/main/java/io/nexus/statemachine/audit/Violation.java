@@ -36,7 +36,9 @@ public record Violation(Kind kind, String detail) {
         /** The catalogue contradicts itself. */
         CATALOGUE(Remedy.STOP),
         /** The allocator's in-memory state differs from the rows. */
-        ALLOCATOR(Remedy.STOP);
+        ALLOCATOR(Remedy.STOP),
+        /** The lease counts of a block do not match the allocations. No allocation depends on them. */
+        BLOCK(Remedy.REPORT);
 
         private final Remedy remedy;
 

@@ -3,6 +3,7 @@ package io.nexus.statemachine.allocator;
 import static io.nexus.statemachine.allocator.TestSegment.NO_MAC;
 import static io.nexus.statemachine.allocator.TestSegment.prefix;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.command.BlockCommand.BindBlock;
@@ -28,6 +29,7 @@ import io.nexus.statemachine.model.Restoration;
 import io.nexus.statemachine.rows.BlockRow;
 import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.storage.RowUpdate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -295,6 +297,21 @@ final class BlockTest {
         login("john", "b");
         assertThat(blocks()).containsExactly("10.0.0.8/30 a 1 1");
         assertThat(summary().pausedUntilMillis()).isEqualTo(segment.clock + BlockLayout.REST_MILLIS);
+    }
+
+    @Test
+    void audit_findsWrongCounts_andARowThatIsNoBlock() {
+        open();
+        login("jane", "a");
+        segment.audit();
+        byte[] key = RowKeys.block(1, 0);
+        segment.rows.commit(List.of(
+                new RowUpdate(key, segment.rows.get(key), new BlockRow("b", 0, 1, 0).encode()),
+                new RowUpdate(RowKeys.block(1, 5), null, new BlockRow("b", 0, 0, 0).encode())));
+
+        assertThatThrownBy(segment::audit)
+                .hasMessageContainingAll(
+                        "has 0 own and 1 other leases", "where none of its blocks begins", "its summary");
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.nexus.statemachine.command.RestoreCommand.BeginRestore;
 import io.nexus.statemachine.command.RestoreCommand.PlacePool;
 import io.nexus.statemachine.command.RestoreCommand.RestoreRows;
 import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.BlockLayout;
 import io.nexus.statemachine.model.LeftOut;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
@@ -178,7 +179,7 @@ public final class PoolRestorer {
      * Restores one batch of a pool's rows.
      *
      * @param first the number of the pool's rows that precede this batch
-     * @param rows ALLOCATION, RESERVATION, HISTORY and PAST_RESERVATION rows
+     * @param rows ALLOCATION, RESERVATION, BLOCK, HISTORY and PAST_RESERVATION rows
      */
     public CompletableFuture<RowsResult> restoreRows(
             PoolMapping mapping, long first, List<RowChange> rows, Restoration.Stage nextStage, CallContext context) {
@@ -212,6 +213,10 @@ public final class PoolRestorer {
         void add(RowChange row) {
             byte kind = RowKeys.kind(row.key());
             Prefix prefix = AddressPlan.prefix(source.spec(), RowKeys.unit(row.key()));
+            if (kind == RowKeys.BLOCK) {
+                addBlock(prefix, row);
+                return;
+            }
             boolean isUnit =
                     prefix.length() == target.spec().unitLength(); // A smaller prefix must not grow into a whole unit.
             OptionalLong unit = isUnit ? plan.unitOnceContaining(prefix) : OptionalLong.empty();
@@ -235,6 +240,19 @@ public final class PoolRestorer {
                             .exception();
             };
             translated.add(new RowChange(key, row.value()));
+        }
+
+        /** Skips a block that the target pool does not have. It is only a routing hint, so nothing is lost. */
+        private void addBlock(Prefix inside, RowChange row) {
+            int length = source.spec().options().blockLength();
+            BlockLayout layout = BlockLayout.of(target.spec());
+            if (layout != null
+                    && length == layout.length()
+                    && inside.family() == target.spec().cidr().family()) {
+                layout.block(Prefix.masked(inside.family(), inside.hi(), inside.lo(), length))
+                        .ifPresent(block ->
+                                translated.add(new RowChange(RowKeys.block(target.instance(), block), row.value())));
+            }
         }
 
         void addSkipped(LeftOut skipped) {

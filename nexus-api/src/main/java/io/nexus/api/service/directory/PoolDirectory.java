@@ -5,6 +5,7 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
 import java.util.List;
 import java.util.Map;
@@ -99,8 +100,21 @@ public interface PoolDirectory {
      * @param onHold the number of unallocated units that are on hold, quarantined or declined
      * @param crossedThreshold the highest utilization threshold that counts as crossed, in percent; 0 for none
      * @param toVacate the number of allocations outside the range to which the pool is shrinking
+     * @param blocks {@link BlockSummaryRow#NONE} for a pool without blocks
      */
-    record PoolUsage(long allocated, long size, boolean sealed, long onHold, int crossedThreshold, long toVacate) {
+    record PoolUsage(
+            long allocated,
+            long size,
+            boolean sealed,
+            long onHold,
+            int crossedThreshold,
+            long toVacate,
+            BlockSummaryRow blocks) {
+
+        /** Creates the usage of a pool without blocks. */
+        public PoolUsage(long allocated, long size, boolean sealed, long onHold, int crossedThreshold, long toVacate) {
+            this(allocated, size, sealed, onHold, crossedThreshold, toVacate, BlockSummaryRow.NONE);
+        }
 
         /** Creates a usage with no units on hold. */
         public PoolUsage(long allocated, long size, boolean sealed) {

@@ -11,6 +11,7 @@ import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Restoration;
+import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.CutoffsRow;
@@ -41,8 +42,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     private static final Logger LOG = LoggerFactory.getLogger(StorePoolDirectory.class);
-    private static final List<Byte> POOL_ROW_KINDS =
-            List.of(RowKeys.POOL, RowKeys.COUNTERS, RowKeys.CUTOFFS, RowKeys.RESTORATION, RowKeys.BNG);
+    private static final List<Byte> POOL_ROW_KINDS = List.of(
+            RowKeys.POOL, RowKeys.COUNTERS, RowKeys.CUTOFFS, RowKeys.RESTORATION, RowKeys.BNG, RowKeys.BLOCK_SUMMARY);
 
     private final NodeStore store;
     private final int segments;
@@ -52,6 +53,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     private final Map<String, PoolEntry> sortedById = new ConcurrentSkipListMap<>();
     private final Map<Integer, OpenedPool> opened = new ConcurrentHashMap<>();
     private final Map<Integer, CountersRow> counters = new ConcurrentHashMap<>();
+    private final Map<Integer, BlockSummaryRow> blocks = new ConcurrentHashMap<>();
     /** By pool instance, the allocations that a bulk release of a BNG has ended but the counters still include. */
     private final Map<Integer, Long> pendingReleases = new ConcurrentHashMap<>();
     /** The pools that are being restored from a backup. */
@@ -176,7 +178,8 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
                         openedPool.sealed,
                         row.resting(),
                         row.crossed(),
-                        row.leaving());
+                        row.leaving(),
+                        blocks.getOrDefault(instance, BlockSummaryRow.NONE));
     }
 
     @Override
@@ -219,7 +222,8 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
             if (kind == RowKeys.COUNTERS
                     || kind == RowKeys.CUTOFFS
                     || kind == RowKeys.RESTORATION
-                    || kind == RowKeys.BNG) {
+                    || kind == RowKeys.BNG
+                    || kind == RowKeys.BLOCK_SUMMARY) {
                 apply(changeSet.stream(), change.key(), change.value()); // the common case, which needs no lock
             } else if (kind == RowKeys.POOL || kind == RowKeys.ENTRY) {
                 synchronized (writeLock) {
@@ -268,6 +272,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
         for (PoolEntry pool : pools) {
             opened.remove(pool.instance());
             counters.remove(pool.instance());
+            blocks.remove(pool.instance());
             pendingReleases.remove(pool.instance());
             allocationRates.forget(pool.instance());
             restoring.remove(pool.instance());
@@ -290,6 +295,8 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
                 case RowKeys.CUTOFFS -> applyCutoffs(instance, value);
                 case RowKeys.RESTORATION -> applyRestoration(instance, value);
                 case RowKeys.BNG -> bngs.apply(key, value);
+                case RowKeys.BLOCK_SUMMARY ->
+                    blocks.compute(instance, (same, before) -> value == null ? null : BlockSummaryRow.decode(value));
                 default -> throw new IllegalArgumentException("The key does not belong to a pool row.");
             }
         } catch (RuntimeException e) {

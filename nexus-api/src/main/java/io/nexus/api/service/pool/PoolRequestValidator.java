@@ -67,10 +67,11 @@ public final class PoolRequestValidator {
     private static PoolOptions options(Requests.PoolOptions requested) {
         String attribute = requested.radiusAttribute();
         return new PoolOptions(
-                attribute.isEmpty()
-                        ? null
-                        : RequestValidator.value("radius_attribute", RadiusAttribute.parse(attribute)),
-                requested.allAddresses());
+                        attribute.isEmpty()
+                                ? null
+                                : RequestValidator.value("radius_attribute", RadiusAttribute.parse(attribute)),
+                        requested.allAddresses())
+                .withBlockLength(requested.blockLength());
     }
 
     /** Throws one exception that lists all problems of the pool. */

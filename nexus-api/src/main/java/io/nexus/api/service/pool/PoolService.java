@@ -71,6 +71,7 @@ public final class PoolService {
     private final SingleReplicaPools singleReplicaPools;
     private final DefaultGatewayCheck gatewayCheck;
     private final ShrinkLeaseTracker shrinkLeases;
+    private final BlockService blocks;
 
     private final ProvisioningGuard guard;
 
@@ -85,8 +86,10 @@ public final class PoolService {
             CommandRouter router,
             ReplicaFreshness replicaFreshness,
             SingleReplicaPools singleReplicaPools,
-            Lookups lookups) {
+            Lookups lookups,
+            BlockService blocks) {
         this.router = router;
+        this.blocks = blocks;
         this.replicaFreshness = replicaFreshness;
         this.commands = new PoolCommands(router);
         this.deletion = new PoolDeletion(commands, router);
@@ -228,11 +231,12 @@ public final class PoolService {
             requireFeatureLevel(wanted);
             Command command = new Command.UpdatePool(entry.instance(), entry.revision(), wanted);
             return Futures.either(
-                    gatewayCheck.withGatewayReserved(
-                            entry,
-                            wanted,
-                            context,
-                            () -> call.submit(command).thenCompose(result -> changed(result, context))),
+                    blocks.requireUnaffected(entry, wanted, context)
+                            .thenCompose(unaffected -> gatewayCheck.withGatewayReserved(
+                                    entry,
+                                    wanted,
+                                    context,
+                                    () -> call.submit(command).thenCompose(result -> changed(result, context)))),
                     CompletableFuture::completedFuture,
                     problem -> problem.reason() == Reason.POOL_CHANGED && attemptsLeft > 1
                             ? update(change, id, call, attemptsLeft - 1, context)
@@ -243,12 +247,24 @@ public final class PoolService {
     /** The router would refuse the command too, but without naming the feature, and only after the gateway check. */
     private void requireFeatureLevel(PoolSpec spec) {
         if (spec.requiredFeatureLevel() > router.featureLevel()) {
-            String feature = spec.range() != null
-                    ? "A pool with a range"
-                    : spec.options().allAddresses() ? "A pool with all_addresses" : "A pool with a radius_attribute";
-            throw Problem.upgradeRequired(feature, spec.requiredFeatureLevel(), router.featureLevel())
+            throw Problem.upgradeRequired(
+                            "A pool with " + newestOption(spec), spec.requiredFeatureLevel(), router.featureLevel())
                     .exception();
         }
+    }
+
+    private static String newestOption(PoolSpec spec) {
+        if (spec.options().blockLength() != 0) {
+            return "a block_length";
+        }
+        if (spec.range() != null) {
+            return "a range";
+        }
+        return spec.options().allAddresses() ? "all_addresses" : "a radius_attribute";
+    }
+
+    public BlockService blocks() {
+        return blocks;
     }
 
     private CompletableFuture<ChangedPool> changed(CommandResult result, CallContext context) {

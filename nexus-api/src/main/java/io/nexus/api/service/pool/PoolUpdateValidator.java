@@ -23,6 +23,7 @@ final class PoolUpdateValidator {
             "range",
             "all_addresses",
             "radius_attribute",
+            "block_length",
             "gateway",
             "exclusions",
             "dns",
@@ -116,7 +117,10 @@ final class PoolUpdateValidator {
                 fields.contains("all_addresses")
                         ? wanted.allAddresses()
                         : current.options().allAddresses(),
-                fields.contains("radius_attribute") ? wanted.radiusAttribute() : named);
+                fields.contains("radius_attribute") ? wanted.radiusAttribute() : named,
+                fields.contains("block_length")
+                        ? wanted.blockLength()
+                        : current.options().blockLength());
     }
 
     private static Requests.Terms terms(PoolTerms current, Requests.Terms wanted, Collection<String> fields) {

@@ -32,6 +32,7 @@ import io.nexus.api.tls.NodeTls;
 import io.nexus.api.transport.http.route.ActivityRoutes;
 import io.nexus.api.transport.http.route.AlertRoutes;
 import io.nexus.api.transport.http.route.ApiV1Routes;
+import io.nexus.api.transport.http.route.BlockRoutes;
 import io.nexus.api.transport.http.route.BngRoutes;
 import io.nexus.api.transport.http.route.BodyReader;
 import io.nexus.api.transport.http.route.CatalogueRoutes;
@@ -239,6 +240,7 @@ public final class HttpServer implements AutoCloseable {
         new RecordRoutes(services.records()).register(routes);
         new CatalogueRoutes(services.catalogue()).register(routes);
         new UsageRoutes(services.usage()).register(routes);
+        new BlockRoutes(services.pools().blocks()).register(routes);
         new RadiusRoutes(services.radius().access(), services.radius().accounting()).register(routes);
         new VerifyRoutes(services.verifications()).register(routes);
         new KeyRoutes(services.keyspace()).register(routes);

@@ -15,6 +15,7 @@ import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.lookup.LookupFixture;
 import io.nexus.api.service.lookup.LookupService;
+import io.nexus.api.service.pool.BlockService;
 import io.nexus.api.service.pool.PoolReader;
 import io.nexus.api.service.pool.PoolReader.PoolListing;
 import io.nexus.api.service.pool.PoolService;
@@ -68,7 +69,12 @@ final class DemandedReadsTest extends LookupFixture {
                 new PoolResolver(c.directory, c.directory.catalogueDirectory(), none, ids, System::nanoTime);
         contexts = new CallContextFactory(directory, poolResolver, ids);
         pools = new PoolReader(
-                new PoolService(none, ages, new SingleReplicaPools(c, 3), c.lookups),
+                new PoolService(
+                        none,
+                        ages,
+                        new SingleReplicaPools(c, 3),
+                        c.lookups,
+                        new BlockService(none, ages, InstantSource.system(), Runnable::run)),
                 new LookupService(c.lookups, "c", new Meters()));
     }
 

@@ -68,12 +68,12 @@ class AccessMatrixIntegrationTest {
                     + "|GET /(metrics|hashring|cluster/status|openapi.json|api/v1/(nodes|alerts|activity|whoami|(pools|groups)(/\\{id}(/usage)?)?))";
     private static final String HISTORY = ".*HistoryService/.*|GET /api/v1/(history/.*|explain)";
     private static final String READING =
-            ".*(Allocation|Bng|Query|Pool|Usage|Isp|Record|Event|Keyspace|Watch|Stream|Search)Service/(Get|List|Lookup|Stream|Watch|Calls|Search).*"
-                    + "|GET /(lookup|api/v1/(allocations|bngs|pools|radius/report|isps|subscribers|sessions|devices|conflicts|events|refusals|search|keys|watch).*)";
+            ".*(Allocation|Block|Bng|Query|Pool|Usage|Isp|Record|Event|Keyspace|Watch|Stream|Search)Service/(Get|List|Lookup|Stream|Watch|Calls|Search).*"
+                    + "|GET /(lookup|api/v1/(allocations|blocks|bngs|pools|radius/report|isps|subscribers|sessions|devices|conflicts|events|refusals|search|keys|watch).*)";
     private static final String ALLOCATING = ".*(Allocation|Gateway)Service/.*|.*/(Put|Delete)Session|POST /[a-z]+"
             + "|\\w+ /api/v1/(allocations.*|offers|radius/.*|gateways/.*|subscribers/\\{id}/session)";
     private static final String PROVISIONING =
-            ".*\\.(Pool|Group|Isp|Record|Disconnect)Service/.*|\\w+ /api/v1/(pools|groups|isps|subscribers|devices).*";
+            ".*\\.(Pool|Group|Isp|Record|Disconnect)Service/.*|\\w+ /api/v1/(?!.*/blocks)(pools|groups|isps|subscribers|devices).*";
 
     /** A text that only the other tenant's data contains. */
     private static final String SECRET = "tenant-secret";

@@ -80,6 +80,14 @@ final class OpenApiAnswersTest {
         get("/api/v1/pools/p/reservations");
         get("/api/v1/pools/p/reservations?prefix=10.0.0.0/28&page_size=1&page_token=10.0.0.1");
         get("/api/v1/pools/p/usage");
+        post("/api/v1/pools", "{\"id\":\"shared\",\"cidr\":\"10.77.0.0/24\",\"block_length\":28}");
+        String block = "{\"prefix\":\"10.77.0.16/28\",\"gateway_id\":\"a\"}";
+        post("/api/v1/pools/shared/blocks", block);
+        post("/api/v1/pools/shared/blocks", block);
+        get("/api/v1/blocks?pool_id=shared");
+        get("/api/v1/blocks?gateway=a&format=text");
+        post("/api/v1/pools/shared/blocks/release", "{\"all\":true}");
+        get("/api/v1/pools/shared");
         get("/api/v1/pools/p/map?prefix=10.0.0.0/28");
         nexus.cluster.passSeconds(1);
         call("DELETE", "/api/v1/pools/p/reservations/10.0.0.7", null);

@@ -13,9 +13,11 @@ import io.nexus.api.service.record.RecordKind;
 import io.nexus.api.transport.http.json.OpenApiDocument;
 import io.nexus.api.v1.AddressMap;
 import io.nexus.api.v1.AllocateResponse;
+import io.nexus.api.v1.BindBlockResponse;
 import io.nexus.api.v1.ExplainResponse;
 import io.nexus.api.v1.HashringResponse;
 import io.nexus.api.v1.ListAlertsResponse;
+import io.nexus.api.v1.ListBlocksResponse;
 import io.nexus.api.v1.ListBngsResponse;
 import io.nexus.api.v1.ListEventsResponse;
 import io.nexus.api.v1.ListRefusalsResponse;
@@ -23,6 +25,7 @@ import io.nexus.api.v1.ListReservationsResponse;
 import io.nexus.api.v1.LookupResponse;
 import io.nexus.api.v1.RadiusReport;
 import io.nexus.api.v1.RecordConflict;
+import io.nexus.api.v1.ReleaseBlocksResponse;
 import io.nexus.api.v1.ReleaseGatewayResponse;
 import io.nexus.api.v1.ReleaseResponse;
 import io.nexus.api.v1.RenewResponse;
@@ -89,6 +92,9 @@ final class OpenApiSchemasTest {
     void messageSchemas_matchTheProtobufDescriptors() {
         List.of(
                         AddressMap.getDescriptor(),
+                        ListBlocksResponse.getDescriptor(),
+                        BindBlockResponse.getDescriptor(),
+                        ReleaseBlocksResponse.getDescriptor(),
                         AllocateResponse.getDescriptor(),
                         ListAlertsResponse.getDescriptor(),
                         ExplainResponse.getDescriptor(),

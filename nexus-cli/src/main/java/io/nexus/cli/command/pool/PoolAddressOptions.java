@@ -1,6 +1,8 @@
 package io.nexus.cli.command.pool;
 
+import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
+import io.nexus.cli.command.option.Texts;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.Table;
@@ -8,12 +10,13 @@ import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of {@code pool create} and {@code pool update} for the range, the gateway, PPP and the RADIUS attribute. */
+/** The options of {@code pool create} and {@code pool update} for the range, the gateway, PPP, the RADIUS attribute and blocks. */
 final class PoolAddressOptions {
     @Option(
             names = "--range",
@@ -42,7 +45,18 @@ final class PoolAddressOptions {
     @Nullable
     String gateway;
 
+    @Option(
+            names = "--block-length",
+            paramLabel = "LENGTH",
+            description =
+                    "Keep each BNG's addresses in prefixes of this length, which it announces instead of host routes. 0: no blocks.")
+    @Nullable
+    Integer blockLength;
+
     PoolSpec.Builder applyTo(PoolSpec.Builder spec) {
+        if (blockLength != null) {
+            spec.setBlockLength(blockLength);
+        }
         if (gateway != null) {
             spec.setGateway(gateway);
         }
@@ -70,20 +84,24 @@ final class PoolAddressOptions {
         if (radiusAttribute != null) {
             fields.add("radius_attribute");
         }
+        if (blockLength != null) {
+            fields.add("block_length");
+        }
         return fields;
     }
 
-    /** A level-0 build skips protobuf fields that it does not know, and creates the pool without them. */
+    /** An older build skips protobuf fields that it does not know, and creates the pool without them. */
     static void requireApplied(PoolSpec requested, PoolSpec created) {
         if ((!requested.getRange().isEmpty() && created.getRange().isEmpty())
+                || requested.getBlockLength() != created.getBlockLength()
                 || (requested.getAllAddresses() && !created.getAllAddresses())
                 || (!requested.getRadiusAttribute().isEmpty()
                         && created.getRadiusAttribute().isEmpty())) {
             throw new CommandException(
                     ExitCode.REFUSED,
                     "The node runs an older version and created pool " + created.getId()
-                            + " without --range, --all-addresses and --radius-attribute. Delete the pool and finish the"
-                            + " upgrade first.");
+                            + " without one of --range, --all-addresses, --radius-attribute and --block-length."
+                            + " Delete the pool and finish the upgrade first.");
         }
     }
 
@@ -102,7 +120,15 @@ final class PoolAddressOptions {
         return "- (a BNG that uses the HTTP API assumes " + firstHost.address() + ")";
     }
 
-    static void show(PoolSpec spec, Table table) {
+    static void show(Pool pool, Table table) {
+        PoolSpec spec = pool.getSpec();
+        if (spec.getBlockLength() != 0) {
+            table.row("blocks", "/" + spec.getBlockLength() + ", " + pool.getBoundBlocks() + " bound");
+            table.row("host routes", pool.getOutsideBlocks() + " (leases outside their BNG's blocks)");
+        }
+        if (pool.getBlocksPausedUntil() > Instant.now().getEpochSecond()) {
+            table.row("blocks paused", "until " + Texts.time(pool.getBlocksPausedUntil()));
+        }
         if (spec.getAllAddresses()) {
             table.row("all addresses", "yes");
         }

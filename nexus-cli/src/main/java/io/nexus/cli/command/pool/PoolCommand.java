@@ -259,7 +259,7 @@ public final class PoolCommand {
         if (pool.getThresholdCrossed() > 0) {
             table.row("crossed", pool.getThresholdCrossed() + " %");
         }
-        PoolAddressOptions.show(spec, table);
+        PoolAddressOptions.show(pool, table);
         LeasePolicyOptions.show(spec, table);
         spec.getMetadataMap().forEach((key, value) -> table.row("meta " + key, value));
         if (!pool.getToken().isEmpty()) {

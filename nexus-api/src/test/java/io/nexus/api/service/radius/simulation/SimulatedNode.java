@@ -22,6 +22,7 @@ import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.lookup.Lookups;
 import io.nexus.api.service.lookup.PoolGroupReader;
+import io.nexus.api.service.pool.BlockService;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.IspService;
 import io.nexus.api.service.pool.PoolGroupService;
@@ -81,7 +82,12 @@ final class SimulatedNode {
         allocations = new AllocationService(
                 new PoolGroupReader(replica, Runnable::run), router, lagging, meters, poolId -> 0);
         lookups = new LookupService(lagging, LocalCluster.NODE, new Meters());
-        pools = new PoolService(router, ages, new SingleReplicaPools(view, 3), lagging);
+        pools = new PoolService(
+                router,
+                ages,
+                new SingleReplicaPools(view, 3),
+                lagging,
+                new BlockService(router, ages, InstantSource.system(), Runnable::run));
         catalogue = new CatalogueServices(
                 new PoolGroupService(directory.catalogueDirectory(), ages, router),
                 new IspService(directory.catalogueDirectory(), ages, router),

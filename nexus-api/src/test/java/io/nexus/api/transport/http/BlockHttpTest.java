@@ -1,0 +1,148 @@
+package io.nexus.api.transport.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.nexus.api.transport.http.HttpFixture.Answer;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class BlockHttpTest {
+    private static final String BLOCKS = "\"all_addresses\":true,\"block_length\":30";
+
+    private final HttpFixture http = new HttpFixture();
+
+    @BeforeEach
+    void createPool() {
+        http.pool("p", "10.0.0.0/28", BLOCKS);
+    }
+
+    @AfterEach
+    void close() {
+        http.close();
+    }
+
+    private String login(String subscriber, String pool, String gateway) {
+        return http.allocate(subscriber, pool, "\"gateway_id\":\"" + gateway + "\"")
+                .text("ip");
+    }
+
+    private Answer send(String method, String path, String body) {
+        return http.send(method, "/api/v1/pools/" + path, body.replace('\'', '"'));
+    }
+
+    private String routes(String query) {
+        return http.get("/api/v1/blocks?format=text&" + query).body();
+    }
+
+    @Test
+    void textList_hasTheBlocksOfOneBngInOneAddressSpace() {
+        http.pool("vpn", "10.0.0.0/28", BLOCKS, "\"space\":\"red\"");
+        login("jane", "p", "a");
+        login("john", "p", "b");
+        login("joe", "vpn", "b");
+
+        assertThat(routes("gateway=b")).isEqualTo("10.0.0.4/30\n");
+        assertThat(routes("gateway=b&space=red")).isEqualTo("10.0.0.0/30\n");
+        assertThat(routes("gateway=b&pool_id=vpn")).isEqualTo("10.0.0.0/30\n");
+        assertThat(routes("gateway=c")).isEmpty();
+    }
+
+    @Test
+    void pages_coverEveryBlockOnce() {
+        http.pool("q", "10.0.1.0/28", BLOCKS);
+        for (String gateway : List.of("a", "b", "c")) {
+            login(gateway, "p", gateway);
+            login(gateway, "q", gateway);
+        }
+
+        List<String> prefixes = new ArrayList<>();
+        String token = "";
+        do {
+            JsonNode page =
+                    http.get("/api/v1/blocks?page_size=2&page_token=" + token).json();
+            prefixes.addAll(page.path("blocks").findValuesAsText("prefix"));
+            token = page.path("next_page_token").asText();
+        } while (!token.isEmpty());
+        assertThat(prefixes)
+                .containsExactly(
+                        "10.0.0.0/30", "10.0.0.4/30", "10.0.0.8/30", "10.0.1.0/30", "10.0.1.4/30", "10.0.1.8/30");
+    }
+
+    @Test
+    void releasedBlock_isWithdrawn_andCanBeBoundAfterAnHour() {
+        String ip = login("jane", "p", "a");
+        String bind = "{'prefix':'10.0.0.0/30','gateway_id':'b'}";
+        assertThat(send("POST", "p/blocks", bind).text("error")).contains("is bound to a");
+
+        assertThat(send("POST", "p/blocks/release", "{'gateway_id':'a'}").text("released"))
+                .isEqualTo("1");
+        assertThat(routes("gateway=a")).isEmpty();
+        assertThat(http.get("/api/v1/blocks").json().at("/blocks/0/state").asText())
+                .isEqualTo("RESTING");
+        assertThat(send("POST", "p/blocks", bind).status()).isEqualTo(409);
+
+        http.cluster.passSeconds(3_601);
+        assertThat(send("POST", "p/blocks", bind).status()).isEqualTo(201);
+        assertThat(send("POST", "p/blocks", bind).status()).isEqualTo(200);
+        assertThat(routes("gateway=b")).isEqualTo("10.0.0.0/30\n");
+        assertThat(http.get("/api/v1/pools/p").text("outside_blocks")).isEqualTo("1");
+        assertThat(login("jane", "p", "a")).isEqualTo(ip);
+    }
+
+    @Test
+    void update_isRefusedWhileItAffectsABoundBlock() {
+        send("POST", "p/blocks", "{'prefix':'10.0.0.8/30','gateway_id':'a'}");
+
+        assertThat(send("PATCH", "p", "{'cidr':'10.0.0.0/29'}").text("error")).contains("block release 10.0.0.8/30");
+        assertThat(send("PATCH", "p", "{'block_length':29}").text("reason")).isEqualTo("POOL_IN_USE");
+        assertThat(http.delete("/api/v1/pools/p").status()).isEqualTo(409);
+        assertThat(send("PATCH", "p", "{'cidr':'10.0.0.0/27','hold_seconds':5}").text("block_length"))
+                .isEqualTo("30");
+        assertThat(routes("gateway=a")).isEqualTo("10.0.0.8/30\n");
+
+        send("POST", "p/blocks/release", "{'all':true}");
+        assertThat(send("PATCH", "p", "{'block_length':29}").text("block_length"))
+                .isEqualTo("29");
+        login("jane", "p", "b");
+        assertThat(routes("gateway=b")).isEmpty();
+        http.cluster.passSeconds(3_601);
+        login("john", "p", "b");
+        assertThat(routes("gateway=b")).endsWith("/29\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "format=text, gateway",
+        "gateway=, gateway",
+        "gateway=a&vrf=red, vrf",
+        "page_token=x, page_token",
+        "page_size=10001, page_size"
+    })
+    void badList_namesTheParameter(String query, String field) {
+        assertThat(http.get("/api/v1/blocks?" + query, "Accept", "application/json")
+                        .text("field"))
+                .isEqualTo(field);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "p/blocks/release | {} | all",
+                "p/blocks/release | {'all':true,'gateway_id':'a'} | all",
+                "p/blocks/release | {'prefix':'10.0.0.0/30','gateway_id':''} | gateway_id",
+                "p/blocks/release | {'prefix':'10.0.0.0/30','gateway':'a'} | gateway",
+                "p/blocks | {'prefix':'10.0.0.0/29','gateway_id':'a'} | prefix",
+                "p/blocks | {'prefix':'10.0.0.0/30'} | gateway_id"
+            })
+    void badCommand_namesTheField(String path, String body, String field) {
+        assertThat(send("POST", path, body).text("field")).isEqualTo(field);
+    }
+}
