@@ -31,6 +31,8 @@ record IndexKey(Kind kind, String name) {
             return List.of(ANY, new IndexKey(Kind.POOL, configured.pool().spec().id()));
         } else if (value instanceof Watched.PoolThreshold threshold) {
             return List.of(ANY, new IndexKey(Kind.POOL, threshold.pool().spec().id()));
+        } else if (value instanceof Watched.BoundBlock block) {
+            return List.of(new IndexKey(Kind.POOL, block.pool().spec().id()));
         }
         return List.of(new IndexKey(Kind.SUBTREE, value.path().get(0)));
     }

@@ -92,6 +92,9 @@ final class SegmentScan implements Scan {
         if (selectors.stream().anyMatch(selector -> selector.subtree() != null)) {
             CatalogueSubtrees.KINDS.forEach(kind -> ranges.add(all(CatalogueKeys.prefix(kind))));
         }
+        pools.values().stream()
+                .filter(pool -> selectors.stream().anyMatch(selector -> selector.namesBlocksOf(pool)))
+                .forEach(pool -> ranges.add(all(RowKeys.blocksOf(pool.instance()))));
         if (filter.scope().isUnlimited() && selectors.stream().anyMatch(SegmentScan::matchesAllAllocations)) {
             ranges.add(all(RowKeys.allOf(RowKeys.ALLOCATION)));
             return;
@@ -188,6 +191,8 @@ final class SegmentScan implements Scan {
             row = WatchHub.groupOrIsp(key, value);
         } else if (RowKeys.kind(key) == RowKeys.COUNTERS) {
             row = threshold(key, value);
+        } else if (RowKeys.kind(key) == RowKeys.BLOCK) {
+            row = BlockBindings.ofRow(pools.get(RowKeys.instance(key)), key, value);
         } else if (!UnitRow.isAllocation(value)) {
             return; // The unit is no longer allocated.
         } else {

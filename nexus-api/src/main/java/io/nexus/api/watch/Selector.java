@@ -1,5 +1,6 @@
 package io.nexus.api.watch;
 
+import io.nexus.api.watch.keyspace.BlockKeys;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Ids;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * One criterion of a watch. A null component matches anything.
  *
  * @param allocations matches allocations
- * @param pools matches the configuration and threshold state of pools
+ * @param pools matches the configuration and threshold state of pools, or their blocks if the path names them
  * @param address matches the allocation that contains this address
  * @param subtree matches keys of this subtree, and then no allocations or pools
  * @param path the decoded path below the subtree or the pool; everything under it matches
@@ -34,9 +35,16 @@ record Selector(
         return new Selector(true, true, pool, null, null, null, null, List.of());
     }
 
-    /** Selects one key of a pool, or, if {@code leaf} is null, all its keys. Allocations are not included. */
+    /** Selects one key of a pool, or, if {@code leaf} is null, its configuration and threshold state. */
     static Selector ofPool(String pool, @Nullable String leaf) {
         return new Selector(false, true, pool, null, null, null, null, leaf == null ? List.of() : List.of(leaf));
+    }
+
+    /** Selects one block of a pool, or all its blocks if {@code block} is null. */
+    static Selector blocks(String pool, @Nullable Prefix block) {
+        List<String> path =
+                block == null ? List.of(BlockKeys.DIRECTORY) : List.of(BlockKeys.DIRECTORY, block.toString());
+        return new Selector(false, true, pool, null, null, null, null, path);
     }
 
     static Selector allocations(@Nullable String pool, @Nullable String subscriber) {
@@ -89,6 +97,14 @@ record Selector(
                 + ", path=[" + String.join(", ", path) + "]]";
     }
 
+    /**
+     * True if the selector names blocks of this pool. A wider selector matches no block, because programs that were written
+     * before blocks existed expect only the other keys of a pool.
+     */
+    boolean namesBlocksOf(PoolEntry entry) {
+        return !path.isEmpty() && matches(entry, BlockKeys.DIRECTORY);
+    }
+
     boolean matches(Watched value) {
         if (value instanceof Watched.Allocated allocated) {
             return allocations && matches(allocated.view().allocation());
@@ -96,6 +112,9 @@ record Selector(
             return matches(configured.pool(), "config");
         } else if (value instanceof Watched.PoolThreshold threshold) {
             return matches(threshold.pool(), "threshold");
+        } else if (value instanceof Watched.BoundBlock block) {
+            return namesBlocksOf(block.pool())
+                    && (path.size() == 1 || path.get(1).equals(block.prefix()));
         }
         return subtree != null && matches(value.path());
     }

@@ -3,6 +3,7 @@ package io.nexus.api.watch;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.service.access.Scope;
+import io.nexus.api.watch.keyspace.BlockKeys;
 import io.nexus.api.watch.keyspace.CatalogueSubtrees;
 import io.nexus.api.watch.keyspace.KeyPath;
 import io.nexus.statemachine.model.AddressText;
@@ -129,6 +130,10 @@ record WatchFilter(List<Selector> selectors, WatchScope scope) {
         }
         if (path.size() == 1) {
             return Selector.ofPool(path.get(0), null);
+        }
+        if (path.get(1).equals(BlockKeys.DIRECTORY)) {
+            List<String> block = path.subList(2, path.size());
+            return Selector.blocks(path.get(0), block.isEmpty() ? null : BlockKeys.prefix(PREFIXES, block));
         }
         boolean isLeaf =
                 path.size() == 2 && (path.get(1).equals("config") || path.get(1).equals("threshold"));

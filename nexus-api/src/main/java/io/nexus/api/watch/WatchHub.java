@@ -119,6 +119,7 @@ public final class WatchHub implements CommitListener, FeedListener {
                 kept.add(update);
             }
         }
+        kept.addAll(BlockBindings.changedBy(updates, pools));
         committed.set(after.stream(), new Committed(after, kept));
     }
 
@@ -217,6 +218,10 @@ public final class WatchHub implements CommitListener, FeedListener {
             PoolEntry pool = pool(row.key());
             return WatchChange.of(
                     threshold(pool, after == null ? before : after), before == null ? null : threshold(pool, before));
+        }
+        if (RowKeys.kind(row.key()) == RowKeys.BLOCK) {
+            PoolEntry pool = pool(row.key());
+            return WatchChange.of(BlockBindings.decode(pool, after), BlockBindings.decode(pool, before));
         }
         Watched.Allocated current = allocation(row.key(), after);
         Watched.Allocated previous = allocation(row.key(), before);

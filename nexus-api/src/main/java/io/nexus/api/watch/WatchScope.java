@@ -82,6 +82,8 @@ final class WatchScope {
             return allowsPool(config.pool());
         } else if (value instanceof Watched.PoolThreshold threshold) {
             return allowsPool(threshold.pool());
+        } else if (value instanceof Watched.BoundBlock block) {
+            return allowsPool(block.pool());
         } else if (value instanceof Watched.PoolGroup group) {
             // An earlier revision of the group may have pools outside the scope.
             return current.hasGroup(group.group().id()) && scope.allowsGroup(group.group());

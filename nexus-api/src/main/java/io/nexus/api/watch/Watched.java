@@ -2,6 +2,7 @@ package io.nexus.api.watch;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nexus.api.service.AllocationView;
+import io.nexus.api.watch.keyspace.BlockKeys;
 import io.nexus.api.watch.keyspace.KeyPath;
 import io.nexus.statemachine.model.AddressConflict;
 import io.nexus.statemachine.model.GroupEntry;
@@ -73,6 +74,24 @@ public sealed interface Watched {
         @Override
         public int instance() {
             return pool.instance();
+        }
+    }
+
+    /** A block of a pool, and the gateway id of the BNG that it is bound to. */
+    record BoundBlock(PoolEntry pool, String prefix, String gateway) implements Watched {
+        @Override
+        public String key() {
+            return KeyPath.of("pools", pool.spec().id(), BlockKeys.DIRECTORY, prefix)
+                    .toString();
+        }
+
+        @Override
+        public int instance() {
+            return pool.instance();
+        }
+
+        public JsonNode json() {
+            return BlockKeys.json(pool, prefix, gateway);
         }
     }
 

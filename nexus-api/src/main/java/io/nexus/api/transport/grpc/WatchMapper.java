@@ -110,6 +110,8 @@ final class WatchMapper {
                     .setSize(threshold.size()));
         } else if (value instanceof Watched.PoolGroup grouped) {
             out.setGroup(CatalogueMapper.group(grouped.group()));
+        } else if (value instanceof Watched.BoundBlock block) {
+            out.setJson(block.json().toString());
         } else if (value instanceof Watched.Json plain) {
             out.setJson(plain.json().toString());
         }

@@ -103,6 +103,8 @@ final class WatchEventEncoder {
                     .put("crossed", threshold.crossed())
                     .put("allocated", threshold.allocated())
                     .put("size", threshold.size());
+        } else if (value instanceof Watched.BoundBlock block) {
+            return block.json();
         } else if (value instanceof Watched.PoolGroup grouped) {
             return CatalogueJson.group(grouped.group());
         }

@@ -11,6 +11,7 @@ import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.CutoffsRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.storage.NodeStore;
@@ -24,7 +25,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
-/** The subtree {@code /nexus/pools/{pool}/}, with the keys {@code config}, {@code threshold} and {@code bitmap}. */
+/**
+ * The subtree {@code /nexus/pools/{pool}/}, with the keys {@code config}, {@code threshold} and {@code bitmap}, and the
+ * directory {@link BlockKeys blocks}.
+ */
 public final class PoolsSubtree implements Subtree {
     /** A bitmap is built from the pool's rows. Reading this many takes about a second. */
     static final int MAX_BITMAP_ROWS = 1 << 20;
@@ -53,9 +57,15 @@ public final class PoolsSubtree implements Subtree {
 
     @Override
     public Value get(List<String> path) {
-        PoolEntry pool = path.size() == 2 ? pools.byId(path.get(0)) : null;
+        boolean isBlock = path.size() > 2 && path.get(1).equals(BlockKeys.DIRECTORY);
+        PoolEntry pool = path.size() == 2 || isBlock ? pools.byId(path.get(0)) : null;
         if (pool == null) {
             return new Value(null, Set.of(META_SEGMENT));
+        }
+        if (isBlock) {
+            Prefix block = BlockKeys.prefix("key", path.subList(2, path.size()));
+            return new Value(
+                    BlockKeys.get(store.segment(pool.segment()), pool, block), Set.of(META_SEGMENT, pool.segment()));
         }
         return switch (path.get(1)) {
             case CONFIG -> new Value(ApiV1Json.pool(pool), Set.of(META_SEGMENT));
@@ -70,10 +80,17 @@ public final class PoolsSubtree implements Subtree {
         if (path.isEmpty()) {
             return ids(pools.all(), after, max);
         }
-        PoolEntry pool = path.size() == 1 ? pools.byId(path.get(0)) : null;
+        boolean isBlocks = path.size() == 2 && path.get(1).equals(BlockKeys.DIRECTORY);
+        PoolEntry pool = path.size() == 1 || isBlocks ? pools.byId(path.get(0)) : null;
+        if (pool != null && isBlocks) {
+            return BlockKeys.list(store.segment(pool.segment()), pool, after, max);
+        }
         List<Child> children = new ArrayList<>();
         if (pool != null) {
             children.add(Child.leaf(BITMAP, null));
+            if (pool.spec().options().blockLength() != 0) {
+                children.add(Child.directory(BlockKeys.DIRECTORY));
+            }
             children.add(Child.leaf(CONFIG, ApiV1Json.pool(pool)));
             ObjectNode threshold = threshold(pool);
             if (threshold != null) {
