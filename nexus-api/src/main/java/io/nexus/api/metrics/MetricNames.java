@@ -33,6 +33,8 @@ public final class MetricNames {
     public static final String POOL_UTILIZATION = "nexus_pool_utilization";
     public static final String POOL_THRESHOLD = "nexus_pool_threshold";
     public static final String POOL_CROSSINGS = "nexus_pool_threshold_crossings_total";
+    public static final String POOL_BOUND_BLOCKS = "nexus_pool_bound_blocks";
+    public static final String POOL_OUTSIDE_BLOCKS = "nexus_pool_leases_outside_blocks";
     public static final String POOL_FULL = "nexus_pool_full_seconds";
     public static final String BNGS = "nexus_bngs";
     public static final String BNG_SILENT = "nexus_bng_silent";
@@ -129,6 +131,8 @@ public final class MetricNames {
             gauge(POOL_UTILIZATION, "Allocated fraction of the pool, 0 to 1", "pool"),
             gauge(POOL_THRESHOLD, "Highest utilization threshold crossed, 0 to 1; 0 if none", "pool"),
             counter(POOL_CROSSINGS, "Utilization threshold crossings seen by this node", "pool", "direction"),
+            gauge(POOL_BOUND_BLOCKS, "Blocks bound to BNGs", "pool"),
+            gauge(POOL_OUTSIDE_BLOCKS, "Leases outside their BNG's blocks, which need host routes", "pool"),
             gauge(POOL_FULL, "Projected time to exhaustion, for the 100 pools that fill first", "pool"),
             gauge(BNGS, "BNGs with RADIUS sessions by state: reporting, silent or no_interim_updates", "state"),
             gauge(

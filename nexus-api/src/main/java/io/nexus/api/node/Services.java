@@ -42,6 +42,7 @@ import io.nexus.api.service.events.PoolEvents;
 import io.nexus.api.service.events.RefusalTable;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.lookup.PoolGroupReader;
+import io.nexus.api.service.pool.BlockMetrics;
 import io.nexus.api.service.pool.BlockService;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.IspService;
@@ -341,6 +342,7 @@ final class Services implements AutoCloseable {
     private void registerMetrics() {
         ClusterGauges.register(base.meters(), cluster, base.pools(), base.store());
         CapacityGauge.register(base.meters(), base.pools(), catalogueDirectory);
+        BlockMetrics.register(base.meters(), base.pools());
         UtilizationAlerts utilizationAlerts = new UtilizationAlerts(base.meters(), gate.groups(), self);
         utilizationAlerts.register(base.pools());
         base.pools().onCrossing((pool, from, to, usage) -> {

@@ -206,6 +206,9 @@ public final class UnitReader {
                 : effective instanceof FormerRow former
                         ? describeFormer(former, clockMillis(pool))
                         : describeUnused(pool, unit, claimant);
+        String block = effective instanceof AllocationRow lease
+                ? BlockText.of(store.segment(pool.segment()), pool, unit, lease, claimant != null, clockMillis(pool))
+                : "";
         return new UnitView(
                 pool.spec().id(),
                 pool.spec().space(),
@@ -215,7 +218,7 @@ public final class UnitReader {
                 claimant,
                 description.sinceMillis,
                 description.untilMillis,
-                description.explanation);
+                description.explanation + block);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.nexus.api.transport.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.nexus.api.service.pool.BlockMetrics;
 import io.nexus.api.transport.http.HttpFixture.Answer;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,6 +115,48 @@ final class BlockHttpTest {
         http.cluster.passSeconds(3_601);
         login("john", "p", "b");
         assertThat(routes("gateway=b")).endsWith("/29\n");
+    }
+
+    @Test
+    void explain_namesTheBlock_andTheCauseOfAHostRoute() {
+        String ip = login("jane", "p", "a");
+        http.allocate("server", "p", "\"gateway_id\":\"b\"", "\"ip\":\"10.0.0.2\"");
+        http.allocate("script", "p", "\"ip\":\"10.0.0.13\"");
+        send("POST", "p/reservations", "{'ip':'10.0.0.9','subscriber_id':'shop'}");
+        login("shop", "p", "a");
+
+        assertThat(why(ip)).endsWith("; in block 10.0.0.0/30, which is bound to a");
+        assertThat(why("10.0.0.2"))
+                .contains("is bound to a; it needs a host route")
+                .endsWith("outside the blocks of its BNG, b");
+        assertThat(why("10.0.0.13"))
+                .contains("10.0.0.12/30, which is not bound")
+                .endsWith("it has no gateway id");
+        assertThat(why("10.0.0.9")).contains("because its reservation lies outside");
+        assertThat(why("10.0.0.5")).doesNotContain("block");
+
+        send("POST", "p/blocks/release", "{'gateway_id':'a'}");
+        assertThat(why(ip)).contains("was released and rests until");
+        send("POST", "p/blocks/release", "{'all':true}");
+        assertThat(why(ip)).contains("because the pool's blocks are paused until");
+    }
+
+    private String why(String ip) {
+        return http.get("/api/v1/explain?ip=" + ip).json().findPath("why").asText();
+    }
+
+    @Test
+    void gauges_coverOnlyPoolsWithBlocks() {
+        http.pool("plain", "10.0.1.0/28");
+        login("jane", "p", "a");
+        login("john", "p", "b");
+        http.allocate("script", "p");
+        BlockMetrics.register(http.cluster.meters, http.cluster.directory);
+
+        assertThat(http.get("/metrics").body().lines().filter(line -> line.matches("nexus_pool_\\w+_blocks.*")))
+                .map(line -> line.replaceAll("\\.0$", ""))
+                .containsExactlyInAnyOrder(
+                        "nexus_pool_bound_blocks{pool=\"p\"} 2", "nexus_pool_leases_outside_blocks{pool=\"p\"} 1");
     }
 
     @ParameterizedTest
