@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Parses a duration with units, such as {@code 1h30m}, or in ISO 8601, such as {@code PT90M}. Months and years are
+ * Describes durations, and parses one with units, such as {@code 1h30m}, or in ISO 8601, such as {@code PT90M}. Months and years are
  * refused, because their length varies. A day has 24 hours.
  */
 public final class DurationText {
@@ -68,5 +70,18 @@ public final class DurationText {
                 .map(Duration::toMillis)
                 .filter(millis -> millis % unitMillis == 0)
                 .map(millis -> millis / unitMillis);
+    }
+
+    /** Returns a duration for a message. For example, 201,600 seconds are "2 d 8 h". */
+    public static String describe(long seconds) {
+        Duration duration = Duration.ofSeconds(seconds);
+        String text = Stream.of(
+                        duration.toDays() + " d",
+                        duration.toHoursPart() + " h",
+                        duration.toMinutesPart() + " min",
+                        duration.toSecondsPart() + " s")
+                .filter(part -> !part.startsWith("0"))
+                .collect(Collectors.joining(" "));
+        return text.isEmpty() ? "0 s" : text;
     }
 }

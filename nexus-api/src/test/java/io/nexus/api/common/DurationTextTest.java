@@ -11,6 +11,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class DurationTextTest {
     @ParameterizedTest
+    @CsvSource({"0, 0 s", "600, 10 min", "3610, 1 h 10 s", "201600, 2 d 8 h"})
+    void description_omitsEmptyUnits(long seconds, String text) {
+        assertThat(DurationText.describe(seconds)).isEqualTo(text);
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "500ms, PT0.5S",
         "2h, PT2H",

@@ -1,5 +1,6 @@
 package io.nexus.api.service.radius.report;
 
+import io.nexus.api.common.DurationText;
 import io.nexus.api.service.bng.BngStatus;
 import io.nexus.api.v1.RadiusBngCounts;
 import io.nexus.api.v1.RadiusConflict;
@@ -125,7 +126,7 @@ final class CutOverCheck {
             if (bng.state() != BngStatus.State.REPORTING) {
                 silent.add(names.get(0));
             } else if (Math.min(heardMillis, report.getSinceSeconds() * 1_000) < intervalMillis) {
-                early.add(names.get(0) + " (" + (intervalMillis + 999) / 1_000 + " s)");
+                early.add(names.get(0) + " (" + DurationText.describe((intervalMillis + 999) / 1_000) + ")");
             } else if (counts.stream().allMatch(part -> part.getInterimUpdates() == 0)) {
                 silent.add(names.get(0));
             }
