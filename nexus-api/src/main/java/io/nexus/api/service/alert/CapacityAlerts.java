@@ -113,6 +113,9 @@ final class CapacityAlerts {
         if (pool.cidr().family() == Family.IPV6) {
             create.option("--prefix-length", pool.unitLength());
         }
+        if (pool.options().blockLength() != 0) {
+            create.option("--block-length", pool.options().blockLength());
+        }
         if (pool.defaultTtlSeconds() > 0) {
             create.option("--ttl", pool.defaultTtlSeconds());
         }

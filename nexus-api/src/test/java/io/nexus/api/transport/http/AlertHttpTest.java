@@ -51,6 +51,15 @@ final class AlertHttpTest {
     }
 
     @Test
+    void newPoolOfAFullGroup_keepsTheBlockLength() {
+        http.pool("first", "10.0.0.0/29", ALL_ADDRESSES, "\"block_length\":30");
+        http.post("/api/v1/groups", "{\"id\":\"town\",\"pools\":[\"first\"]}");
+        fill("town", 0, 8);
+
+        assertThat(commands(alerts())).contains("nexus pool create NEW_POOL --cidr=CIDR --block-length=30");
+    }
+
+    @Test
     void drainingPool_givesAGroupNoRoom_andRaisesNoAlertOfItsOwn() {
         http.pool("open", "10.0.0.0/31", ALL_ADDRESSES);
         http.pool("old", "10.0.1.0/24", "\"draining\":true");
