@@ -60,7 +60,9 @@ final class BlockHandler {
         if (row != null && row.isInUse(now)) {
             return Rejected.because(Reason.ADDRESS_TAKEN, "%s", describe(command.prefix(), row, now));
         }
-        if (now < pool.blocks().pausedUntilMillis()) {
+        if (command.pauses()) {
+            pool.blocks().pauseUntil(now + BlockLayout.REST_MILLIS);
+        } else if (now < pool.blocks().pausedUntilMillis()) {
             return Rejected.because(Reason.ADDRESS_TAKEN, "%s", describePause(pool, now));
         }
         pool.blocks().bind(block.getAsLong(), command.gateway());

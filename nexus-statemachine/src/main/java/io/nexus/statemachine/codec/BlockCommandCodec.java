@@ -14,7 +14,7 @@ final class BlockCommandCodec {
     static void write(ByteWriter writer, BlockCommand command) {
         if (command instanceof BindBlock bind) {
             PrefixCodec.write(writer.u8(BIND).vint31(bind.instance()), bind.prefix());
-            writer.string(bind.gateway());
+            writer.string(bind.gateway()).bool(bind.pauses());
         } else {
             ReleaseBlocks release = (ReleaseBlocks) command;
             CommandCodec.writeOptional(writer.u8(RELEASE).vint31(release.instance()), release.prefix());
@@ -24,7 +24,7 @@ final class BlockCommandCodec {
 
     static BlockCommand read(int type, ByteReader reader) {
         return type == BIND
-                ? new BindBlock(reader.vint31(), PrefixCodec.read(reader), reader.string())
+                ? new BindBlock(reader.vint31(), PrefixCodec.read(reader), reader.string(), reader.bool())
                 : new ReleaseBlocks(reader.vint31(), CommandCodec.readOptional(reader), reader.string());
     }
 }

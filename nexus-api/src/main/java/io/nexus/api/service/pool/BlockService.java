@@ -246,11 +246,12 @@ public final class BlockService {
         return submit(
                         "bind block",
                         request.getPoolId(),
-                        instance -> new BindBlock(instance, prefix, gateway),
+                        instance -> new BindBlock(instance, prefix, gateway, request.getPause()),
                         idempotency,
                         context,
                         prefix.toString(),
-                        gateway)
+                        gateway,
+                        request.getPause())
                 .thenApply(result -> BindBlockResponse.newBuilder()
                         .setChanged(result.accepted().changed())
                         .setToken(result.token().encode())
