@@ -71,6 +71,9 @@ public record BenchRun(
         options.put("count", plan.count());
         options.put("pools", plan.pools());
         options.put("subscribers", plan.subscribers());
+        if (plan.blockLength() != 0) {
+            options.put("block_length", plan.blockLength());
+        }
         options.put("timeout_seconds", plan.timeout().toMillis() / 1e3);
         return options;
     }

@@ -71,7 +71,8 @@ class BenchRunTest {
                 pools,
                 SUBSCRIBERS,
                 Duration.ofSeconds(20),
-                "");
+                "",
+                0);
     }
 
     private static BenchReport run(Workloads workload, WorkloadPlan plan) throws InterruptedException {

@@ -185,7 +185,8 @@ public final class RatioRun {
                 1,
                 Math.max(100, (int) (subscribers * scale)),
                 TIMEOUT,
-                "");
+                "",
+                0);
         BenchReport report = new BenchRun(
                         workload, plan, cluster.servers(), cluster.security(), CONNECTIONS, true, false)
                 .run(progress, null);

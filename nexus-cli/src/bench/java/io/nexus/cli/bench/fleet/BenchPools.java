@@ -28,6 +28,7 @@ public final class BenchPools {
 
     private final Fleet fleet;
     private final Verification verification;
+    private final int blockLength;
     private final String runId =
             String.format("%08x", ThreadLocalRandom.current().nextInt());
     private final List<PoolLedger> ledgers = new ArrayList<>();
@@ -35,7 +36,8 @@ public final class BenchPools {
     private long nextBase = FIRST_ADDRESS;
     private int nextPoolNumber;
 
-    public BenchPools(Fleet fleet, Verification verification) {
+    public BenchPools(Fleet fleet, Verification verification, int blockLength) {
+        this.blockLength = blockLength;
         this.fleet = fleet;
         this.verification = verification;
     }
@@ -95,6 +97,7 @@ public final class BenchPools {
                 .setSpace("bench-" + runId)
                 .setCidr(PoolLedger.formatAddress(base) + "/" + (32 - Integer.numberOfTrailingZeros(units)))
                 .setGateway(PoolLedger.formatAddress(base + 1))
+                .setBlockLength(blockLength)
                 .build();
         return Fleet.await(() -> fleet.admin()
                 .createPool(CreatePoolRequest.newBuilder().setSpec(spec).build())

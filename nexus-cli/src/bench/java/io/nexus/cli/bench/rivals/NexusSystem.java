@@ -38,7 +38,7 @@ public final class NexusSystem implements Rival {
                 BenchCluster.start(NODES, dir, options.basePort(), options.launcher(), false, environment, false);
         try {
             this.fleet = Fleet.open(cluster.servers(), cluster.security(), CONNECTIONS, callMode, TIMEOUT);
-            BenchPools pools = new BenchPools(fleet, verification);
+            BenchPools pools = new BenchPools(fleet, verification, 0);
             int each = (addresses + options.pools() - 1) / options.pools();
             List<PoolLedger> ledgers = pools.create(options.pools(), each, each);
             this.calls = new StripedCalls(ledgers, fleet.target("any", pools));

@@ -16,6 +16,7 @@ import io.nexus.cli.bench.load.Job.Ticket;
 import io.nexus.cli.bench.verify.PoolLedger;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 
 /**
  * Sends a call for one subscriber to the target node, checks the response against the pool's ledger and completes the
@@ -24,8 +25,17 @@ import java.util.function.Consumer;
 final class CheckedCalls {
     private final List<PoolLedger> ledgers;
     private final Fleet.Target target;
+    private final IntFunction<String> gatewayIds;
 
     CheckedCalls(List<PoolLedger> ledgers, Fleet.Target target) {
+        this(ledgers, target, subscriber -> "");
+    }
+
+    /**
+     * @param gatewayIds returns the gateway id that a subscriber's allocation requests carry
+     */
+    CheckedCalls(List<PoolLedger> ledgers, Fleet.Target target, IntFunction<String> gatewayIds) {
+        this.gatewayIds = gatewayIds;
         this.ledgers = List.copyOf(ledgers);
         this.target = target;
     }
@@ -56,6 +66,7 @@ final class CheckedCalls {
                 .setSubscriberId(ledger.markUsed(subscriber))
                 .setPoolId(ledger.pool())
                 .setTtlSeconds(ttlSeconds)
+                .setGatewayId(gatewayIds.apply(subscriber))
                 .build();
         route(pool, ticket)
                 .allocate(

@@ -1,5 +1,6 @@
 package io.nexus.cli.bench.workload;
 
+import io.nexus.api.v1.Pool;
 import io.nexus.cli.bench.load.FunctionJob;
 import io.nexus.cli.bench.load.Job;
 import io.nexus.cli.bench.load.LoadModel;
@@ -10,10 +11,12 @@ import java.util.Random;
 
 /**
  * Measures the cost of an allocation as a pool fills up. At each utilization level, releases and allocations alternate
- * so that the level stays constant. The last phase measures rejections in the full pool.
+ * so that the level stays constant. The last phase measures rejections in the full pool. The subscribers belong to
+ * eight BNGs, so runs with and without a block length send the same requests.
  */
 final class NearlyFullWorkload implements Workload {
     private static final double[] UTILIZATION_LEVELS = {0.1, 0.5, 0.9, 0.99, 0.999};
+    private static final int BNGS = 8;
     private static final int ADDRESSES_MIN = 1_000;
     /** Keeps the calls in flight from using up the last 0.1 % of the pool. */
     private static final int IN_FLIGHT_MAX = 16;
@@ -31,7 +34,10 @@ final class NearlyFullWorkload implements Workload {
         PoolLedger ledger = context.pools()
                 .create(1, addresses, 2 * addresses + TURNOVER_PAIRS * UTILIZATION_LEVELS.length + newSubscribers)
                 .get(0);
-        CheckedCalls calls = new CheckedCalls(List.of(ledger), context.fleet().target(plan.target(), context.pools()));
+        CheckedCalls calls = new CheckedCalls(
+                List.of(ledger),
+                context.fleet().target(plan.target(), context.pools()),
+                subscriber -> "bng-" + subscriber % BNGS);
         long size = context.pools().pool(ledger).getSize();
         LoadModel loadModel = limitInFlight(plan.loadModel());
         boolean needsWarmup = true;
@@ -48,6 +54,12 @@ final class NearlyFullWorkload implements Workload {
         fill(context, calls, ledger, (int) size);
         int first = ledger.usedSubscribers();
         context.measure("full", rejectionJob(calls, ledger, first), loadModel, plan.limits());
+        if (plan.blockLength() != 0) {
+            Pool pool = context.pools().fetch(ledger);
+            context.report()
+                    .note("The full pool has " + pool.getBoundBlocks() + " bound blocks, and " + pool.getOutsideBlocks()
+                            + " of " + pool.getAllocated() + " leases lie outside their BNG's blocks.");
+        }
     }
 
     private static LoadModel limitInFlight(LoadModel requested) {

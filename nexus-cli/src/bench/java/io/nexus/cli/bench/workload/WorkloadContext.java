@@ -63,7 +63,7 @@ public final class WorkloadContext {
         this.report = report;
         this.progress = progress;
         this.nodeControl = nodeControl;
-        this.pools = new BenchPools(fleet, report.verification());
+        this.pools = new BenchPools(fleet, report.verification(), plan.blockLength());
         this.cpu = new CpuClock(fleet.nodes(), fleet.security());
     }
 

@@ -20,6 +20,7 @@ import java.time.Duration;
  * @param subscribers the number of subscribers per pool, for workloads that allocate before they measure
  * @param timeout the timeout of one call
  * @param node the node that the catchup workload stops, or empty to let it choose
+ * @param blockLength the prefix length of the pools' blocks, or 0 for none
  */
 public record WorkloadPlan(
         String target,
@@ -31,7 +32,8 @@ public record WorkloadPlan(
         int pools,
         int subscribers,
         Duration timeout,
-        String node) {
+        String node,
+        int blockLength) {
     private static final long DEFAULT_COUNT = 1_000_000;
     private static final long NEARLY_FULL_COUNT = 4_000;
 
@@ -51,7 +53,8 @@ public record WorkloadPlan(
                 options.pools,
                 options.subscribers > 0 ? options.subscribers : workload.subscribers(),
                 millis(options.server.timeoutSeconds),
-                options.node);
+                options.node,
+                options.blockLength);
     }
 
     /** Returns how long to wait for calls in flight at the end of a phase, which exceeds the call timeout. */

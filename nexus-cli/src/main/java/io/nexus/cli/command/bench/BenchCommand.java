@@ -98,6 +98,13 @@ public final class BenchCommand implements Callable<Integer> {
     public int subscribers;
 
     @Option(
+            names = "--block-length",
+            paramLabel = "LENGTH",
+            description =
+                    "Prefix length of the blocks in the pool of nearly-full. Requires --cluster. Default: no blocks")
+    public int blockLength;
+
+    @Option(
             names = "--connections",
             paramLabel = "N",
             description = "Number of connections to each node. Default: ${DEFAULT-VALUE}")
@@ -162,6 +169,13 @@ public final class BenchCommand implements Callable<Integer> {
         require(segments >= 0 && segments <= 64, "--segments must be between 1 and 64.");
         require(segments == 0 || cluster > 0, "--segments requires --cluster.");
         require(!secure || cluster > 0, "--secure requires --cluster. For a running cluster, use --profile.");
+        require(
+                blockLength == 0 || (blockLength >= 16 && blockLength <= 30),
+                "--block-length must be between 16 and 30.");
+        require(
+                blockLength == 0 || (workload == Workloads.NEARLY_FULL && cluster > 0),
+                "--block-length requires nearly-full and --cluster, because a pool cannot be deleted for an hour after"
+                        + " its blocks are released.");
         if (cluster == 0) {
             server.warnIgnored("--cluster is not given", "--dir", "--base-port");
         } else {
