@@ -3,11 +3,13 @@ package io.nexus.cli.transfer;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.nexus.api.v1.Allocation;
+import io.nexus.api.v1.Block;
 import io.nexus.api.v1.PoolSpec;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Defines the exported columns of pools and allocations: the API's fields, with their names and order. */
 public final class Columns {
@@ -18,6 +20,13 @@ public final class Columns {
 
     public static List<FieldDescriptor> ofPools() {
         return PoolSpec.getDescriptor().getFields();
+    }
+
+    /** Returns the fields of a binding. The others change with every login. */
+    static List<FieldDescriptor> ofBlocks() {
+        return Stream.of("pool_id", "prefix", "gateway_id")
+                .map(Block.getDescriptor()::findFieldByName)
+                .toList();
     }
 
     public static List<FieldDescriptor> ofAllocations() {

@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.nexus.api.mapping.CsvLine;
 import io.nexus.api.v1.Allocation;
+import io.nexus.api.v1.Block;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.Reservation;
 import io.nexus.api.v1.ReserveRequest;
@@ -14,7 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Writes pools, reservations and allocations, one per line, for {@code nexus import}. A CSV file holds only one kind. */
+/** Writes pools, blocks, reservations and allocations, one per line, for {@code nexus import}. A CSV file holds only one kind. */
 public final class ExportWriter {
     /** The file format. */
     public enum Format {
@@ -26,9 +27,16 @@ public final class ExportWriter {
 
     private final PrintWriter out;
     private final Format format;
+    private final boolean hasBlocks;
     private long lines;
 
     public ExportWriter(PrintWriter out, Format format) {
+        this(out, format, false);
+    }
+
+    /** Without {@code hasBlocks}, a CSV file of pools has no column {@code block_length}. */
+    public ExportWriter(PrintWriter out, Format format, boolean hasBlocks) {
+        this.hasBlocks = hasBlocks;
         this.out = out;
         this.format = format;
     }
@@ -36,6 +44,7 @@ public final class ExportWriter {
     /** The kind of object on a line. */
     public enum Kind {
         POOL(Columns.ofPools()),
+        BLOCK(Columns.ofBlocks()),
         ALLOCATION(Columns.ofAllocations()),
         RESERVATION(ReserveRequest.getDescriptor().getFields());
 
@@ -49,12 +58,16 @@ public final class ExportWriter {
     /** Writes the CSV header line. Does nothing for JSON lines. */
     public void header(Kind kind) {
         if (format == Format.csv) {
-            out.println(CsvLine.of(Columns.names(kind.fields)));
+            out.println(CsvLine.of(Columns.names(fields(kind))));
         }
     }
 
     public void pool(PoolSpec spec) {
         write(Kind.POOL, spec);
+    }
+
+    public void block(Block block) {
+        write(Kind.BLOCK, block);
     }
 
     public void allocation(Allocation allocation) {
@@ -70,11 +83,19 @@ public final class ExportWriter {
         return lines;
     }
 
+    private List<FieldDescriptor> fields(Kind kind) {
+        return hasBlocks || kind != Kind.POOL
+                ? kind.fields
+                : kind.fields.stream()
+                        .filter(field -> field.getNumber() != PoolSpec.BLOCK_LENGTH_FIELD_NUMBER)
+                        .toList();
+    }
+
     private void write(Kind kind, Message message) {
         lines++;
         out.println(
                 format == Format.csv
-                        ? CsvLine.of(Columns.cells(message, kind.fields))
+                        ? CsvLine.of(Columns.cells(message, fields(kind)))
                         : json(Map.of(kind.name().toLowerCase(Locale.ROOT), Columns.object(message, kind.fields))));
     }
 

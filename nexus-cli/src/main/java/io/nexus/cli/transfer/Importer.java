@@ -2,6 +2,7 @@ package io.nexus.cli.transfer;
 
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.ReadAt;
+import io.nexus.api.v1.Block;
 import io.nexus.api.v1.GetPoolRequest;
 import io.nexus.api.v1.ListAllocationsRequest;
 import io.nexus.api.v1.ListPoolsRequest;
@@ -88,21 +89,32 @@ public final class Importer {
         return existing;
     }
 
+    /** Runs the import of a file without blocks. */
+    public ImportResult run(Collection<PoolSpec> filePools, ReservationPlan reserved, List<ImportRow> rows) {
+        return run(filePools, List.of(), reserved, rows);
+    }
+
     /**
      * Runs the import and records the outcome in each row. Blocks.
      *
      * @param rows the allocations; of those that have not ended, no two have the same address in one pool, and no two
      *     have the same holder unless they allow any IAID
      */
-    public ImportResult run(Collection<PoolSpec> filePools, ReservationPlan reserved, List<ImportRow> rows) {
+    public ImportResult run(
+            Collection<PoolSpec> filePools, List<Block> fileBlocks, ReservationPlan reserved, List<ImportRow> rows) {
         Map<String, PoolSpec> existing = existingPools();
         PoolPlan pools = new PoolPlan(filePools, existing, settings.drains);
+        BlockPlan blocks = new BlockPlan(client, fileBlocks);
+        blocks.compare(existing, pools.newPools());
         try (receipts) {
             compare(existing.keySet(), pools, reserved, rows);
             if (settings.applies) {
-                apply(pools, reserved, rows);
+                apply(pools, blocks, reserved, rows);
             }
         }
+        List<String> notes = new ArrayList<>(pools.notes());
+        notes.addAll(blocks.notes(settings.applies));
+        notes.addAll(notes(rows));
         return new ImportResult(
                 new Counts(
                         pools.newCount() + pools.drainCount(),
@@ -121,7 +133,7 @@ public final class Importer {
                 count(rows),
                 pools.conflicts(),
                 reserved.conflicts(),
-                notes(rows));
+                notes);
     }
 
     private void compare(Set<String> existing, PoolPlan pools, ReservationPlan reserved, List<ImportRow> rows) {
@@ -195,8 +207,9 @@ public final class Importer {
         replacements.add(new Replacements(client, pool, plan, receipts::isUntouched));
     }
 
-    private void apply(PoolPlan pools, ReservationPlan reserved, List<ImportRow> rows) {
+    private void apply(PoolPlan pools, BlockPlan blocks, ReservationPlan reserved, List<ImportRow> rows) {
         pools.create(client);
+        blocks.apply(settings.maxInFlight); // before a login can bind one of them to another BNG
         reserved.removePlaceholders(client);
         reserved.apply(client, unit -> !afterAllocation.contains(unit));
         replacements.forEach(replacement -> replacement.apply(settings.maxInFlight));

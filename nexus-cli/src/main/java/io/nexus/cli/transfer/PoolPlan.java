@@ -2,12 +2,14 @@ package io.nexus.cli.transfer;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.nexus.api.client.NexusClient;
+import io.nexus.api.client.NexusClientException;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.UpdatePoolRequest;
 import io.nexus.cli.common.Responses;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.Reason;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -28,6 +30,7 @@ public final class PoolPlan {
     private final List<PoolSpec> missing = new ArrayList<>();
     private final List<PoolSpec> toDrain = new ArrayList<>();
     private final List<String> conflicts = new ArrayList<>();
+    private final List<String> notes = new ArrayList<>();
     private final Map<String, NavigableMap<Prefix, io.nexus.statemachine.model.PoolSpec>> bySpace = new HashMap<>();
     private final int requestedCount;
 
@@ -92,10 +95,29 @@ public final class PoolPlan {
     /** Creates the missing pools. Blocks. */
     public void create(NexusClient client) {
         for (PoolSpec pool : missing) {
-            Responses.await(client.createPool(CreatePoolRequest.newBuilder()
-                    .setSpec(withoutDraining(pool))
-                    .build()));
+            try {
+                create(client, withoutDraining(pool));
+            } catch (NexusClientException refusal) {
+                if (pool.getBlockLength() == 0
+                        || !Reason.UPGRADE_REQUIRED.name().equals(refusal.reason())) {
+                    throw refusal;
+                }
+                create(
+                        client,
+                        withoutDraining(pool).toBuilder().clearBlockLength().build());
+                notes.add("Pool " + pool.getId() + " was created without its block length: " + refusal.getMessage());
+            }
         }
+    }
+
+    private static void create(NexusClient client, PoolSpec pool) {
+        Responses.await(
+                client.createPool(CreatePoolRequest.newBuilder().setSpec(pool).build()));
+    }
+
+    /** Returns a sentence for each pool that {@link #create} could not create as the file describes it. */
+    List<String> notes() {
+        return notes;
     }
 
     /** Drains the pools that need it. Call this last, because a draining pool accepts no allocations. Blocks. */

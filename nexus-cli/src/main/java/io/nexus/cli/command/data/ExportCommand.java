@@ -3,7 +3,10 @@ package io.nexus.cli.command.data;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.AsOf;
+import io.nexus.api.v1.Block;
 import io.nexus.api.v1.ListAllocationsRequest;
+import io.nexus.api.v1.ListBlocksRequest;
+import io.nexus.api.v1.ListBlocksResponse;
 import io.nexus.api.v1.ListPoolsResponse;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.Reservation;
@@ -16,6 +19,7 @@ import io.nexus.cli.common.Responses;
 import io.nexus.cli.output.ProgressBar;
 import io.nexus.cli.transfer.AllocationPages;
 import io.nexus.cli.transfer.AtomicFile;
+import io.nexus.cli.transfer.BlockPages;
 import io.nexus.cli.transfer.ExportWriter;
 import io.nexus.cli.transfer.export.LeaseExport;
 import io.nexus.cli.transfer.export.LeaseFormat;
@@ -193,6 +197,15 @@ public final class ExportCommand implements Callable<Integer> {
             this.client = client;
         }
 
+        List<Block> boundBlocks(String poolId) {
+            ListBlocksResponse all = BlockPages.readAll(
+                    client, ListBlocksRequest.newBuilder().setPoolId(poolId).build());
+            requireFresh(all.getAsOfList());
+            return all.getBlocksList().stream()
+                    .filter(block -> !block.getGatewayId().isEmpty())
+                    .toList();
+        }
+
         @Override
         public List<Reservation> reservations(String poolId) {
             return Responses.await(client.reservations().list(poolId)).getReservationsList();
@@ -222,12 +235,20 @@ public final class ExportCommand implements Callable<Integer> {
     }
 
     private void write(NexusClient client, List<Pool> selected, PrintWriter out, @Nullable ProgressBar bar) {
-        ExportWriter export =
-                new ExportWriter(out, format == Format.csv ? ExportWriter.Format.csv : ExportWriter.Format.jsonl);
+        // A node of an earlier release has no such pool, and so is never asked for blocks.
+        List<Pool> withBlocks = selected.stream()
+                .filter(pool -> pool.getSpec().getBlockLength() != 0)
+                .toList();
+        ExportWriter export = new ExportWriter(
+                out, format == Format.csv ? ExportWriter.Format.csv : ExportWriter.Format.jsonl, !withBlocks.isEmpty());
         ClusterSource source = new ClusterSource(client);
         export.header(filter.kind());
         if (includes(ExportWriter.Kind.POOL)) {
             selected.forEach(pool -> export.pool(pool.getSpec()));
+        }
+        if (includes(ExportWriter.Kind.BLOCK)) {
+            withBlocks.forEach(
+                    pool -> source.boundBlocks(pool.getSpec().getId()).forEach(export::block));
         }
         if (includes(ExportWriter.Kind.RESERVATION)) {
             for (Pool pool : selected) {

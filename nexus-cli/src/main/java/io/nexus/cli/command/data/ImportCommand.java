@@ -97,7 +97,7 @@ public final class ImportCommand implements Callable<Integer> {
             refuseIfInvalid(input, report, proposal);
             List<PoolSpec> pools = new ArrayList<>(input.pools().values());
             pools.addAll(input.proposedPools());
-            ImportResult result = importer.run(pools, input.reservations(), input.rows());
+            ImportResult result = importer.run(pools, input.blocks(), input.reservations(), input.rows());
             printResult(input, report, proposal, result);
             return result.hasConflicts() ? ExitCode.REFUSED.code() : ExitCode.OK.code();
         }

@@ -55,6 +55,9 @@ public interface RowSink {
      */
     default void boundary() {}
 
+    /** Receives the binding of a block to a BNG from a Nexus export, which is no row. The values are not yet validated. */
+    default void block(RowPosition position, String poolId, String prefix, String gatewayId) {}
+
     /** Receives a subnet, range or default gateway that the file states, which is no row. */
     void network(NetworkFact fact);
 }

@@ -80,6 +80,10 @@ final class JsonRows {
             sink.skipped(position, "empty row");
             return;
         }
+        if (object.size() == 1 && object.get("block") instanceof Map<?, ?> block) {
+            sink.block(position, string(block, "pool_id"), string(block, "prefix"), string(block, "gateway_id"));
+            return;
+        }
         Body body = body(object, arrayName.equals("reservations") ? RowKind.RESERVATION : null);
         ColumnBinding binding = binding(body);
         addToLayout(body, binding);
@@ -107,6 +111,10 @@ final class JsonRows {
             }
         }
         binding.deliver(row, values, sink);
+    }
+
+    private static String string(Map<?, ?> object, String key) {
+        return object.get(key) instanceof String text ? text : "";
     }
 
     /** Refuses a {@code --map} whose key no object had. */

@@ -2,6 +2,7 @@ package io.nexus.cli.transfer.validation;
 
 import io.nexus.api.common.TimeText;
 import io.nexus.api.v1.AllocType;
+import io.nexus.api.v1.Block;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.common.Plurals;
 import io.nexus.cli.transfer.ImportRow;
@@ -208,6 +209,11 @@ public final class ImportFile {
     /** Returns the allocations that have not expired. */
     public List<ImportRow> rows() {
         return valid.allocations();
+    }
+
+    /** Returns the bindings of blocks, with each prefix in the cluster's notation. */
+    public List<Block> blocks() {
+        return valid.blocks();
     }
 
     public ReservationPlan reservations() {

@@ -3,6 +3,7 @@ package io.nexus.cli.transfer.validation;
 import static io.nexus.cli.transfer.validation.RowParser.SUBSCRIBER;
 import static io.nexus.cli.transfer.validation.RowParser.cell;
 
+import io.nexus.api.v1.Block;
 import io.nexus.cli.transfer.ImportRow;
 import io.nexus.cli.transfer.source.NetworkFact;
 import io.nexus.cli.transfer.source.RowKind;
@@ -14,6 +15,7 @@ import io.nexus.cli.transfer.source.SourceRow;
 import io.nexus.cli.transfer.source.Vacancy;
 import io.nexus.cli.transfer.validation.ImportFile.Problem;
 import io.nexus.cli.transfer.validation.RowCounts.Omission;
+import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Prefix;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -236,6 +238,24 @@ final class RowValidator implements RowSink {
         } catch (InvalidCellException invalid) {
             summary.warn("Proposed pools ignore the " + invalid.field() + " in " + fact.position() + ": "
                     + invalid.getMessage());
+        }
+    }
+
+    @Override
+    public void block(RowPosition position, String poolId, String prefix, String gatewayId) {
+        mentions.row(position, List.of(prefix, gatewayId));
+        try {
+            if (poolId.isEmpty() || gatewayId.isEmpty()) {
+                throw new InvalidCellException("block", "It needs a pool_id and a gateway_id.");
+            }
+            valid.addBlock(Block.newBuilder()
+                    .setPoolId(poolId)
+                    .setPrefix(InvalidCellException.require("prefix", AddressText.parsePrefix(prefix))
+                            .toString())
+                    .setGatewayId(gatewayId)
+                    .build());
+        } catch (InvalidCellException invalid) {
+            summary.warn("The import ignores the block in " + position + ": " + invalid.getMessage());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.nexus.cli.transfer.validation;
 
+import io.nexus.api.v1.Block;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.transfer.ImportRow;
@@ -29,6 +30,7 @@ final class ValidRows {
     private final List<UncoveredAddress> uncovered = new ArrayList<>();
     private final List<Prefix> withheld = new ArrayList<>();
     private final Set<StatedNetwork> networks = new LinkedHashSet<>();
+    private final List<Block> blocks = new ArrayList<>();
     private final RowCounts counts = new RowCounts();
     private final InvalidRows problems = new InvalidRows();
     private final AddressMentions mentions;
@@ -161,5 +163,13 @@ final class ValidRows {
     /** Returns the number of leases that became permanent because they are longer than the API allows. */
     long aboveLimit() {
         return aboveLimit;
+    }
+
+    void addBlock(Block block) {
+        blocks.add(block);
+    }
+
+    List<Block> blocks() {
+        return blocks;
     }
 }
