@@ -12,6 +12,8 @@ import io.nexus.statemachine.codec.PoolEntryCodec;
 import io.nexus.statemachine.codec.TokenCodec;
 import io.nexus.statemachine.compat.CommandSample;
 import io.nexus.statemachine.compat.CommandSamples;
+import io.nexus.statemachine.rows.BlockRow;
+import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BranchesRow;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.CutoffsRow;
@@ -43,6 +45,8 @@ final class RowFuzzer {
             row(ReservationRow::decode, ReservationRow::encode),
             row(RestorationRow::decode, RestorationRow::encode),
             row(SeatRow::decode, SeatRow::encode),
+            row(BlockRow::decode, BlockRow::encode),
+            row(BlockSummaryRow::decode, BlockSummaryRow::encode),
             row(BranchesRow::decode, BranchesRow::encode),
             Codec.framed(AllocationCodec::decode, AllocationCodec::encode),
             Codec.framed(PoolEntryCodec::decode, PoolEntryCodec::encode),

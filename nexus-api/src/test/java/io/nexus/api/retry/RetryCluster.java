@@ -25,6 +25,7 @@ import io.nexus.api.service.pool.SingleReplicaPools;
 import io.nexus.api.service.record.RecordKind;
 import io.nexus.api.transport.grpc.AccessInterceptor;
 import io.nexus.api.transport.grpc.AllocationEndpoint;
+import io.nexus.api.transport.grpc.BlockEndpoint;
 import io.nexus.api.transport.grpc.ClusterEndpoint;
 import io.nexus.api.transport.grpc.CredentialEndpoint;
 import io.nexus.api.transport.grpc.GatewayEndpoint;
@@ -75,6 +76,7 @@ final class RetryCluster implements AutoCloseable {
             new AllocationEndpoint(cluster.allocations, cluster.lookupService),
             new GatewayEndpoint(cluster.gateways),
             new PoolEndpoint(cluster.pools, cluster.lookupService),
+            new BlockEndpoint(cluster.pools.blocks()),
             new GroupEndpoint(cluster.catalogue.groups(), cluster.pools),
             new IspEndpoint(cluster.catalogue.isps()),
             new RecordEndpoint(cluster.records),

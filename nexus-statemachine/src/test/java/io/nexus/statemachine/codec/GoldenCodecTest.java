@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.statemachine.command.Batch;
+import io.nexus.statemachine.command.BlockCommand.BindBlock;
+import io.nexus.statemachine.command.BlockCommand.ReleaseBlocks;
 import io.nexus.statemachine.command.CatalogueCommand.BeginRemoval;
 import io.nexus.statemachine.command.CatalogueCommand.GiveUpRemoval;
 import io.nexus.statemachine.command.Command;
@@ -27,6 +29,8 @@ import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Prospect;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.SeatMove;
+import io.nexus.statemachine.rows.BlockRow;
+import io.nexus.statemachine.rows.BlockSummaryRow;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -124,6 +128,7 @@ class GoldenCodecTest {
         addSegmentCommands(samples);
         addMetaCommands(samples);
         addBatches(samples);
+        addBlocks(samples);
         return samples;
     }
 
@@ -196,6 +201,29 @@ class GoldenCodecTest {
         samples.add(command("shrink-pool", new ShrinkPool(5, 2)));
         samples.add(command("begin-removal", new BeginRemoval(5, -2)));
         samples.add(command("give-up-removal", new GiveUpRemoval(5, -2, true)));
+    }
+
+    private static void addBlocks(List<Sample<?>> samples) {
+        Prefix block = prefix("100.64.8.0/24");
+        samples.add(command("bind-block", new BindBlock(5, block, "bng-1")));
+        samples.add(command("bind-block-pausing", new BindBlock(5, block, "bng-1", true)));
+        samples.add(command("release-block", new ReleaseBlocks(5, block, "")));
+        samples.add(command("release-blocks-of-bng", new ReleaseBlocks(5, null, "bng-1")));
+        samples.add(command(
+                "create-pool-with-blocks",
+                new Command.CreatePool(SPEC.withOptions(SPEC.options().withBlockLength(24)))));
+        samples.add(row("block-row", new BlockRow("bng-1", 0, 3, 1), BlockRow::encode, BlockRow::decode));
+        samples.add(row("released-block-row", new BlockRow("", 300, 0, 0), BlockRow::encode, BlockRow::decode));
+        samples.add(row(
+                "block-summary-row", new BlockSummaryRow(300, 2, 1), BlockSummaryRow::encode, BlockSummaryRow::decode));
+    }
+
+    private static <T> Sample<T> row(String name, T row, Function<T, byte[]> encoder, Function<byte[], T> decoder) {
+        return new Sample<>(name, row, encoder, buffer -> {
+            byte[] value = new byte[buffer.remaining()];
+            buffer.get(value);
+            return decoder.apply(value);
+        });
     }
 
     private static void addBatches(List<Sample<?>> samples) {

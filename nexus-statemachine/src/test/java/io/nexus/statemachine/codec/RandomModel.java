@@ -1,6 +1,8 @@
 package io.nexus.statemachine.codec;
 
 import io.nexus.statemachine.command.Batch;
+import io.nexus.statemachine.command.BlockCommand.BindBlock;
+import io.nexus.statemachine.command.BlockCommand.ReleaseBlocks;
 import io.nexus.statemachine.command.CatalogueCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Envelope;
@@ -50,7 +52,7 @@ public final class RandomModel {
     }
 
     public Command command() {
-        return switch (random.nextInt(31)) {
+        return switch (random.nextInt(33)) {
             case 0 -> new Command.OpenPool(poolEntry());
             case 1 -> new Command.SealPool(count());
             case 2 ->
@@ -102,6 +104,8 @@ public final class RandomModel {
             case 27 -> new ShrinkPool(count(), count());
             case 28 -> new CatalogueCommand.BeginRemoval(count(), random.nextLong());
             case 29 -> new CatalogueCommand.GiveUpRemoval(count(), random.nextLong(), random.nextBoolean());
+            case 30 -> new BindBlock(count(), prefix(), text(), random.nextBoolean());
+            case 31 -> new ReleaseBlocks(count(), maybe(this::prefix), text());
             default -> new Command.ReplaceNode(text(), nodeEntry());
         };
     }
@@ -157,7 +161,7 @@ public final class RandomModel {
             metadata.put(text(), text());
         }
         Prefix cidr = prefix();
-        return new PoolSpec(
+        PoolSpec spec = new PoolSpec(
                 text(),
                 text(),
                 cidr,
@@ -171,6 +175,7 @@ public final class RandomModel {
                 prefix(),
                 random.nextInt(2),
                 random.nextBoolean() ? PoolExtent.of(cidr) : new PoolExtent(prefix(), maybe(this::prefix)));
+        return random.nextInt(4) == 0 ? spec.withOptions(spec.options().withBlockLength(count())) : spec;
     }
 
     private PoolTerms poolTerms() {

@@ -80,6 +80,8 @@ final class CatalogueRejections {
             List<AddressRange> exclusions = List.of(AddressRange.parse(excluded).get());
             reject(new PoolSpec("b", "default", spec.cidr(), 32, null, exclusions, List.of(), 600, Map.of()));
         }
+        reject(PoolSpecs.withBlocks(spec, 31));
+        reject(PoolSpecs.withBlocks(pool("b", "10.1.0.0/31"), 31));
         script.reject(new Command.CreatePool(spec.withReplicas(1), List.of("n9")));
 
         Command create = new Command.CreatePool(spec);
@@ -108,7 +110,7 @@ final class CatalogueRejections {
                         terms,
                         cidr,
                         1)
-                .withOptions(new PoolOptions(RadiusAttribute.FRAMED_IPV6_ADDRESS, true))
+                .withOptions(new PoolOptions(RadiusAttribute.FRAMED_IPV6_ADDRESS, true).withBlockLength(126))
                 .withRange(PoolRange.of(range, cidr));
     }
 

@@ -42,11 +42,16 @@ public final class CommandLogGenerator {
         return List.of(
                 segmentScript("segment-rejections", script -> new SegmentRejections(script).run()),
                 segmentScript("reservation-limit", script -> new SegmentRejections(script).runReservationLimit()),
+                blockLog(),
                 metaScript("membership-rejections", script -> new MembershipRejections(script).run()),
                 metaScript("catalogue-rejections", script -> new CatalogueRejections(script).run()),
                 metaScript("catalogue-limits", script -> new CatalogueRejections(script).runLimits()),
                 metaScript("credential-rejections", script -> new CredentialRejections(script).run()),
                 metaScript("credential-limits", script -> new CredentialRejections(script).runLimits()));
+    }
+
+    static CommandLog blockLog() {
+        return segmentScript("blocks", script -> new BlockScript(script).run());
     }
 
     private static CommandLog segmentScript(String name, Consumer<CommandScript> steps) {

@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Collects a {@link CommandSample} of each command type by replaying the logs of the releases. */
+/** Collects a {@link CommandSample} of each command type by replaying the logs of the releases, and a log with blocks. */
 public final class CommandSamples {
     private static final int FOLLOWING_ENTRIES = 3;
     private static final int ROWS_MAX = 500;
@@ -30,6 +30,8 @@ public final class CommandSamples {
     public static List<CommandSample> collect(int perType) {
         CommandSamples collector = new CommandSamples(perType);
         ReleasedLogs.all().forEach(release -> release.logs().forEach(collector::replay));
+        collector.counts.clear(); // The older commands reach other code in a pool with blocks.
+        collector.replay(CommandLogGenerator.blockLog());
         return List.copyOf(collector.samples);
     }
 

@@ -49,6 +49,10 @@ public final class PoolSpecs {
         return spec.withOptions(new PoolOptions(attribute, spec.options().allAddresses(), spec.range()));
     }
 
+    public static PoolSpec withBlocks(PoolSpec spec, int blockLength) {
+        return spec.withOptions(spec.options().withBlockLength(blockLength));
+    }
+
     public static PoolSpec withAllAddresses(PoolSpec spec) {
         return spec.withOptions(new PoolOptions(spec.radiusAttribute(), true, spec.range()));
     }

@@ -22,9 +22,9 @@ import org.junit.jupiter.api.Test;
 class StoredRejectionCoverageTest {
     private static final Path SOURCES = Path.of("src/main/java/io/nexus/statemachine");
     private static final Pattern CLASSES = Pattern.compile("(catalogue/\\w+"
-            + "|allocator/(Rejections|RenewHandler|ReserveHandler|RequestedLease|PoolGroupBindingHandler)"
+            + "|allocator/(Rejections|RenewHandler|ReserveHandler|RequestedLease|PoolGroupBindingHandler|BlockHandler)"
             + "|model/(IspRules|CredentialRules|Ids|Quoted|Claimant|AddressChangeValidator|AddressPlan|AddressText"
-            + "|Ipv4Text|Ipv6Text))\\.java");
+            + "|BlockLayout|Ipv4Text|Ipv6Text))\\.java");
 
     private static final String LITERAL = "\"(?:\\\\.|[^\"\\\\\\n])*+\"";
     private static final Pattern TOKEN =
