@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, afterEach, before, describe, it } from "node:test";
 import { alertsSuite } from "./alerts.suite.mjs";
+import { blocksSuite } from "./blocks.suite.mjs";
 import { launchChromium, markup, Tab } from "./browser.mjs";
 import { Cluster } from "./cluster.mjs";
 import { eventsSuite } from "./events.suite.mjs";
@@ -233,6 +234,7 @@ describe("status page", () => {
   searchSuite(shared);
   historySuite(shared);
   usageSuite(shared);
+  blocksSuite(shared);
   eventsSuite(shared);
 
   it("reports a lost quorum, still searches, and recovers", async () => {

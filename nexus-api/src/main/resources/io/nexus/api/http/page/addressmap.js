@@ -1,5 +1,6 @@
 // Draws the address space of a pool or pool group. A cell is a prefix, and links to its own map and allocations.
 
+import { loadBoundBlocks, markCells } from "./blocks.js";
 import { el, say } from "./dom.js";
 import { whole } from "./format.js";
 import { href } from "./navigation.js";
@@ -16,20 +17,23 @@ const STATES = ["allocated", "held", "reserved", "excluded", "free"];
 /**
  * @param {string} id a pool or pool group
  * @param {string} prefix the part to map, or ""
+ * @param {boolean} hasBlocks whether the id is that of a pool with blocks
  */
-export function mapSection(id, prefix) {
+export function mapSection(id, prefix, hasBlocks) {
   return section("Address space", async () => {
     /** @type {PoolMap[]} */
     const maps = (await get(`api/v1/pools/${encodeURIComponent(id)}/map?prefix=${encodeURIComponent(prefix)}`)).pools;
     const cells = maps.flatMap((map) => map.cells);
+    const { legend, marks } = markCells(hasBlocks ? await loadBoundBlocks(id) : [], cells.map((cell) => cell.prefix));
     const isEstimated = cells.some((cell) => cell.estimated);
     const detail = el("p", { class: "note cell-detail" }, "Select a cell to see its allocations. The arrow keys move between cells.");
     return [
       el("ul", { class: "map-legend" }, STATES.map((state) => el("li", {}, el("i", { class: state }),
         `${isEstimated && state !== "excluded" ? "about " : ""}${whole(cells.reduce((sum, cell) => sum + cell[state], 0))} ${state}`))),
+      legend,
       maps.map((map) => [
         note([map.pool_id !== id && [poolLink(map.pool_id), " · "], `${map.prefix}, one cell per /${map.cells[0].prefix.split("/")[1]}`]),
-        grid(map, detail),
+        grid(map, detail, marks),
       ]),
       detail,
       isEstimated && note("The counts of cells with a dashed border are estimates. Select such a cell to narrow the map."),
@@ -42,12 +46,15 @@ export function mapSection(id, prefix) {
  *
  * @param {PoolMap} map
  * @param {HTMLElement} detail describes the cell under the pointer or with the focus
+ * @param {ReturnType<typeof markCells>["marks"]} marks
  */
-function grid(map, detail) {
+function grid(map, detail, marks) {
   const links = map.cells.map((cell, index) => {
     const used = STATES.filter((state) => cell[state] > 0);
     const total = used.reduce((sum, state) => sum + cell[state], 0);
-    const label = `${cell.prefix}: ${cell.estimated ? "about " : ""}${used.map((state) => `${whole(cell[state])} ${state}`).join(", ")}`;
+    const counts = used.map((state) => `${whole(cell[state])} ${state}`).join(", ");
+    const mark = marks.get(cell.prefix);
+    const label = `${cell.prefix}: ${cell.estimated ? "about " : ""}${counts}${mark?.text ?? ""}`;
     const describe = () => say(detail, label);
     const layers = used.filter((state) => state !== "free").map((state) => {
       const layer = el("i", { class: state });
@@ -59,7 +66,7 @@ function grid(map, detail) {
     return el("a", {
       href: href(target), class: cell.estimated && "estimated", "aria-label": label, title: label, tabindex: index === 0 ? "0" : "-1",
       focus: describe, pointerenter: describe,
-    }, layers);
+    }, layers, mark?.badge);
   });
 
   /** @param {KeyboardEvent} event */

@@ -1,9 +1,11 @@
 // The view of one BNG, which RADIUS packets name, or of one gateway id that an API client has used.
 
+import { bngBlocksSection } from "./blocks.js";
 import { addressOf, interval, labelOf, lastReport, REFRESH_SECONDS, staleness, stateChip } from "./bngs.js";
 import { el } from "./dom.js";
 import { whole } from "./format.js";
 import { href } from "./navigation.js";
+import { address } from "./poollists.js";
 import { refusalsSection } from "./refusals.js";
 import { conflictTable, describe, dropTable, unreachable } from "./shadow.js";
 import { get, Refused } from "./source.js";
@@ -11,7 +13,7 @@ import { command, facts, findLink, heading, link, note, operand, poolLink, secti
 
 /** @typedef {import("./bngs.js").Bng} Bng */
 /** @typedef {import("./views.js").ViewContext} ViewContext */
-/** @typedef {{subscriber_id: string, ip: string, pool_id: string, circuit_id?: string, expires_at?: string}} Allocation */
+/** @typedef {{subscriber_id: string, ip: string, prefix: number, pool_id: string, circuit_id?: string, expires_at?: string}} Allocation */
 
 const PAGE_ROWS = 25;
 const FIRST_POOLS = 50;
@@ -42,6 +44,7 @@ export function bngView(context) {
       context.identity.scope && bngs.some((bng) => bng.conflicts > 0)
         && note(["The ", link({ view: "alerts" }, "alerts"), " list the current conflicts in this credential's pools."]),
       refusalsSection({ bng: gateway }, context),
+      bngBlocksSection(gateway),
       section("Allocations", () => allocations(gateway, bngs, context)),
     ];
   })];
@@ -158,7 +161,7 @@ async function allocations(gateway, bngs, { params }) {
   return [
     pool && note(["In pool ", poolLink(pool), ".", pools.length > 1 && " For another pool, select its number of leases above."]),
     table(rows, [
-      ["Address", (row) => findLink(row.ip)],
+      ["Address", (row) => findLink(address(row.ip, row.prefix))],
       ["Subscriber", (row) => findLink(row.subscriber_id)],
       ["Pool", (row) => poolLink(row.pool_id)],
       ["Circuit", (row) => row.circuit_id],

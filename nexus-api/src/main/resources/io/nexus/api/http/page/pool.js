@@ -3,8 +3,8 @@
 import { mapSection } from "./addressmap.js";
 import { commaSeparated, ispLink, loadGroups, loadIsps, loadPools, memberTable } from "./catalogue.js";
 import { el } from "./dom.js";
-import { plural, span } from "./format.js";
-import { allocationsSection, reservationsSection } from "./poollists.js";
+import { plural, span, whole } from "./format.js";
+import { allocationsSection, blocksSection, reservationsSection } from "./poollists.js";
 import { refusalsSection } from "./refusals.js";
 import { remedies } from "./remedies.js";
 import { get } from "./source.js";
@@ -19,12 +19,18 @@ export function poolView(context) {
   return view("Pool", context, (id) => get(`api/v1/pools/${encodeURIComponent(id)}`), (pool) => {
     const groups = loadGroups().then((all) => all.filter((group) => group.pools.includes(pool.id)));
     return {
-      top: section("", async () => (await groups).map(groupRoom)),
+      top: [blockPause(pool), section("", async () => (await groups).map(groupRoom))],
       isInGroup: groups.then((found) => found.length > 0, () => false),
       settings: async () => [poolSettings(pool), await ispsOf([pool.id, ...(await groups).map((group) => group.id)], context)],
       remedies: async () => remedies([pool], (await groups)[0], await loadPools(context, [])),
     };
   });
+}
+
+/** @param {any} pool */
+function blockPause({ blocks_paused_until: until }) {
+  return Date.parse(until) > Date.now()
+    && el("p", { class: "warn" }, "This pool's blocks are paused until ", time(until), ". Until then, every session needs a host route.");
 }
 
 /** @param {{id: string, size: number, allocated: number}} group a group that contains the shown pool */
@@ -65,10 +71,11 @@ function view(kind, context, load, describe) {
   const prefix = params.get("prefix") ?? "";
   const mayRead = context.identity.permissions.includes("read");
   const isPart = mayRead && Boolean(prefix || params.has("list"));
-  const map = () => !params.has("list") && mapSection(id, prefix);
-  const lists = () => [allocationsSection(id, params), kind === "Pool" && reservationsSection(id, params)];
   const body = section("", async () => {
     const loaded = await load(id);
+    const hasBlocks = loaded.block_length > 0;
+    const map = () => !params.has("list") && mapSection(id, prefix, hasBlocks);
+    const lists = () => [hasBlocks && blocksSection(id, params), allocationsSection(id, params), kind === "Pool" && reservationsSection(id, params)];
     if (isPart) {
       return [map(), lists()];
     }
@@ -105,6 +112,8 @@ function poolSettings(pool) {
     ["Shrinking to", shrinking && [`${shrinking.range ?? shrinking.cidr}, with ${plural(shrinking.allocated, "allocation")} outside`,
       shrinking.last_ends_at && [" until ", time(shrinking.last_ends_at)]]],
     ["Address space", pool.space],
+    ["Block length", pool.block_length && `/${pool.block_length}, ${plural(pool.bound_blocks, "bound block")}`],
+    ["Host routes", pool.block_length && `${whole(pool.outside_blocks)} for leases outside their BNG's blocks`],
     ["Default gateway", pool.gateway],
     ["DNS servers", pool.dns?.join(", ")],
     ["Excluded", pool.exclusions?.join(", ")],

@@ -1,5 +1,6 @@
 // The paged lists of a pool or pool group. A later page has a URL of its own: &list=allocations&page=TOKEN.
 
+import { blockColumns } from "./blocks.js";
 import { el } from "./dom.js";
 import { get } from "./source.js";
 import { bngLink, findLink, link, poolLink, section, table, time } from "./ui.js";
@@ -36,7 +37,19 @@ export function reservationsSection(id, params) {
     ]);
 }
 
-/** @typedef {[name: string, cell: (row: any) => import("./ui.js").Content]} Column */
+/**
+ * @param {string} id a pool with blocks
+ * @param {URLSearchParams} params
+ */
+export function blocksSection(id, params) {
+  return !params.get("prefix") && pagedSection("Blocks", id, params, (query) => {
+    query.delete("prefix");
+    query.set("pool_id", id);
+    return get(`api/v1/blocks?${query}`);
+  }, blockColumns(["BNG", (block) => block.gateway_id && bngLink(block.gateway_id)]));
+}
+
+/** @typedef {[name: string, cell: (row: any) => import("./ui.js").Content, className?: string]} Column */
 
 /**
  * @param {string} title in lower case, it also names the list in the URL and in the response
@@ -67,9 +80,11 @@ function pagedSection(title, id, params, load, columns) {
 }
 
 /**
+ * Returns an address, or a delegated prefix with its length.
+ *
  * @param {string} ip
  * @param {number} length
  */
-function address(ip, length) {
+export function address(ip, length) {
   return length === (ip.includes(":") ? 128 : 32) ? ip : `${ip}/${length}`;
 }

@@ -56,6 +56,7 @@ export function remedies(pools, group, allPools) {
 function likeOptions(pool) {
   return [
     pool.cidr.includes(":") && `--prefix-length=${pool.prefix}`,
+    pool.block_length && `--block-length=${pool.block_length}`,
     pool.space && pool.space !== "default" && `--space=${pool.space}`,
     pool.ttl && `--ttl=${pool.ttl}`,
     pool.dns && `--dns=${pool.dns.join(",")}`,
