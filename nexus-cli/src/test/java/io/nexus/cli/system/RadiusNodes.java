@@ -10,6 +10,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -26,6 +27,11 @@ final class RadiusNodes implements AutoCloseable {
 
     /** @param clients the text of the clients file, whose entries name the {@code secret_file} "secret" */
     RadiusNodes(Path dir, int size, String clients) throws IOException {
+        this(dir, size, clients, Map.of());
+    }
+
+    /** @param extraEnvironment further environment variables of every node */
+    RadiusNodes(Path dir, int size, String clients, Map<String, String> extraEnvironment) throws IOException {
         this.dir = dir;
         Files.setPosixFilePermissions(
                 Files.writeString(dir.resolve("secret"), AaaServer.SECRET + "\n"),
@@ -46,13 +52,9 @@ final class RadiusNodes implements AutoCloseable {
                       clients_file: %s
                     """.formatted(
                             ports(i).auth(), ports(i).accounting(), dir.resolve("radius.yaml")));
-            nodes.add(new NodeProcess(
-                    name,
-                    dir.resolve(name),
-                    base + 10 * i,
-                    peerPorts,
-                    launcher,
-                    Map.of("NEXUS_CONFIG", configuration.toString(), "NEXUS_SEGMENTS", "1")));
+            Map<String, String> environment = new HashMap<>(extraEnvironment);
+            environment.putAll(Map.of("NEXUS_CONFIG", configuration.toString(), "NEXUS_SEGMENTS", "1"));
+            nodes.add(new NodeProcess(name, dir.resolve(name), base + 10 * i, peerPorts, launcher, environment));
         }
         cluster = new LocalCluster(nodes);
         Path profile = cluster.secure(dir.resolve("pki")).profileFile();

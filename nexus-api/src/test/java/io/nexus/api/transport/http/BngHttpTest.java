@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The list of BNGs and the message of a full pool, after real RADIUS logins. Each pool has two addresses. */
+/** The list of BNGs and the message of a full pool, after real RADIUS logins. Pools a and b have two addresses each. */
 final class BngHttpTest {
     private final HttpFixture http = new HttpFixture();
     private String danAddress;
@@ -64,6 +64,25 @@ final class BngHttpTest {
         http.post("/api/v1/gateways/edge/release", "{\"pool_id\":\"both\"}");
 
         assertThat(http.get("/api/v1/bngs").json().findValuesAsText("name")).containsExactly("core");
+    }
+
+    @Test
+    void leasesOfASilentBng_stayInItsBlocks() {
+        http.pool("shared", "10.0.2.0/28", "\"ttl\":180,\"all_addresses\":true,\"block_length\":30");
+        String address = connect("eve", "shared", "edge");
+
+        http.cluster.passSeconds(7_200);
+        report("dan", "core", "Interim-Update", danAddress);
+        http.cluster.bngMonitor.check();
+
+        assertThat(http.get("/api/v1/bngs?name_or_address=edge").json().findValuesAsText("state"))
+                .containsOnly("SILENT");
+        assertThat(connect("fay", "shared", "core")).matches("10\\.0\\.2\\.[4-7]");
+        assertThat(http.get("/lookup?subscriber_id=eve").json().findValuesAsText("ip"))
+                .containsOnly(address);
+        assertThat(http.get("/api/v1/blocks?gateway=edge").json().findValuesAsText("own_leases"))
+                .containsExactly("1");
+        assertThat(http.get("/api/v1/blocks?gateway=edge&format=text").body()).isEqualTo("10.0.2.0/30\n");
     }
 
     private String connect(String user, String pool, String bng) {

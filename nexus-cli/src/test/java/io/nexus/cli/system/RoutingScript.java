@@ -1,0 +1,47 @@
+package io.nexus.cli.system;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Runs {@code conf/routing/nexus-blocks} for one BNG. */
+final class RoutingScript {
+    static final Path SHIPPED = Path.of("../conf/routing");
+
+    private final Path state;
+    private final Map<String, String> environment = new HashMap<>();
+
+    record Result(int exitCode, String output) {}
+
+    RoutingScript(Path state, String gateway) {
+        this.state = state;
+        set("PATH", System.getenv("PATH") + ":/usr/sbin");
+        set("NEXUS_STATE_DIR", state);
+        set("NEXUS_GATEWAY", gateway);
+    }
+
+    void set(String variable, Object value) {
+        environment.put(variable, value.toString());
+    }
+
+    Result run() throws IOException {
+        ProcessBuilder builder =
+                new ProcessBuilder(SHIPPED.resolve("nexus-blocks").toString()).redirectErrorStream(true);
+        builder.environment().clear();
+        builder.environment().putAll(environment);
+        Process process = builder.start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return new Result(process.onExit().join().exitValue(), output);
+    }
+
+    /** Makes the last list older, by changing the uptime that the script recorded for it. */
+    void ageList(Duration by) throws IOException {
+        Path file = state.resolve("fetched");
+        String[] bootAndUptime = Files.readString(file).strip().split(" ", -1);
+        Files.writeString(file, bootAndUptime[0] + " " + (Long.parseLong(bootAndUptime[1]) - by.toSeconds()) + "\n");
+    }
+}
