@@ -10,6 +10,7 @@ import io.nexus.statemachine.codec.GroupEntryCodec;
 import io.nexus.statemachine.codec.IspEntryCodec;
 import io.nexus.statemachine.codec.PoolEntryCodec;
 import io.nexus.statemachine.command.Batch;
+import io.nexus.statemachine.command.BlockCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.command.Outcome;
@@ -89,6 +90,10 @@ public final class TestLog {
 
     public Step reserve(PoolEntry pool, String address, String subscriber) {
         return apply(new Command.Reserve(pool.instance(), prefix(address), Claimant.subscriber(subscriber)));
+    }
+
+    public Step bindBlock(PoolEntry pool, String block, String gateway) {
+        return apply(new BlockCommand.BindBlock(pool.instance(), prefix(block), gateway));
     }
 
     public Step release(PoolEntry pool, String subscriber) {

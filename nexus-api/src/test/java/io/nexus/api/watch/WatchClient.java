@@ -175,6 +175,8 @@ final class WatchClient {
             return owner(held) + allocation.causalLength() + "/" + allocation.expiresAtMillis();
         } else if (value instanceof Watched.PoolConfig configured) {
             return "instance " + configured.pool().instance();
+        } else if (value instanceof Watched.BoundBlock block) {
+            return block.gateway();
         }
         return ((Watched.Json) value).json().toString();
     }

@@ -43,8 +43,8 @@ final class BlockText {
         } else if (isReserved) {
             cause = "its reservation lies outside the blocks of its BNG, " + gateway;
         } else {
-            cause = (lease.expiresAtMillis() == 0 ? "this static address" : "it")
-                    + " lies outside the blocks of its BNG, " + gateway;
+            boolean isStatic = lease.expiresAtMillis() == 0 && pool.spec().defaultTtlSeconds() > 0;
+            cause = (isStatic ? "this static address" : "it") + " lies outside the blocks of its BNG, " + gateway;
         }
         return place + "; it needs a host route because " + cause;
     }

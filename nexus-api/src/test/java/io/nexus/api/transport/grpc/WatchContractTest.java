@@ -7,7 +7,9 @@ import io.grpc.stub.StreamObserver;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Requests;
+import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.Change;
+import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.api.v1.Resync;
 import io.nexus.api.v1.WatchRequest;
@@ -53,6 +55,29 @@ final class WatchContractTest extends GrpcFixture {
         assertThat(delete.getType()).isEqualTo(Change.Type.DELETE);
         assertThat(delete.getEntry().hasAllocation()).isFalse();
         assertThat(delete.getPrevious().getAllocation().getSubscriberId()).isEqualTo("ann");
+    }
+
+    @Test
+    void watch_ofBlocks_sendsABindingAsJson() throws InterruptedException {
+        createPool(PoolSpec.newBuilder()
+                .setId("shared")
+                .setCidr("100.66.0.0/24")
+                .setAllAddresses(true)
+                .setBlockLength(26));
+        Heard heard = watch(WatchRequest.newBuilder()
+                .addPrefixes("/nexus/pools/shared/blocks")
+                .setSnapshot(true));
+        assertThat(heard.entriesToTheEnd()).isEmpty();
+
+        allocations.allocate(AllocateRequest.newBuilder()
+                .setSubscriberId("ann")
+                .setPoolId("shared")
+                .setGatewayId("bng-1")
+                .build());
+
+        Change put = heard.nextChange();
+        assertThat(put.getEntry().getKey()).isEqualTo("/nexus/pools/shared/blocks/100.66.0.0%2F26");
+        assertThat(put.getEntry().getJson()).contains("\"gateway_id\":\"bng-1\"");
     }
 
     @Test

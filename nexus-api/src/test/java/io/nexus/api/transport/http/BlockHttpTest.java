@@ -141,6 +141,14 @@ final class BlockHttpTest {
         assertThat(why(ip)).contains("because the pool's blocks are paused until");
     }
 
+    @Test
+    void explain_callsAPermanentAddressAmongLeasesStatic() {
+        http.pool("leased", "10.0.1.0/28", BLOCKS, "\"ttl\":600");
+        http.allocate("server", "leased", "\"gateway_id\":\"b\",\"ip\":\"10.0.1.2\",\"alloc_type\":\"permanent\"");
+
+        assertThat(why("10.0.1.2")).contains("because this static address lies outside");
+    }
+
     private String why(String ip) {
         return http.get("/api/v1/explain?ip=" + ip).json().findPath("why").asText();
     }
