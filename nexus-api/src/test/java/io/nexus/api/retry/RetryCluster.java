@@ -176,10 +176,11 @@ final class RetryCluster implements AutoCloseable {
         return result.response();
     }
 
-    /** False for rows that only track requests or cache a pool group's revision. */
+    /** False for rows that only track requests, cache a pool group's revision, or follow the clock of any entry. */
     static boolean isState(byte[] key) {
         byte kind = RowKeys.kind(key);
         return kind != RowKeys.RECENT
+                && kind != RowKeys.EXPIRY_GUARD
                 && !REQUEST_ROWS.contains((int) kind)
                 && (kind != RowKeys.SEAT || SeatKeys.isSeat(key));
     }

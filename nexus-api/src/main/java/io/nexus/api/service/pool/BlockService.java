@@ -75,7 +75,7 @@ public final class BlockService {
     /** Narrows a list. An empty text matches everything. */
     public record Filter(String poolId, String gatewayId, String space) {}
 
-    /** @param next the token of the next page; empty on the last page */
+    /** One page of blocks. {@code next} is the token of the next page, or empty on the last page. */
     public record Listing(List<Block> blocks, String next, List<ReadPosition> asOf, String answeredBy) {}
 
     public CompletableFuture<Listing> list(
