@@ -60,7 +60,6 @@ final class RetryProperties {
             "PlanDisconnect",
             "ListEvents",
             "ListRefusals",
-            "ReadJournal",
             "Inspect",
             "TellFound",
             "DescribeLogs",
