@@ -190,10 +190,15 @@ final class AddressSelector {
         return poolFull(pool, availableAtMillis == Long.MAX_VALUE ? 0 : availableAtMillis - transaction.clockMillis());
     }
 
-    /** True if the previous unit lies in a block of the BNG, or if a strict hold or a sticky lease promises it. */
-    private static boolean keepsPrevious(UnitState previous, Request request) {
+    /**
+     * True if the previous unit lies in a block of the BNG, if a strict hold or a sticky lease promises it, or if it is still
+     * quarantined. No other subscriber could use a quarantined unit, so renumbering would cost the pool two units for one lease.
+     */
+    private boolean keepsPrevious(UnitState previous, Request request) {
         FormerRow former = previous.former();
-        return (former != null && former.kind() == FormerRow.Kind.KEPT)
+        return (former != null
+                        && (former.kind() == FormerRow.Kind.KEPT
+                                || transaction.clockMillis() < former.restedAtMillis()))
                 || previous.pool().blocks().isBoundTo(previous.unit(), request.gateway);
     }
 

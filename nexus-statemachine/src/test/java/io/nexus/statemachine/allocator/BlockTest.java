@@ -144,6 +144,27 @@ final class BlockTest {
     }
 
     @Test
+    void quarantinedAddress_isNotRenumbered_soThatThePoolServesEverySubscriber() {
+        open(new PoolTerms(AllocPolicy.LOWEST, HoldPolicy.SOFT, 600, 60, 0, 60, 0, 86_400));
+        login("jane", "a");
+        logout("jane");
+
+        assertThat(login("jane", "b")).isEqualTo("10.0.0.0");
+        IntStream.range(0, 15).forEach(i -> login("s" + i, "b"));
+    }
+
+    @Test
+    void returningAfterTheQuarantine_renumbers_andFreesThePreviousAddress() {
+        open(new PoolTerms(AllocPolicy.LOWEST, HoldPolicy.SOFT, 600, 60, 0, 60, 0, 86_400));
+        login("jane", "a");
+        logout("jane");
+        segment.pass(60);
+
+        assertThat(login("jane", "b")).isEqualTo("10.0.0.4");
+        assertThat(login("john", "a")).isEqualTo("10.0.0.0");
+    }
+
+    @Test
     void policyLru_reusesTheOldestAddressOfTheBngsOwnBlocks() {
         open(terms(AllocPolicy.LRU, HoldPolicy.SOFT, 0));
         IntStream.range(0, 16).forEach(i -> login("s" + i, i < 8 ? "a" : "b"));
