@@ -2,6 +2,7 @@ package io.nexus.statemachine.allocator;
 
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.model.UnitRange;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -22,7 +23,7 @@ final class ReuseQueue {
     private NavigableMap<Long, RoaringBitmap> withheldBySecond = new TreeMap<>();
 
     private RoaringBitmap withheld = new RoaringBitmap();
-    /** The units that {@link #first} has found in use. This is a cache, so replicas may differ in it. */
+    /** The units that a search has found in use. This is a cache, so replicas may differ in it. */
     private final RoaringBitmap skipped = new RoaringBitmap();
 
     void add(long unit, long millis) {
@@ -57,32 +58,42 @@ final class ReuseQueue {
             if (!isInUse.test(unit)) {
                 return unit;
             }
-            long millis = oldest.getKey() * MILLIS_PER_SECOND;
-            remove(unit, millis);
-            skipped.add((int) unit);
-            add(unit, millis);
+            skip(unit, oldest.getKey());
         }
         return UnitBitmap.NONE;
     }
 
-    /** Returns the first wanted unit among the first {@code limit} units that {@link #first} could return, or {@link UnitBitmap#NONE}. */
+    /**
+     * Returns the first wanted unit among the first {@code limit} units that {@link #first} could return, or
+     * {@link UnitBitmap#NONE}. Units in use are skipped as there. They do not count, because another replica may have skipped
+     * them already.
+     */
     long firstAmong(int limit, LongPredicate isInUse, LongPredicate isWanted) {
+        Map<Long, Long> inUse = new HashMap<>(); // the second of each unit
+        long found = UnitBitmap.NONE;
         int examined = 0;
-        for (RoaringBitmap units : bySecond.values()) {
-            for (IntIterator each = units.getIntIterator(); each.hasNext(); ) {
+        search:
+        for (Map.Entry<Long, RoaringBitmap> second : bySecond.entrySet()) {
+            for (IntIterator each = second.getValue().getIntIterator(); each.hasNext(); ) {
                 long unit = each.next() & 0xffff_ffffL;
                 if (isInUse.test(unit)) {
-                    continue;
-                } // not counted, because another replica may have skipped it
-                if (examined++ == limit) {
-                    return UnitBitmap.NONE;
-                }
-                if (isWanted.test(unit)) {
-                    return unit;
+                    inUse.put(unit, second.getKey());
+                } else if (examined++ == limit) {
+                    break search;
+                } else if (isWanted.test(unit)) {
+                    found = unit;
+                    break search;
                 }
             }
         }
-        return UnitBitmap.NONE;
+        inUse.forEach(this::skip);
+        return found;
+    }
+
+    private void skip(long unit, long second) {
+        remove(unit, second * MILLIS_PER_SECOND);
+        skipped.add((int) unit);
+        add(unit, second * MILLIS_PER_SECOND);
     }
 
     /** Returns all skipped units to their places if one of them is in the range. */
