@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A session reports a prefix that spans more prefixes of a pool than a report leases, or more than one pool. */
@@ -152,6 +153,33 @@ final class RadiusWidePrefixHttpTest {
         assertThat(fill("wide")).hasSize(8).allMatch(prefix -> prefix.matches("2001:db8(:0:[1-7])?::"));
     }
 
+    /** The wide prefix covers many blocks, exactly one, or half of one. */
+    @ParameterizedTest
+    @CsvSource({"rotate, 62", "lowest, 58", "lru, 60", "random, 62", "lowest, 55", "rotate, 54", "random, 54"})
+    void noLoginGetsAPartOfItThroughABlock(String policy, int blockLength) {
+        pool(
+                "wide",
+                "2001:db8::/54",
+                "'policy':'%s','block_length':%d,'exclusions':[%s]".formatted(policy, blockLength, UPPER_EXCLUSION));
+        String last = blockLength > 55 ? "2001:db8:0:1c0::/" : "2001:db8::/";
+        String binding = "{\"prefix\":\"" + last + blockLength + "\",\"gateway_id\":\"a\"}";
+        assertThat(http.post("/api/v1/pools/wide/blocks", binding).status()).isEqualTo(201);
+        request("returning", "2001:db8:0:1c0::/64");
+        release("returning");
+        report("Start", "Delegated-IPv6-Prefix", LOWER_HALF);
+
+        assertThat(http.allocate("returning", "wide", "\"gateway_id\":\"a\"").text("ip"))
+                .startsWith("2001:db8:0:20");
+        assertThat(fill("wide", "\"gateway_id\":\"a\""))
+                .hasSize(7)
+                .allMatch(prefix -> prefix.startsWith("2001:db8:0:20"));
+        assertThat(http.get("/api/v1/blocks?format=text&gateway=a").body().lines())
+                .allMatch(block -> block.startsWith(last) || block.startsWith("2001:db8:0:20"));
+
+        report("Stop", "Delegated-IPv6-Prefix", LOWER_HALF);
+        assertThat(fill("wide", "\"gateway_id\":\"a\"")).hasSize(512).doesNotHaveDuplicates();
+    }
+
     private void reserve(String subscriber, String prefix) {
         String body = "{\"ip\":\"%s\",\"subscriber_id\":\"%s\"}".formatted(prefix, subscriber);
         assertThat(http.post("/api/v1/pools/wide/reservations", body).status()).isEqualTo(201);
@@ -171,11 +199,11 @@ final class RadiusWidePrefixHttpTest {
     }
 
     /** Allocates until the pool refuses. */
-    private List<String> fill(String pool) {
+    private List<String> fill(String pool, String... fields) {
         List<String> prefixes = new ArrayList<>();
-        for (var answer = http.allocate("s" + subscribers++, pool);
+        for (var answer = http.allocate("s" + subscribers++, pool, fields);
                 answer.status() == 201;
-                answer = http.allocate("s" + subscribers++, pool)) {
+                answer = http.allocate("s" + subscribers++, pool, fields)) {
             prefixes.add(answer.text("ip"));
         }
         return prefixes;
