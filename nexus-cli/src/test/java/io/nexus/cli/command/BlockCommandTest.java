@@ -71,6 +71,16 @@ class BlockCommandTest {
     }
 
     @Test
+    void shrink_saysThatItWaitsForARestingBlock() throws IOException {
+        admin.ok("pool create small --cidr 10.4.0.0/24 --block-length 28");
+        admin.ok("block bind 10.4.0.128/28 --pool small --gateway bng-1");
+        admin.ok("block release 10.4.0.128/28 --pool small");
+
+        assertThat(admin.ok("pool update small --cidr 10.4.0.0/25"))
+                .contains("finishing once no block outside is bound or resting");
+    }
+
+    @Test
     void limitedKey_listsOnlyTheBlocksOfItsPools() throws IOException {
         admin.ok("pool create red --cidr 10.1.0.0/24 --block-length 28");
         admin.ok("pool create blue --cidr 10.2.0.0/24 --block-length 28");

@@ -126,7 +126,7 @@ final class PoolAddressOptions {
             table.row("blocks", "/" + spec.getBlockLength() + ", " + pool.getBoundBlocks() + " bound");
             table.row("host routes", pool.getOutsideBlocks() + " (leases outside their BNG's blocks)");
         }
-        if (pool.getBlocksPausedUntil() > Instant.now().getEpochSecond()) {
+        if (hasPausedBlocks(pool)) {
             table.row("blocks paused", "until " + Texts.time(pool.getBlocksPausedUntil()));
         }
         if (spec.getAllAddresses()) {
@@ -139,5 +139,9 @@ final class PoolAddressOptions {
                         ? RadiusAttribute.defaultFor(family, spec.getPrefixLength())
                                         .text() + " (default)"
                         : spec.getRadiusAttribute());
+    }
+
+    static boolean hasPausedBlocks(Pool pool) {
+        return pool.getBlocksPausedUntil() > Instant.now().getEpochSecond();
     }
 }

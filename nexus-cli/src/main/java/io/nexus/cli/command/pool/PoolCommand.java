@@ -254,7 +254,7 @@ public final class PoolCommand {
                 .row("net rate", rate(pool.getForecast()))
                 .row("forecast", forecast(pool.getForecast()));
         if (pool.hasShrinking()) {
-            table.row("shrinking", shrinking(pool.getShrinking()));
+            table.row("shrinking", shrinking(pool));
         }
         if (pool.getThresholdCrossed() > 0) {
             table.row("crossed", pool.getThresholdCrossed() + " %");
@@ -298,10 +298,13 @@ public final class PoolCommand {
                 : "cluster default";
     }
 
-    private static String shrinking(Shrinking shrinking) {
+    private static String shrinking(Pool pool) {
+        Shrinking shrinking = pool.getShrinking();
         String to = "to " + (shrinking.getRange().isEmpty() ? shrinking.getCidr() : shrinking.getRange()) + ", ";
         if (shrinking.getAllocated() == 0) {
-            return to + "no allocations remain outside; finishing shortly";
+            boolean mayWait = pool.getSpec().getBlockLength() != 0 || PoolAddressOptions.hasPausedBlocks(pool);
+            return to + "no allocations remain outside; finishing "
+                    + (mayWait ? "once no block outside is bound or resting, and any pause is over" : "shortly");
         }
         long last = shrinking.getLastEndsAt();
         String until = last == 0
