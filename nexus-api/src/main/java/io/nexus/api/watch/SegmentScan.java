@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -123,7 +124,7 @@ final class SegmentScan implements Scan {
                 && selector.address() == null;
     }
 
-    private static void addSubscriberKeys(StoreSnapshot rows, String subscriber, TreeSet<byte[]> prefixes) {
+    private static void addSubscriberKeys(StoreSnapshot rows, String subscriber, Set<byte[]> prefixes) {
         rows.holdings(SubscriberHash.of(subscriber), (key, value) -> {
             if (RowKeys.isAllocation(key) && UnitRow.isAllocation(value)) {
                 prefixes.add(key.clone());
@@ -131,7 +132,7 @@ final class SegmentScan implements Scan {
         });
     }
 
-    private static void addPoolKeys(Selector selector, PoolEntry pool, TreeSet<byte[]> prefixes) {
+    private static void addPoolKeys(Selector selector, PoolEntry pool, Set<byte[]> prefixes) {
         boolean excluded =
                 (selector.pool() != null && !selector.pool().equals(pool.spec().id()))
                         || (selector.space() != null
@@ -151,7 +152,7 @@ final class SegmentScan implements Scan {
     }
 
     /** Returns true for the key of a single allocation whose whole pool is read anyway. */
-    private static boolean isCovered(byte[] prefix, TreeSet<byte[]> prefixes) {
+    private static boolean isCovered(byte[] prefix, Set<byte[]> prefixes) {
         return RowKeys.isAllocation(prefix) && prefixes.contains(RowKeys.allocationsOf(RowKeys.instance(prefix)));
     }
 

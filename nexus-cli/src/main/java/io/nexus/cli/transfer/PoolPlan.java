@@ -6,6 +6,7 @@ import io.nexus.api.client.NexusClientException;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.PoolSpec;
+import io.nexus.api.v1.ReleaseBlocksRequest;
 import io.nexus.api.v1.UpdatePoolRequest;
 import io.nexus.cli.common.Responses;
 import io.nexus.statemachine.model.Prefix;
@@ -97,6 +98,7 @@ public final class PoolPlan {
         for (PoolSpec pool : missing) {
             try {
                 create(client, withoutDraining(pool));
+                pauseBlocks(client, pool);
             } catch (NexusClientException refusal) {
                 if (pool.getBlockLength() == 0
                         || !Reason.UPGRADE_REQUIRED.name().equals(refusal.reason())) {
@@ -110,12 +112,42 @@ public final class PoolPlan {
         }
     }
 
+    /**
+     * Pauses the blocks of a new pool, because BNGs may still announce those of the pool that the file came from. Only the
+     * admin role may do that; for any other caller, the pool loses its block length instead.
+     */
+    private void pauseBlocks(NexusClient client, PoolSpec pool) {
+        if (pool.getBlockLength() == 0) {
+            return;
+        }
+        try {
+            Responses.await(client.blocks()
+                    .release(ReleaseBlocksRequest.newBuilder()
+                            .setPoolId(pool.getId())
+                            .setAll(true)
+                            .build()));
+            notes.add("Pool " + pool.getId() + " binds and publishes no block for an hour.");
+        } catch (NexusClientException refusal) {
+            if (!Reason.PERMISSION_DENIED.name().equals(refusal.reason())) {
+                throw refusal;
+            }
+            Responses.await(client.updatePool(UpdatePoolRequest.newBuilder()
+                    .setSpec(PoolSpec.newBuilder().setId(pool.getId()))
+                    .addFields("block_length")
+                    .build()));
+            notes.add("Pool " + pool.getId()
+                    + " was created without its block length, which an import needs the admin role"
+                    + " for. Once no BNG announces its earlier blocks, run `nexus pool update " + pool.getId()
+                    + " --block-length " + pool.getBlockLength() + "`.");
+        }
+    }
+
     private static void create(NexusClient client, PoolSpec pool) {
         Responses.await(
                 client.createPool(CreatePoolRequest.newBuilder().setSpec(pool).build()));
     }
 
-    /** Returns a sentence for each pool that {@link #create} could not create as the file describes it. */
+    /** Returns a sentence for each pool whose blocks {@link #create} has paused or left out. */
     List<String> notes() {
         return notes;
     }

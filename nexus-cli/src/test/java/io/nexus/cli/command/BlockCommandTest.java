@@ -104,8 +104,9 @@ class BlockCommandTest {
                 {"allocation":{"pool_id":"green","subscriber_id":"joe","ip":"10.3.0.5"}}
                 """);
         assertThat(provisioner.ok("import --apply", file)).contains("0 bound, 0 unchanged, 1 skipped", "admin");
-        assertThat(provisioner.ok("export --pool green")).contains("10.3.0.5");
+        assertThat(provisioner.ok("export --pool green")).contains("10.3.0.5").doesNotContain("block_length");
 
+        provisioner.ok("pool update green --block-length 28");
         provisioner.run(ExitCode.DENIED, "block bind 10.3.0.0/28 --pool green --gateway bng-1");
         assertThat(admin.blocks("green")).isEmpty();
         admin.ok("block bind 10.3.0.0/28 --pool green --gateway bng-1");

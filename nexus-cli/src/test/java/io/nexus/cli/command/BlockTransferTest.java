@@ -172,5 +172,9 @@ class BlockTransferTest {
         source.ok("export --pool plain --pool csv --pools-only -f csv --to", file);
         target.ok("import --apply", file);
         assertThat(target.ok("export --pool csv")).contains("\"block_length\":28");
+        target.ok("allocate john --pool csv --gateway bng-3");
+        assertThat(target.blocks("csv"))
+                .as("the file has no bindings, so the new pool is paused")
+                .isEmpty();
     }
 }

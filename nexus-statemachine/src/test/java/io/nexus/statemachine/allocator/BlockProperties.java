@@ -77,7 +77,7 @@ final class BlockProperties {
     void blocksKeepTheirRules_andThePoolServesEveryAddress(long seed) {
         random = new SplittableRandom(seed);
         PoolTerms terms = new PoolTerms(
-                AllocPolicy.values()[(int) seed % AllocPolicy.values().length],
+                List.of(AllocPolicy.values()).get((int) seed % AllocPolicy.values().length),
                 random.nextBoolean() ? HoldPolicy.SOFT : HoldPolicy.STRICT,
                 random.nextInt(3) * 200L,
                 random.nextInt(2) * 60L,
