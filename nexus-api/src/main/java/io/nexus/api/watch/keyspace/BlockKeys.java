@@ -51,7 +51,10 @@ public final class BlockKeys {
     public static Prefix prefix(String field, List<String> elements) {
         Parsed<Prefix> prefix = AddressText.parsePrefix(String.join("/", elements));
         if (!prefix.isOk()) {
-            throw Problem.field(field, "The key does not end with the prefix of a block: %s", prefix.problem())
+            throw Problem.field(
+                            field,
+                            "The key does not end with the prefix of a block: %s",
+                            String.valueOf(prefix.problem()))
                     .exception();
         }
         return prefix.get();
