@@ -19,7 +19,20 @@ class RequestFingerprintTest {
     /** A component that the fingerprint omits would let a different request pass as a retry. */
     @Test
     void everyComponentOfAPoolRequest_changesTheFingerprint() throws ReflectiveOperationException {
-        Record full = RequestHashTest.withEverySetting("p", AllocPolicy.LRU, HoldPolicy.STRICT);
+        Requests.NewPool released = RequestHashTest.withEverySetting("p", AllocPolicy.LRU, HoldPolicy.STRICT);
+        Record full = new Requests.NewPool(
+                released.id(),
+                released.cidr(),
+                released.prefixLength(),
+                released.gateway(),
+                released.exclusions(),
+                released.dns(),
+                released.space(),
+                released.defaultTtlSeconds(),
+                released.metadata(),
+                released.terms(),
+                released.replicas(),
+                new Requests.PoolOptions("10.1.0.10-10.1.0.99", true, "Framed-IP-Address", 28));
         Record plain = new Requests.NewPool("q", "", 0, "", List.of(), List.of(), "", 0, Map.of());
 
         assertThat(withOneComponentOf(full, plain))
