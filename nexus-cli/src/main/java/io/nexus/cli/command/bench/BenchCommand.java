@@ -99,7 +99,7 @@ public final class BenchCommand implements Callable<Integer> {
 
     @Option(
             names = "--block-length",
-            paramLabel = "LENGTH",
+            paramLabel = "BITS",
             description =
                     "Prefix length of the blocks in the pool of nearly-full. Requires --cluster. Default: no blocks")
     public int blockLength;

@@ -47,7 +47,7 @@ final class PoolAddressOptions {
 
     @Option(
             names = "--block-length",
-            paramLabel = "LENGTH",
+            paramLabel = "BITS",
             description =
                     "Keep each BNG's addresses in prefixes of this length, which it announces instead of host routes. 0: no blocks.")
     @Nullable
