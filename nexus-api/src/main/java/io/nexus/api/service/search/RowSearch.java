@@ -50,7 +50,7 @@ final class RowSearch {
 
     /** @param pool null for a range of records */
     private record Candidate(
-            BlockIndex.Range range, @Nullable PoolEntry pool) {}
+            BloomIndex.Range range, @Nullable PoolEntry pool) {}
 
     private record Row(
             PoolEntry pool,

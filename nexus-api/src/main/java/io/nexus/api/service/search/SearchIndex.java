@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a {@link BlockIndex} of the records, and of each segment's allocations and reservations. The indexes exist only in
+ * Keeps a {@link BloomIndex} of the records, and of each segment's allocations and reservations. The indexes exist only in
  * the heap. A background thread builds them after a start and after a snapshot install. Thread-safe.
  */
 public final class SearchIndex implements FeedListener, RecordListener, AutoCloseable {
@@ -42,8 +42,8 @@ public final class SearchIndex implements FeedListener, RecordListener, AutoClos
     private final NodeStore store;
     private final Records records;
     private final AtomicLong bytesLeft;
-    private final BlockIndex recordIndex;
-    private final Map<RowTable, BlockIndex> rowIndexes = new ConcurrentHashMap<>();
+    private final BloomIndex recordIndex;
+    private final Map<RowTable, BloomIndex> rowIndexes = new ConcurrentHashMap<>();
     private final ScheduledExecutorService refresher =
             Threads.daemons("search-index").scheduler();
 
@@ -54,7 +54,7 @@ public final class SearchIndex implements FeedListener, RecordListener, AutoClos
         this.store = store;
         this.records = records;
         this.bytesLeft = new AtomicLong(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
-        this.recordIndex = new BlockIndex(this::scanRecords, bytesLeft);
+        this.recordIndex = new BloomIndex(this::scanRecords, bytesLeft);
         records.listen(this);
     }
 
@@ -118,8 +118,8 @@ public final class SearchIndex implements FeedListener, RecordListener, AutoClos
     }
 
     /** Returns the ranges of a pool's allocations and reservations that may match. */
-    List<BlockIndex.Range> candidates(PoolEntry pool, List<long[]> alternatives) {
-        List<BlockIndex.Range> ranges = new ArrayList<>();
+    List<BloomIndex.Range> candidates(PoolEntry pool, List<long[]> alternatives) {
+        List<BloomIndex.Range> ranges = new ArrayList<>();
         for (byte[] from : List.of(RowKeys.allocationsOf(pool.instance()), RowKeys.reservationsOf(pool.instance()))) {
             // One byte more than the key of the highest unit.
             byte[] to = ByteBuffer.allocate(from.length + Integer.BYTES + 1)
@@ -132,17 +132,17 @@ public final class SearchIndex implements FeedListener, RecordListener, AutoClos
     }
 
     /** Returns the ranges of the records with this key prefix that may match. */
-    List<BlockIndex.Range> recordCandidates(String prefix, List<long[]> alternatives) {
+    List<BloomIndex.Range> recordCandidates(String prefix, List<long[]> alternatives) {
         byte[] from = prefix.getBytes(UTF_8);
         byte[] to =
                 ByteBuffer.allocate(from.length + 1).put(from).put((byte) 0xff).array(); // no byte of UTF-8 is 0xff
         return recordIndex.candidates(from, to, alternatives);
     }
 
-    private BlockIndex rowIndex(int segment, byte kind) {
+    private BloomIndex rowIndex(int segment, byte kind) {
         return rowIndexes.computeIfAbsent(
                 new RowTable(segment, kind),
-                table -> new BlockIndex(
+                table -> new BloomIndex(
                         (from, visitor) -> store.segment(segment)
                                 .scan(
                                         RowKeys.allOf(kind),

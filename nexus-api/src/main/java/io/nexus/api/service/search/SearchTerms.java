@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
 /**
- * Derives <em>terms</em>, the hashes that {@link BlockIndex} stores. Terms are never written to disk. Pure.
+ * Derives <em>terms</em>, the hashes that {@link BloomIndex} stores. Terms are never written to disk. Pure.
  *
  * <p>Each value has a term for its whole text. A name also has terms for the prefixes that begin at each of its words. For
  * example, {@code jane.doe@isp} has {@code jan}, {@code jane} and so on up to {@code jane.doe@}, then {@code doe},

@@ -60,7 +60,7 @@ final class SearchText {
         return AddressText.parseAddressOrPrefix(folded).value();
     }
 
-    /** Returns the alternatives for {@link BlockIndex#candidates} that find every row with a {@link #wholeField}. */
+    /** Returns the alternatives for {@link BloomIndex#candidates} that find every row with a {@link #wholeField}. */
     List<long[]> wholeTerms() {
         LongStream texts = Stream.of(folded, SearchTerms.fold(text), mac, duid)
                 .filter(value -> !value.isEmpty())

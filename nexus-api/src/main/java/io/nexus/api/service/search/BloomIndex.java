@@ -13,22 +13,22 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a search which parts of an ordered table it must read. A <em>block</em> is a key range of about
- * {@value #BLOCK_ROWS} rows, and has a Bloom filter of their {@linkplain SearchTerms terms}.
+ * Tells a search which parts of an ordered table it must read. A <em>chunk</em> is a key range of about
+ * {@value #CHUNK_ROWS} rows, and has a Bloom filter of their {@linkplain SearchTerms terms}.
  *
- * <p>A write only adds terms, so the index never misses a row, but the reader must check each row. A block drops its filter
- * when the filter is full, or when many of its rows are gone. Every search then reads that block, until {@link #refresh} has built a new filter from the
- * current rows. A new index is one block without a filter.
+ * <p>A write only adds terms, so the index never misses a row, but the reader must check each row. A chunk drops its filter
+ * when the filter is full, or when many of its rows are gone. Every search then reads that chunk, until {@link #refresh} has built a new filter from the
+ * current rows. A new index is one chunk without a filter.
  *
  * <p>Thread-safe, but only one thread may refresh.
  */
-final class BlockIndex {
-    static final int BLOCK_ROWS = 256;
+final class BloomIndex {
+    static final int CHUNK_ROWS = 256;
     private static final byte[] FIRST_KEY = {};
 
     private final Table table;
     private final AtomicLong bytesLeft;
-    private final NavigableMap<byte[], Block> blocks = new TreeMap<>(Arrays::compareUnsigned);
+    private final NavigableMap<byte[], Chunk> chunks = new TreeMap<>(Arrays::compareUnsigned);
 
     /** The rows to index. */
     interface Table {
@@ -40,7 +40,7 @@ final class BlockIndex {
      * A key range that may have a match.
      *
      * @param to exclusive
-     * @param isIndexed false if the block has no filter, so that a match is unlikely
+     * @param isIndexed false if the chunk has no filter, so that a match is unlikely
      */
     @SuppressWarnings("ArrayRecordComponent") // ranges are never compared
     record Range(Table table, byte[] from, byte[] to, boolean isIndexed) {
@@ -52,7 +52,7 @@ final class BlockIndex {
     private record Write(
             @SuppressWarnings("ArrayRecordComponent") byte[] key, Searchable row) {}
 
-    private static final class Block {
+    private static final class Chunk {
         @Nullable
         BloomFilter filter;
         /** The rows that have been deleted since the filter was built. */
@@ -63,52 +63,52 @@ final class BlockIndex {
     }
 
     /** @param bytesLeft the remaining memory budget, which the indexes of a node share */
-    BlockIndex(Table table, AtomicLong bytesLeft) {
+    BloomIndex(Table table, AtomicLong bytesLeft) {
         this.table = table;
         this.bytesLeft = bytesLeft;
-        blocks.put(FIRST_KEY, new Block());
+        chunks.put(FIRST_KEY, new Chunk());
     }
 
     /** Indexes a row, which must already be visible in the table. */
     synchronized void add(byte[] key, Searchable row) {
-        Block block = blockOf(key).getValue();
-        BloomFilter filter = block.filter;
+        Chunk chunk = chunkOf(key).getValue();
+        BloomFilter filter = chunk.filter;
         if (filter != null) {
             SearchTerms.of(row, filter::add);
             if (filter.isFull()) {
-                dropFilter(block);
+                dropFilter(chunk);
             }
-        } else if (block.writesDuringRebuild != null) {
-            block.writesDuringRebuild.add(new Write(key, row));
+        } else if (chunk.writesDuringRebuild != null) {
+            chunk.writesDuringRebuild.add(new Write(key, row));
         }
     }
 
     /** Counts a deleted row, so that the filters of a deleted pool return their memory to the budget. */
     synchronized void remove(byte[] key) {
-        Block block = blockOf(key).getValue();
-        if (++block.removals >= BLOCK_ROWS / 4) {
-            dropFilter(block);
+        Chunk chunk = chunkOf(key).getValue();
+        if (++chunk.removals >= CHUNK_ROWS / 4) {
+            dropFilter(chunk);
         }
     }
 
     /** Forgets all rows. The owner calls it after the table has changed without {@link #add}. */
     synchronized void reset() {
-        blocks.values().forEach(this::dropFilter);
-        blocks.clear();
-        blocks.put(FIRST_KEY, new Block());
+        chunks.values().forEach(this::dropFilter);
+        chunks.clear();
+        chunks.put(FIRST_KEY, new Chunk());
     }
 
     /** Returns the parts of a key range in which a row may have all terms of at least one alternative. */
     synchronized List<Range> candidates(byte[] from, byte[] to, List<long[]> alternatives) {
         List<Range> ranges = new ArrayList<>();
-        blocks.subMap(blockOf(from).getKey(), to).forEach((start, block) -> {
-            if (mayMatch(block.filter, alternatives)) {
-                byte[] end = blocks.higherKey(start);
+        chunks.subMap(chunkOf(from).getKey(), to).forEach((start, chunk) -> {
+            if (mayMatch(chunk.filter, alternatives)) {
+                byte[] end = chunks.higherKey(start);
                 ranges.add(new Range(
                         table,
                         Arrays.compareUnsigned(start, from) > 0 ? start : from,
                         end != null && Arrays.compareUnsigned(end, to) < 0 ? end : to,
-                        block.filter != null));
+                        chunk.filter != null));
             }
         });
         return ranges;
@@ -125,15 +125,15 @@ final class BlockIndex {
 
     /** Builds the missing filters in one pass, until memory runs out or the thread is interrupted. Blocks on disk. */
     void refresh() {
-        Map.Entry<byte[], Block> next = nextWithoutFilter(FIRST_KEY, true);
+        Map.Entry<byte[], Chunk> next = nextWithoutFilter(FIRST_KEY, true);
         while (next != null && bytesLeft.get() > 0 && !Thread.currentThread().isInterrupted()) {
             rebuild(next.getKey(), next.getValue());
             next = nextWithoutFilter(next.getKey(), false);
         }
     }
 
-    private synchronized Map.@Nullable Entry<byte[], Block> nextWithoutFilter(byte[] from, boolean inclusive) {
-        for (Map.Entry<byte[], Block> entry : blocks.tailMap(from, inclusive).entrySet()) {
+    private synchronized Map.@Nullable Entry<byte[], Chunk> nextWithoutFilter(byte[] from, boolean inclusive) {
+        for (Map.Entry<byte[], Chunk> entry : chunks.tailMap(from, inclusive).entrySet()) {
             if (entry.getValue().filter == null) {
                 return Map.entry(entry.getKey(), entry.getValue());
             }
@@ -141,14 +141,14 @@ final class BlockIndex {
         return null;
     }
 
-    /** Builds the filter of a block's first rows. Further rows become a new block without a filter. */
-    private void rebuild(byte[] start, Block block) {
+    /** Builds the filter of a chunk's first rows. Further rows become a new chunk without a filter. */
+    private void rebuild(byte[] start, Chunk chunk) {
         List<Write> writes = new ArrayList<>();
         byte[] end;
         synchronized (this) {
-            block.writesDuringRebuild = writes;
-            block.removals = 0;
-            end = blocks.higherKey(start);
+            chunk.writesDuringRebuild = writes;
+            chunk.removals = 0;
+            end = chunks.higherKey(start);
         }
         try {
             List<byte[]> keys = new ArrayList<>();
@@ -159,35 +159,35 @@ final class BlockIndex {
                 }
                 keys.add(key.clone());
                 SearchTerms.of(row, terms);
-                return keys.size() <= BLOCK_ROWS;
+                return keys.size() <= CHUNK_ROWS;
             });
             BloomFilter filter = new BloomFilter(terms.build().toArray());
             synchronized (this) {
-                if (block.equals(blocks.get(start))) { // otherwise the index was reset
-                    block.writesDuringRebuild = null;
-                    block.filter = filter;
+                if (chunk.equals(chunks.get(start))) { // otherwise the index was reset
+                    chunk.writesDuringRebuild = null;
+                    chunk.filter = filter;
                     bytesLeft.addAndGet(-filter.bytes());
-                    if (keys.size() > BLOCK_ROWS) {
-                        blocks.put(keys.get(BLOCK_ROWS), new Block());
+                    if (keys.size() > CHUNK_ROWS) {
+                        chunks.put(keys.get(CHUNK_ROWS), new Chunk());
                     }
                     writes.forEach(write -> add(write.key, write.row));
                 }
             }
         } finally {
             synchronized (this) {
-                block.writesDuringRebuild = null;
+                chunk.writesDuringRebuild = null;
             }
         }
     }
 
-    private Map.Entry<byte[], Block> blockOf(byte[] key) {
-        return Objects.requireNonNull(blocks.floorEntry(key));
+    private Map.Entry<byte[], Chunk> chunkOf(byte[] key) {
+        return Objects.requireNonNull(chunks.floorEntry(key));
     }
 
-    private void dropFilter(Block block) {
-        if (block.filter != null) {
-            bytesLeft.addAndGet(block.filter.bytes());
-            block.filter = null;
+    private void dropFilter(Chunk chunk) {
+        if (chunk.filter != null) {
+            bytesLeft.addAndGet(chunk.filter.bytes());
+            chunk.filter = null;
         }
     }
 }

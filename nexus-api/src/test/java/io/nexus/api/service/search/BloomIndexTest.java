@@ -13,12 +13,12 @@ import java.util.function.BiPredicate;
 import org.junit.jupiter.api.Test;
 
 /** The index over a table in memory. A search through it must find what a scan of all rows finds. */
-final class BlockIndexTest {
+final class BloomIndexTest {
     private static final long MEMORY = 1L << 30;
 
     private final NavigableMap<Integer, Searchable> rows = new TreeMap<>();
     private final AtomicLong bytesLeft = new AtomicLong(MEMORY);
-    private final BlockIndex index = new BlockIndex(this::scan, bytesLeft);
+    private final BloomIndex index = new BloomIndex(this::scan, bytesLeft);
     private Runnable afterScan = () -> {};
     private int rowsRead;
 
@@ -46,7 +46,7 @@ final class BlockIndexTest {
     }
 
     @Test
-    void search_readsAFewBlocks_andTheFiltersAreSmall() {
+    void search_readsAFewChunks_andTheFiltersAreSmall() {
         Random random = new Random(7);
         for (int unit = 0; unit < 50_000; unit++) {
             put(unit, "customer" + (1_000_000 + random.nextInt(1_000_000)) + "@isp.example");
@@ -56,7 +56,7 @@ final class BlockIndexTest {
         rowsRead = 0;
 
         assertThat(search(new SearchText("doe"))).containsExactly("Jane.Doe@isp.example");
-        assertThat(rowsRead).isLessThan(4 * BlockIndex.BLOCK_ROWS);
+        assertThat(rowsRead).isLessThan(4 * BloomIndex.CHUNK_ROWS);
         assertThat((MEMORY - bytesLeft.get()) / rows.size()).isLessThan(20);
         index.reset();
         assertThat(bytesLeft).hasValue(MEMORY);
@@ -64,7 +64,7 @@ final class BlockIndexTest {
 
     @Test
     void deletedRows_returnTheirMemory() {
-        for (int unit = 0; unit < 10 * BlockIndex.BLOCK_ROWS; unit++) {
+        for (int unit = 0; unit < 10 * BloomIndex.CHUNK_ROWS; unit++) {
             put(unit, Integer.toHexString(unit * 0x9e3779b9) + "@isp.example");
         }
         index.refresh();
@@ -119,7 +119,7 @@ final class BlockIndexTest {
         List<long[]> terms = new ArrayList<>(text.wholeTerms());
         terms.addAll(text.partTerms());
         List<String> found = new ArrayList<>();
-        for (BlockIndex.Range range : index.candidates(key(0), key(Integer.MAX_VALUE), terms)) {
+        for (BloomIndex.Range range : index.candidates(key(0), key(Integer.MAX_VALUE), terms)) {
             range.scan((key, row) -> !matches(text, row) || found.add(row.subscriber()));
         }
         return found;
