@@ -124,7 +124,13 @@ enum LifeFlaw {
             return use == null || flaw != ENDED_POOLS_LOOK_OPEN
                     ? use
                     : new PoolUsage(
-                            use.allocated(), use.size(), false, use.onHold(), use.crossedThreshold(), use.toVacate());
+                            use.allocated(),
+                            use.size(),
+                            false,
+                            use.onHold(),
+                            use.crossedThreshold(),
+                            use.toVacate(),
+                            use.blocks());
         }
     }
 }

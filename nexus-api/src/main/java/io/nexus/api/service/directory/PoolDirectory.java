@@ -111,14 +111,9 @@ public interface PoolDirectory {
             long toVacate,
             BlockSummaryRow blocks) {
 
-        /** Creates the usage of a pool without blocks. */
-        public PoolUsage(long allocated, long size, boolean sealed, long onHold, int crossedThreshold, long toVacate) {
-            this(allocated, size, sealed, onHold, crossedThreshold, toVacate, BlockSummaryRow.NONE);
-        }
-
         /** Creates a usage with no units on hold. */
         public PoolUsage(long allocated, long size, boolean sealed) {
-            this(allocated, size, sealed, 0, 0, 0);
+            this(allocated, size, sealed, 0, 0, 0, BlockSummaryRow.NONE);
         }
 
         /**

@@ -1,7 +1,5 @@
 package io.nexus.api.service.pool;
 
-import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
-
 import io.nexus.api.error.Problem;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.Idempotency;
@@ -38,8 +36,6 @@ import java.util.concurrent.Executor;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Lists, binds and releases the {@linkplain io.nexus.statemachine.model.BlockLayout blocks} of pools. Thread-safe; never
@@ -123,7 +119,11 @@ public final class BlockService {
         }
         boolean isKnown = filter.poolId.isEmpty()
                 || context.directory().byId(RequestValidator.pool("pool_id", filter.poolId)) != null;
-        return replicas.await(freshness, isKnown, () -> segments(pools(filter, context)), context.deadlineNanos())
+        return replicas.await(
+                        freshness,
+                        isKnown,
+                        () -> ReplicaFreshness.segmentsOf(pools(filter, context).stream()),
+                        context.deadlineNanos())
                 .thenApplyAsync(
                         caughtUp -> {
                             if (!filter.poolId.isEmpty() && context.directory().byId(filter.poolId) == null) {
@@ -152,11 +152,6 @@ public final class BlockService {
                                 || filter.space.equals(pool.spec().space())))
                 .sorted(Comparator.comparingInt(PoolEntry::instance))
                 .toList();
-    }
-
-    private static Set<Integer> segments(List<PoolEntry> pools) {
-        return Stream.concat(Stream.of(META_SEGMENT), pools.stream().map(PoolEntry::segment))
-                .collect(Collectors.toSet());
     }
 
     /** Collects one page of a list. */

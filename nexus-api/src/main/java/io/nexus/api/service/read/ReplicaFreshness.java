@@ -127,9 +127,13 @@ public record ReplicaFreshness(
 
     /** Selects the positions of the catalogue and of the pools' segments. */
     public static List<ReadPosition> select(Map<Integer, ReadPosition> all, Stream<PoolEntry> pools) {
-        Set<Integer> segments = pools.map(PoolEntry::segment).collect(Collectors.toSet());
-        segments.add(META_SEGMENT);
-        return select(all, segments);
+        return select(all, segmentsOf(pools));
+    }
+
+    /** Returns the segments that a read of these pools depends on: their own and the catalogue's. */
+    public static Set<Integer> segmentsOf(Stream<PoolEntry> pools) {
+        return Stream.concat(Stream.of(META_SEGMENT), pools.map(PoolEntry::segment))
+                .collect(Collectors.toSet());
     }
 
     /** Selects the positions of the given segments. */

@@ -1,7 +1,5 @@
 package io.nexus.api.service.usage;
 
-import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
-
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
@@ -26,12 +24,9 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,7 +86,11 @@ public final class UsageQueryService {
     private <T> CompletableFuture<Answer<T>> read(
             String id, Requests.Freshness freshness, CallContext context, Function<List<PoolEntry>, T> reader) {
         RequestValidator.pool("id", id);
-        return replicas.await(freshness, true, () -> segments(pools(id, context)), context.deadlineNanos())
+        return replicas.await(
+                        freshness,
+                        true,
+                        () -> ReplicaFreshness.segmentsOf(pools(id, context).stream()),
+                        context.deadlineNanos())
                 .thenApplyAsync(
                         caughtUp -> {
                             List<PoolEntry> pools = pools(id, context);
@@ -113,11 +112,6 @@ public final class UsageQueryService {
                 .map(context.directory()::byId)
                 .filter(Objects::nonNull)
                 .toList();
-    }
-
-    private static Set<Integer> segments(List<PoolEntry> pools) {
-        return Stream.concat(Stream.of(META_SEGMENT), pools.stream().map(PoolEntry::segment))
-                .collect(Collectors.toSet());
     }
 
     private Report report(List<PoolEntry> pools, CallContext context) {

@@ -13,6 +13,7 @@ import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.HistoryRow;
 import io.nexus.statemachine.rows.NexusIndexRule;
 import io.nexus.statemachine.rows.RowKeys;
@@ -63,10 +64,12 @@ class StorePoolDirectoryTest {
         segment.allocate(pool, "one");
         segment.allocate(pool, "two");
         segment.release(pool, "one");
-        assertThat(directory.usage(1)).isEqualTo(new PoolDirectory.PoolUsage(1, 253, false, 1, 0, 0));
+        assertThat(directory.usage(1))
+                .isEqualTo(new PoolDirectory.PoolUsage(1, 253, false, 1, 0, 0, BlockSummaryRow.NONE));
         segment.release(pool, "two");
         segment.seal(pool);
-        assertThat(directory.usage(1)).isEqualTo(new PoolDirectory.PoolUsage(0, 253, true, 2, 0, 0));
+        assertThat(directory.usage(1))
+                .isEqualTo(new PoolDirectory.PoolUsage(0, 253, true, 2, 0, 0, BlockSummaryRow.NONE));
     }
 
     @Test

@@ -15,8 +15,10 @@ import io.nexus.cli.command.option.Texts;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.Table;
+import io.nexus.cli.transfer.BlockPages;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -68,21 +70,16 @@ public final class BlockCommand {
 
         @Override
         public Integer call() {
-            ListBlocksResponse.Builder all = ListBlocksResponse.newBuilder();
-            do {
-                ListBlocksRequest request = ListBlocksRequest.newBuilder()
-                        .setPoolId(pool)
-                        .setGatewayId(gateway)
-                        .setSpace(space)
-                        .setPageSize(10_000)
-                        .setPageToken(all.getNextPageToken())
-                        .setConsistency(freshness.consistency())
-                        .build();
-                ListBlocksResponse page = server.call(client -> client.blocks().list(request));
-                all.clearNextPageToken().clearAsOf().mergeFrom(page);
-            } while (!all.getNextPageToken().isEmpty());
+            ListBlocksRequest request = ListBlocksRequest.newBuilder()
+                    .setPoolId(pool)
+                    .setGatewayId(gateway)
+                    .setSpace(space)
+                    .setConsistency(freshness.consistency())
+                    .build();
+            ListBlocksResponse all =
+                    server.call(client -> CompletableFuture.completedFuture(BlockPages.readAll(client, request)));
             if (server.json()) {
-                server.show(all.build());
+                server.show(all);
             } else if (all.getBlocksCount() == 0) {
                 server.print("There are no such blocks. A pool with --block-length binds one at a BNG's first login.");
             } else {

@@ -1,7 +1,5 @@
 package io.nexus.api.service.radius.disconnect;
 
-import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
-
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.RequestValidator;
@@ -29,7 +27,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -212,9 +209,7 @@ public final class SessionFinder {
     }
 
     private <T> CompletableFuture<T> read(Supplier<Stream<PoolEntry>> pools, CallContext context, Supplier<T> reader) {
-        Supplier<Set<Integer>> segments =
-                () -> Stream.concat(Stream.of(META_SEGMENT), pools.get().map(PoolEntry::segment))
-                        .collect(Collectors.toSet());
+        Supplier<Set<Integer>> segments = () -> ReplicaFreshness.segmentsOf(pools.get());
         return replicas.await(Requests.Freshness.LINEARIZABLE, true, segments, context.deadlineNanos())
                 .thenApplyAsync(caughtUp -> reader.get(), executor);
     }
