@@ -83,7 +83,9 @@ public final class AlertService {
 
         List<Alert> alerts = new ArrayList<>(CapacityAlerts.of(context.directory(), groups, response));
         alerts.addAll(
-                caller.mayRead ? ConflictAlerts.byAddress(conflicts, isUnlimited) : ConflictAlerts.byPool(conflicts));
+                caller.mayRead
+                        ? ConflictAlerts.byAddress(conflicts, context.scope())
+                        : ConflictAlerts.byPool(conflicts));
         alerts.addAll(CredentialAlerts.of(
                 sources.credentials, credential -> isUnlimited || caller.owns(credential), clock.instant()));
         if (isUnlimited || caller.mayRead) {

@@ -1,11 +1,13 @@
 package io.nexus.api.service.alert;
 
 import io.nexus.api.common.Remedy;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.alert.AlertKind.Severity;
 import io.nexus.api.service.radius.report.CurrentConflicts.Conflict;
 import io.nexus.api.v1.Alert;
 import io.nexus.api.v1.RadiusConflict;
 import io.nexus.api.v1.RadiusConflictParty;
+import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.PoolSpec;
 import java.util.List;
 import java.util.Map;
@@ -19,16 +21,16 @@ import java.util.stream.Collectors;
 final class ConflictAlerts {
     private ConflictAlerts() {}
 
-    /** @param withParties false for a limited caller, because a session of another tenant may use the caller's address */
-    static List<Alert> byAddress(List<Conflict> conflicts, boolean withParties) {
-        return conflicts.stream().map(conflict -> alert(conflict, withParties)).toList();
+    /** Names no party to a limited caller, because a session of another tenant may use the caller's address. */
+    static List<Alert> byAddress(List<Conflict> conflicts, Scope caller) {
+        return conflicts.stream().map(conflict -> alert(conflict, caller)).toList();
     }
 
-    private static Alert alert(Conflict conflict, boolean withParties) {
+    private static Alert alert(Conflict conflict, Scope caller) {
         RadiusConflict report = conflict.report();
         String address = report.getAddress();
         String place = address + " in pool " + report.getPoolId();
-        String parties = withParties
+        String parties = caller.isUnlimited()
                 ? "The holder is " + party(report.getHolder()) + ", and " + party(report.getReporter())
                         + " reports the address too. "
                 : "";
@@ -40,6 +42,11 @@ final class ConflictAlerts {
                 .addCommands(about("explain", conflict).text());
         if (!conflict.isLasting()) {
             return alert.setAdvice(parties + "The holder has not reported since then, so its Stop may have been lost.")
+                    .build();
+        }
+        if (!caller.allowsRealm(Ids.realm(report.getReporter().getSubscriberId()))) {
+            return alert.setAdvice(
+                            "The second session belongs to another ISP. Ask the cluster's operator to disconnect it.")
                     .build();
         }
         return alert.setAdvice(parties + "Disconnect the second session, and look for a static address on its BNG.")

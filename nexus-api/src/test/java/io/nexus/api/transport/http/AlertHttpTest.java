@@ -161,6 +161,23 @@ final class AlertHttpTest {
     }
 
     @Test
+    void conflictWithAnotherIspsSession_offersATenantNoDisconnect() {
+        http.pool("homes", "10.0.0.0/24", "\"ttl\":180");
+        http.pool("blue", "10.0.1.0/24");
+        http.send("PUT", "/api/v1/isps/blue", "{\"realm\":\"blue.example\",\"pools\":[\"blue\"]}");
+        account("ann", "edge", "Start", "10.0.0.5");
+        http.cluster.passSeconds(10);
+        account("bob@blue.example", "core", "Start", "10.0.0.5");
+        http.cluster.passSeconds(50);
+        account("ann", "edge", "Interim-Update", "10.0.0.5");
+
+        assertThat(commands(alerts())).contains("nexus disconnect 10.0.0.5 --in-conflict");
+        assertThat(alertsOf(Role.READER, "homes").toString())
+                .contains("another ISP")
+                .doesNotContain("nexus disconnect");
+    }
+
+    @Test
     void silentBng_isAWarningForThoseWhoMayListIt() {
         http.pool("homes", "10.0.0.0/24", "\"ttl\":180");
         http.pool("shops", "10.0.1.0/24");
