@@ -35,6 +35,12 @@ public final class Comparison {
     static final int WARMUP_ADDRESS_FACTOR = 2;
 
     private static final int STREAMED_IN_FLIGHT = 1_024;
+    private static final int LIGHT_CALLS_PER_SECOND = 300;
+    private static final List<ComparedSystem> PROXY_SYSTEMS = List.of(
+            ComparedSystem.login_proxy,
+            ComparedSystem.login_cold,
+            ComparedSystem.login_reconnect,
+            ComparedSystem.login_overload);
 
     /**
      * The results of one system.
@@ -72,29 +78,29 @@ public final class Comparison {
      */
     public List<Row> run(ComparedSystem system) throws InterruptedException {
         return switch (system) {
-            case echo -> List.of(echo("echo", 1, CallMode.unary, options.inFlight()));
-            case echo_three -> List.of(echo("echo three", NODES, CallMode.unary, options.inFlight()));
-            case echo_streamed -> List.of(echo("echo streamed", 1, CallMode.streamed, streamedInFlight()));
+            case echo -> echo("echo", 1, CallMode.unary, options.inFlight());
+            case echo_three -> echo("echo three", NODES, CallMode.unary, options.inFlight());
+            case echo_streamed -> echo("echo streamed", 1, CallMode.streamed, streamedInFlight());
             case nexus, nexus_cold ->
                 isFirstSelected(system, List.of(ComparedSystem.nexus, ComparedSystem.nexus_cold))
                         ? unaryNexus()
                         : List.of();
-            case nexus_streamed -> List.of(nexus("nexus streamed", CallMode.streamed, streamedInFlight()));
+            case nexus_streamed -> nexus("nexus streamed", CallMode.streamed, streamedInFlight());
             case etcd -> {
                 Path program = ServerProcess.require("etcd", "etcd-server", List.of());
-                yield List.of(
-                        measureNative("etcd", dir -> new Etcd(program, dir, options.basePort(), options.addresses())));
+                yield measureNative("etcd", dir -> new Etcd(program, dir, options.basePort(), options.addresses()));
             }
             case redis -> redis(ServerProcess.require("redis-server", "redis-server", List.of()));
             case postgresql -> {
                 Path initdb = PostgresServer.requireInstalled();
-                yield List.of(measureNative(
+                yield measureNative(
                         "postgresql",
-                        dir -> new Postgres(initdb, dir, options.basePort(), options.addresses(), options.inFlight())));
+                        dir -> new Postgres(initdb, dir, options.basePort(), options.addresses(), options.inFlight()));
             }
             case radius_http -> radius.httpRoutes();
             case login_nexus -> radius.nexusLogins();
-            case login_proxy -> radius.proxyLogins();
+            case login_proxy, login_cold, login_reconnect, login_overload ->
+                isFirstSelected(system, PROXY_SYSTEMS) ? radius.proxyLogins(warmup(COLD_START)) : List.of();
             case login_sqlippool -> radius.sqlIpPoolLogins(warmup(NATIVE_WARMUP));
         };
     }
@@ -103,14 +109,14 @@ public final class Comparison {
         return options.systems().stream().filter(group::contains).findFirst().orElseThrow() == system;
     }
 
-    private Row echo(String name, int processes, CallMode callMode, int inFlight) throws InterruptedException {
+    private List<Row> echo(String name, int processes, CallMode callMode, int inFlight) throws InterruptedException {
         int connections = Math.max(ECHO_CONNECTIONS, 2 * processes);
         RivalFactory factory =
                 dir -> new Echo(options.launcher(), dir, options.basePort(), processes, connections, callMode);
         return measure(name, factory, inFlight, warmup(ECHO_WARMUP), Long.MAX_VALUE);
     }
 
-    private Row nexus(String name, CallMode callMode, int inFlight) throws InterruptedException {
+    private List<Row> nexus(String name, CallMode callMode, int inFlight) throws InterruptedException {
         int warmupAddresses = WARMUP_ADDRESS_FACTOR * options.addresses();
         int addresses = warmupAddresses + options.addresses();
         Map<String, String> environment = NodeEnvironment.forWarmup(options, System.getenv());
@@ -121,7 +127,7 @@ public final class Comparison {
     /** Measures the cold start, the warm cluster or both. The cold start is the first part of the warm-up. */
     private List<Row> unaryNexus() throws InterruptedException {
         if (!options.systems().contains(ComparedSystem.nexus_cold)) {
-            return List.of(nexus("nexus", CallMode.unary, options.inFlight()));
+            return nexus("nexus", CallMode.unary, options.inFlight());
         }
         int warmupAddresses = WARMUP_ADDRESS_FACTOR * options.addresses();
         Map<String, String> environment = NodeEnvironment.withDefaultCompiler(options, System.getenv());
@@ -142,7 +148,7 @@ public final class Comparison {
                         warmupAddresses
                                 - cold.result().succeeded()
                                 - cold.result().failed());
-                rows.add(measure(
+                rows.addAll(measure(
                         "nexus",
                         nexus,
                         options.inFlight(),
@@ -156,7 +162,7 @@ public final class Comparison {
     }
 
     /** Measures a native program, which needs no JIT warm-up. */
-    private Row measureNative(String name, RivalFactory factory) throws InterruptedException {
+    private List<Row> measureNative(String name, RivalFactory factory) throws InterruptedException {
         return measure(name, factory, options.inFlight(), warmup(NATIVE_WARMUP), options.addresses() / 3);
     }
 
@@ -167,7 +173,7 @@ public final class Comparison {
     private List<Row> redis(Path program) throws InterruptedException {
         List<Row> rows = new ArrayList<>();
         for (String fsync : List.of("always", "everysec")) {
-            rows.add(measureNative(
+            rows.addAll(measureNative(
                     "redis " + fsync, dir -> new Redis(program, dir, options.basePort(), fsync, options.addresses())));
         }
         return rows;
@@ -181,36 +187,63 @@ public final class Comparison {
     /**
      * @param warmupCallsMax the maximum number of allocations during the warm-up
      */
-    private Row measure(String name, RivalFactory factory, int inFlight, Duration warmup, long warmupCallsMax)
+    private List<Row> measure(String name, RivalFactory factory, int inFlight, Duration warmup, long warmupCallsMax)
             throws InterruptedException {
         Path dir = runner.prepare(name);
-        Row row;
+        List<Row> rows;
         try (Rival rival = factory.start(dir)) {
-            row = measure(name, rival, inFlight, warmup, warmup.dividedBy(3), warmupCallsMax);
+            rows = measure(name, rival, inFlight, warmup, warmup.dividedBy(3), warmupCallsMax);
         }
         DataDirectories.remove(dir); // Not reached after a failure, so the logs stay.
-        return row;
+        return rows;
     }
 
-    private Row measure(
+    private List<Row> measure(
             String name, Rival rival, int inFlight, Duration warmup, Duration lookupWarmup, long warmupCallsMax)
             throws InterruptedException {
         LoadModel loadModel = new LoadModel.Closed(inFlight);
         Job allocate = rival.allocate();
         runner.run(name + ": warm up", allocate, loadModel, warmup, warmupCallsMax);
-        Round allocated = median(
-                name + ": allocate", rival, allocate, loadModel, options.addresses() * 2L / 3 / options.rounds());
+        long callsEach = options.addresses() * 2L / 3 / options.rounds() / (options.lightLoad() ? 2 : 1);
+        Round allocated = median(name + ": allocate", rival, allocate, loadModel, callsEach);
+        List<Row> rows = new ArrayList<>();
+        if (options.lightLoad()) {
+            rows.add(measureLightLoad(name, "one caller", rival, new LoadModel.Closed(1), callsEach / 2));
+            rows.add(measureLightLoad(
+                    name,
+                    LIGHT_CALLS_PER_SECOND + "/s",
+                    rival,
+                    new LoadModel.Open(LIGHT_CALLS_PER_SECOND, inFlight),
+                    callsEach / 2));
+        }
         Job lookup = rival.lookup();
         runner.run(name + ": warm up", lookup, loadModel, lookupWarmup, Long.MAX_VALUE);
         Round found = median(name + ": look up", rival, lookup, loadModel, Long.MAX_VALUE);
+        rows.add(
+                0,
+                new Row(
+                        name,
+                        rival.version()
+                                + (inFlight == options.inFlight() ? "" : ", streamed, " + inFlight + " in flight"),
+                        rival.durability(),
+                        allocated.result(),
+                        allocated.cpuMicros(),
+                        found.result(),
+                        found.cpuMicros()));
+        return rows;
+    }
+
+    private Row measureLightLoad(String name, String load, Rival rival, LoadModel loadModel, long callsEach)
+            throws InterruptedException {
+        Round round = median(name + ": " + load, rival, rival.allocate(), loadModel, callsEach);
         return new Row(
-                name,
-                rival.version() + (inFlight == options.inFlight() ? "" : ", streamed, " + inFlight + " in flight"),
+                name + " " + load,
+                rival.version() + ", " + load,
                 rival.durability(),
-                allocated.result(),
-                allocated.cpuMicros(),
-                found.result(),
-                found.cpuMicros());
+                round.result(),
+                round.cpuMicros(),
+                null,
+                0);
     }
 
     private Round median(String phase, Rival rival, Job job, LoadModel loadModel, long countEach)

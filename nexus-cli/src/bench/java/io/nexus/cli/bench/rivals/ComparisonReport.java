@@ -36,9 +36,20 @@ public final class ComparisonReport {
                     RadiusComparison.LOGIN_SQLIPPOOL),
             new NamedRatio(
                     "login_proxy_of_sqlippool",
-                    "Logins through the proxy / with rlm_sqlippool",
+                    "Logins through the proxy / with rlm_sqlippool at its best",
                     RadiusComparison.LOGIN_PROXY,
-                    RadiusComparison.LOGIN_SQLIPPOOL));
+                    RadiusComparison.LOGIN_SQLIPPOOL_BEST),
+            new NamedRatio(
+                    "login_cold_of_sqlippool",
+                    "Logins through a cold proxy / with rlm_sqlippool at its best",
+                    RadiusComparison.LOGIN_COLD,
+                    RadiusComparison.LOGIN_SQLIPPOOL_BEST),
+            new NamedRatio(
+                    "login_overload_of_capacity",
+                    "Logins under overload / capacity",
+                    RadiusComparison.LOGIN_OVERLOAD,
+                    RadiusComparison.LOGIN_PROXY),
+            new NamedRatio("one_caller_of_etcd", "One caller, Nexus / etcd", "nexus one caller", "etcd one caller"));
 
     /** The quotient of two systems' allocation rates. */
     private record NamedRatio(String key, String label, String numerator, String denominator) {}
@@ -130,10 +141,17 @@ public final class ComparisonReport {
                 .toList();
     }
 
-    /** Returns the notes on the cold start, skipped systems and failed calls. */
+    /** Returns the notes on the cold start, the reconnect, skipped systems and failed calls. */
     public List<String> notes() {
         List<String> all = new ArrayList<>();
-        row("nexus cold").ifPresent(row -> all.add(coldStartNote(row.allocate())));
+        row("nexus cold").ifPresent(row -> all.add(coldStartNote("allocations", row.allocate())));
+        row(RadiusComparison.LOGIN_COLD).ifPresent(row -> all.add(coldStartNote("logins", row.allocate())));
+        row(RadiusComparison.LOGIN_RECONNECT)
+                .ifPresent(row -> all.add(String.format(
+                        Locale.ROOT,
+                        "%,d subscribers reconnected in %.0f s",
+                        row.allocate().succeeded(),
+                        row.allocate().seconds())));
         all.addAll(notes);
         for (Comparison.Row row : rows) {
             Map<String, Long> lookupFailures =
@@ -146,7 +164,7 @@ public final class ComparisonReport {
         return all;
     }
 
-    private static String coldStartNote(LoadResult result) {
+    private static String coldStartNote(String calls, LoadResult result) {
         // A tick ends slightly after a full second, so its midpoint decides the interval.
         Map<Integer, Double> rates = result.timeline().stream()
                 .collect(Collectors.groupingBy(
@@ -156,7 +174,7 @@ public final class ComparisonReport {
         return rates.values().stream()
                 .map(rate -> Long.toString(Math.round(rate)))
                 .collect(Collectors.joining(
-                        ", ", "Cold start, allocations/s in each " + COLD_INTERVAL_SECONDS + " s: ", ""));
+                        ", ", "Cold start, " + calls + "/s in each " + COLD_INTERVAL_SECONDS + " s: ", ""));
     }
 
     public String json() {

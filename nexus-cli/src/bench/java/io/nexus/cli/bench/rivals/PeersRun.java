@@ -23,8 +23,12 @@ public final class PeersRun {
             ComparedSystem.nexus, ComparedSystem.nexus_streamed, ComparedSystem.nexus_cold, ComparedSystem.radius_http);
 
     /** These measure Nexus too, and are skipped only if they cannot start. */
-    private static final Set<ComparedSystem> NEED_FREERADIUS =
-            Set.of(ComparedSystem.login_nexus, ComparedSystem.login_proxy);
+    private static final Set<ComparedSystem> NEED_FREERADIUS = Set.of(
+            ComparedSystem.login_nexus,
+            ComparedSystem.login_proxy,
+            ComparedSystem.login_cold,
+            ComparedSystem.login_reconnect,
+            ComparedSystem.login_overload);
 
     private PeersRun() {}
 

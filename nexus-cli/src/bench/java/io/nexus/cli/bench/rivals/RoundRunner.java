@@ -17,7 +17,9 @@ import java.util.function.DoubleSupplier;
 
 /** Runs the timed phases of a comparison, and provides the systems' directories. Not thread-safe. */
 final class RoundRunner {
-    private static final Duration DRAIN = Duration.ofSeconds(12);
+    /** Covers the retransmissions of a login and of its Start. */
+    private static final Duration DRAIN = Duration.ofSeconds(25);
+
     private static final Duration TIME_MIN = Duration.ofMillis(100);
 
     private final Path workDir;
@@ -51,15 +53,27 @@ final class RoundRunner {
 
     Round round(String phase, DoubleSupplier cpuSeconds, Job job, LoadModel loadModel, Duration time, long count)
             throws InterruptedException {
+        return round(phase, cpuSeconds, job, loadModel, limits(time, count));
+    }
+
+    Round round(String phase, DoubleSupplier cpuSeconds, Job job, LoadModel loadModel, RunLimits limits)
+            throws InterruptedException {
         double before = cpuSeconds.getAsDouble();
-        LoadResult result = run(phase, job, loadModel, time, count);
+        LoadResult result = run(phase, job, loadModel, limits);
         double used = cpuSeconds.getAsDouble() - before;
         return new Round(result, used * 1e6 / Math.max(1, result.succeeded()));
     }
 
     LoadResult run(String phase, Job job, LoadModel loadModel, Duration time, long count) throws InterruptedException {
+        return run(phase, job, loadModel, limits(time, count));
+    }
+
+    private static RunLimits limits(Duration time, long count) {
+        return new RunLimits(time.compareTo(TIME_MIN) < 0 ? TIME_MIN : time, Math.max(1, count), DRAIN);
+    }
+
+    private LoadResult run(String phase, Job job, LoadModel loadModel, RunLimits limits) throws InterruptedException {
         progress.step(phase);
-        RunLimits limits = new RunLimits(time.compareTo(TIME_MIN) < 0 ? TIME_MIN : time, Math.max(1, count), DRAIN);
         return new LoadRun(job, loadModel, limits, (tick, done, failed) -> progress.tick(phase, tick, done, failed))
                 .run();
     }

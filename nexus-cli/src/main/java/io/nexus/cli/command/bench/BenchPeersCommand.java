@@ -51,8 +51,9 @@ public final class BenchPeersCommand implements Callable<Integer> {
             names = "--warmup",
             paramLabel = DurationConverter.LABEL,
             converter = DurationConverter.FractionalSeconds.class,
-            description = "Warm-up time per system. The echo server gets at most 60 seconds, and other systems than"
-                    + " Nexus at most 20. nexus_cold measures its first 60 seconds. Default: ${DEFAULT-VALUE}")
+            description =
+                    "Warm-up time per system. The echo server gets at most 60 seconds, and other systems than"
+                            + " Nexus at most 20. nexus_cold and login_cold measure its first 60 seconds. Default: ${DEFAULT-VALUE}")
     double warmupSeconds = 60;
 
     @Option(
@@ -73,6 +74,9 @@ public final class BenchPeersCommand implements Callable<Integer> {
 
     @Option(names = "--segments", paramLabel = "N", description = "Number of Nexus segments. Default: a node's default")
     int segments;
+
+    @Option(names = "--light-load", description = "Also measure allocations with one caller, and at 300 per second.")
+    boolean lightLoad;
 
     @Option(
             names = "--addresses",
@@ -111,6 +115,7 @@ public final class BenchPeersCommand implements Callable<Integer> {
                 addresses,
                 pools,
                 segments,
+                lightLoad,
                 DemoCommand.launcher(),
                 basePort,
                 json);

@@ -38,7 +38,13 @@ public interface Benchmarks {
         /** Logins through FreeRADIUS with rlm_sqlippool, on PostgreSQL with a synchronous standby. */
         login_sqlippool,
         /** Logins through the nodes' RADIUS proxy, to a FreeRADIUS that only authenticates. */
-        login_proxy;
+        login_proxy,
+        /** Logins through the proxy in the first minute. It and the next two share their cluster with {@link #login_proxy}. */
+        login_cold,
+        /** One subscriber for each of the addresses logs in through the proxy, and then all log in again. */
+        login_reconnect,
+        /** New subscribers arrive at three times the rate of {@link #login_proxy}. */
+        login_overload;
 
         /** The systems that run without {@code --systems}, in the order of measurement. */
         public static List<ComparedSystem> defaults() {
@@ -55,6 +61,7 @@ public interface Benchmarks {
      * @param addresses the pool size; Nexus gets additional addresses for its longer warm-up
      * @param pools the number of pools in Nexus and rlm_sqlippool; the other systems have one
      * @param segments the number of Nexus segments, or 0 for a node's default
+     * @param lightLoad whether to measure allocations also with one caller and at a low fixed rate
      * @param launcher the {@code nexus} script that starts nodes and echo servers
      * @param basePort the first of 40 ports to use
      * @param json a file that also receives the results, or null
@@ -68,6 +75,7 @@ public interface Benchmarks {
             int addresses,
             int pools,
             int segments,
+            boolean lightLoad,
             Path launcher,
             int basePort,
             @Nullable Path json) {}

@@ -17,8 +17,8 @@ import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 
 final class ComparisonReportTest {
-    private static final PeersOptions OPTIONS =
-            new PeersOptions(List.of(), 64, Duration.ZERO, Duration.ZERO, 1, 1_000, 1, 0, Path.of("nexus"), 9700, null);
+    private static final PeersOptions OPTIONS = new PeersOptions(
+            List.of(), 64, Duration.ZERO, Duration.ZERO, 1, 1_000, 1, 0, false, Path.of("nexus"), 9700, null);
 
     @Test
     void reportsOnlyRatiosWhoseSystemsWereBothMeasured() throws IOException {

@@ -10,8 +10,6 @@ import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
 import java.nio.channels.ClosedSelectorException;
-import java.nio.channels.DatagramChannel;
-import java.nio.channels.SelectableChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
@@ -56,15 +54,7 @@ public final class ExchangeLoop implements AutoCloseable {
 
     /** Returns a TCP connection to a loopback port, which is opened on demand and kept alive. */
     public Endpoint tcp(int port) {
-        return add(new Endpoint(port, true));
-    }
-
-    /** Returns a UDP socket that is connected to a loopback port. */
-    public Endpoint udp(int port) {
-        return add(new Endpoint(port, false));
-    }
-
-    private Endpoint add(Endpoint endpoint) {
+        Endpoint endpoint = new Endpoint(port);
         endpoints.add(endpoint);
         return endpoint;
     }
@@ -103,15 +93,14 @@ public final class ExchangeLoop implements AutoCloseable {
         private static final Runnable NOTHING = () -> {};
 
         private final InetSocketAddress server;
-        private final boolean isTcp;
+
         private final ByteBuffer response = ByteBuffer.allocate(RESPONSE_BYTES_MAX);
         private @Nullable ByteChannel channel;
         private @Nullable ResponseReader reader;
         private long sentNanos;
 
-        private Endpoint(int port, boolean isTcp) {
+        private Endpoint(int port) {
             this.server = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
-            this.isTcp = isTcp;
         }
 
         /** Sends a request, which must fit the socket's buffer. It is not retransmitted. */
@@ -132,12 +121,7 @@ public final class ExchangeLoop implements AutoCloseable {
         }
 
         private ByteChannel connect() throws IOException {
-            return isTcp
-                    ? register(SocketChannel.open(server).setOption(StandardSocketOptions.TCP_NODELAY, true))
-                    : register(DatagramChannel.open().connect(server));
-        }
-
-        private <C extends SelectableChannel & ByteChannel> ByteChannel register(C opened) throws IOException {
+            SocketChannel opened = SocketChannel.open(server).setOption(StandardSocketOptions.TCP_NODELAY, true);
             channel = opened;
             opened.configureBlocking(false).register(selector, SelectionKey.OP_READ, this);
             selector.wakeup();

@@ -16,7 +16,7 @@ import java.util.Map;
  * same for all backends: every user has the same password, and the Called-Station-Id names the pool.
  */
 public final class FreeRadius implements AutoCloseable {
-    static final String SECRET = "benchmark-secret";
+    public static final String SECRET = "benchmark-secret";
     static final String PASSWORD = "password";
 
     private static final List<Path> MODULE_DIRS =

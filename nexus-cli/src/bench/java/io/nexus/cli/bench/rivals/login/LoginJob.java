@@ -1,11 +1,10 @@
 package io.nexus.cli.bench.rivals.login;
 
 import io.nexus.api.transport.radius.codec.Attribute;
-import io.nexus.api.transport.radius.codec.PacketSigner;
 import io.nexus.api.transport.radius.codec.RadiusMessage;
+import io.nexus.cli.bench.load.FunctionJob;
 import io.nexus.cli.bench.load.Job;
-import io.nexus.cli.bench.rivals.client.ExchangeLoop;
-import java.net.ProtocolException;
+import io.nexus.cli.local.LoopbackRadiusClient;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -13,12 +12,11 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 
 /**
- * Logs in new subscribers as a BNG does. One call is an Access-Request, followed by an Accounting Start with the address
+ * Logs in subscribers as a BNG does. One call is an Access-Request, followed by an Accounting Start with the address
  * and Class of the Access-Accept. Thread-safe.
  */
 public final class LoginJob implements Job {
@@ -27,28 +25,26 @@ public final class LoginJob implements Job {
     private static final int STATUS_START = 1;
 
     private final Subscribers subscribers;
-    private final List<Slot> slots;
+    private final List<RadiusPorts> servers;
+    private final LoopbackRadiusClient client;
     private final Job job;
 
-    /** The sockets and the signer of one call in flight, and the identifier of its latest requests. */
-    private record Slot(
-            ExchangeLoop.Endpoint authentication,
-            ExchangeLoop.Endpoint accounting,
-            PacketSigner signer,
-            AtomicInteger identifier) {}
-
-    /** Spreads the calls in flight evenly over the servers. */
-    public LoginJob(List<RadiusPorts> servers, Subscribers subscribers, ExchangeLoop loop, int inFlight) {
+    /** Logs in new subscribers, and spreads the calls in flight evenly over the servers. */
+    public LoginJob(List<RadiusPorts> servers, Subscribers subscribers, LoopbackRadiusClient client) {
+        this.servers = servers;
         this.subscribers = subscribers;
-        this.slots = IntStream.range(0, inFlight)
-                .mapToObj(slot -> servers.get(slot % servers.size()))
-                .map(server -> new Slot(
-                        loop.udp(server.authentication()),
-                        loop.udp(server.accounting()),
-                        new PacketSigner(SECRET),
-                        new AtomicInteger()))
-                .toList();
+        this.client = client;
         this.job = subscribers.job("login", this::requestAccess);
+    }
+
+    /** Returns a job that logs the subscribers in again without a Stop, as after an outage of the access network. */
+    public Job reconnect() {
+        return FunctionJob.of(
+                "reconnect", ticket -> requestAccess(subscribers.redialing((int) ticket.number()), ticket));
+    }
+
+    private RadiusPorts server(Ticket ticket) {
+        return servers.get(ticket.slot() % servers.size());
     }
 
     @Override
@@ -62,15 +58,13 @@ public final class LoginJob implements Job {
     }
 
     private void requestAccess(PppoeSubscriber subscriber, Ticket ticket) {
-        Slot slot = slots.get(ticket.slot());
         byte[] authenticator = new byte[RadiusMessage.AUTHENTICATOR_BYTES];
         ThreadLocalRandom.current().nextBytes(authenticator);
         List<Attribute> attributes = describe(subscriber);
         attributes.add(hiddenPassword(authenticator));
         exchange(
-                slot.authentication(),
-                new RadiusMessage(
-                        RadiusMessage.ACCESS_REQUEST, slot.identifier().incrementAndGet(), authenticator, attributes),
+                server(ticket).authentication(),
+                new RadiusMessage(RadiusMessage.ACCESS_REQUEST, 0, authenticator, attributes),
                 RadiusMessage.ACCESS_ACCEPT,
                 ticket,
                 accept -> startAccounting(subscriber, accept, ticket));
@@ -99,16 +93,14 @@ public final class LoginJob implements Job {
         }
         int address = ByteBuffer.wrap(addresses.get(0).value()).getInt();
         subscribers.recordAddress(subscriber, Integer.toUnsignedLong(address));
-        Slot slot = slots.get(ticket.slot());
         List<Attribute> attributes = describe(subscriber);
         attributes.add(Attribute.integer(Attribute.ACCT_STATUS_TYPE, STATUS_START));
         attributes.add(Attribute.integer(Attribute.EVENT_TIMESTAMP, (int) (System.currentTimeMillis() / 1_000)));
         attributes.addAll(addresses);
         attributes.addAll(accept.all(Attribute.CLASS));
         exchange(
-                slot.accounting(),
-                new RadiusMessage(
-                        RadiusMessage.ACCOUNTING_REQUEST, slot.identifier().get(), attributes),
+                server(ticket).accounting(),
+                new RadiusMessage(RadiusMessage.ACCOUNTING_REQUEST, 0, attributes),
                 RadiusMessage.ACCOUNTING_RESPONSE,
                 ticket,
                 response -> ticket.succeeded(0));
@@ -127,28 +119,14 @@ public final class LoginJob implements Job {
     }
 
     private void exchange(
-            ExchangeLoop.Endpoint socket,
-            RadiusMessage request,
-            int expectedCode,
-            Ticket ticket,
-            Consumer<RadiusMessage> next) {
-        PacketSigner signer = slots.get(ticket.slot()).signer();
-        byte[] datagram = signer.signRequest(request);
-        socket.exchange(datagram, new ExchangeLoop.ResponseReader() {
-            @Override
-            public Runnable read(byte[] bytes, int length) throws ProtocolException {
-                RadiusMessage response = RadiusMessage.parse(bytes, length);
-                if (response.identifier() != request.identifier()
-                        || signer.verifyResponse(response, PacketSigner.authenticatorOf(datagram))
-                                == PacketSigner.Verdict.WRONG) {
-                    throw new ProtocolException("The response is damaged or belongs to another request.");
-                }
-                return response.code() == expectedCode ? () -> next.accept(response) : () -> failed("REJECTED");
-            }
-
-            @Override
-            public void failed(String reason) {
-                ticket.failed(0, reason);
+            int port, RadiusMessage request, int expectedCode, Ticket ticket, Consumer<RadiusMessage> next) {
+        var unused = client.send(port, request).whenComplete((response, thrown) -> {
+            if (thrown != null) {
+                ticket.failed(0, thrown instanceof TimeoutException ? "TIMEOUT" : "CONNECTION");
+            } else if (response.code() == expectedCode) {
+                next.accept(response);
+            } else {
+                ticket.failed(0, "REJECTED");
             }
         });
     }

@@ -3,8 +3,8 @@ package io.nexus.cli.bench.rivals.login;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
-/** A subscriber with one PPPoE line. All its identifiers derive from its number. */
-record PppoeSubscriber(int number, String pool) {
+/** A subscriber with one PPPoE line. All its identifiers derive from its number, and a redial has another session id. */
+record PppoeSubscriber(int number, String pool, boolean isRedial) {
     private static final int BNGS = 16;
     /** 192.0.2.1, from the range for documentation. It appears only in attributes. */
     private static final long FIRST_BNG_ADDRESS = 0xC0000201L;
@@ -14,7 +14,7 @@ record PppoeSubscriber(int number, String pool) {
     }
 
     String sessionId() {
-        return HexFormat.of().toHexDigits(number);
+        return HexFormat.of().toHexDigits(isRedial ? ~number : number);
     }
 
     String macAddress() {

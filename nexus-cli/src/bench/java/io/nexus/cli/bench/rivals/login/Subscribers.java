@@ -67,9 +67,18 @@ public final class Subscribers {
             if (number >= capacity) {
                 ticket.failed(0, "NO_ADDRESS_LEFT");
             } else {
-                call.start(new PppoeSubscriber(number, poolName(number % pools)), ticket);
+                call.start(new PppoeSubscriber(number, poolName(number % pools), false), ticket);
             }
         });
+    }
+
+    /** Returns the number of subscribers that have made a call. */
+    public int started() {
+        return next.get();
+    }
+
+    PppoeSubscriber redialing(int number) {
+        return new PppoeSubscriber(number, poolName(number % pools), true);
     }
 
     /** Checks that the address is in the subscriber's pool and that no other subscriber got it. */
@@ -78,7 +87,8 @@ public final class Subscribers {
         if (Math.floorDiv(offset, poolSize) != subscriber.number() % pools) {
             verification.violation(subscriber.userName() + " got " + PoolLedger.formatAddress(address)
                     + ", which is not in " + subscriber.pool());
-        } else if (!holders.compareAndSet((int) offset, 0, subscriber.number() + 1)) {
+        } else if (!holders.compareAndSet((int) offset, 0, subscriber.number() + 1)
+                && holders.get((int) offset) != subscriber.number() + 1) {
             verification.violation(PoolLedger.formatAddress(address) + " was allocated to both subscriber "
                     + (holders.get((int) offset) - 1) + " and subscriber " + subscriber.number());
         }
