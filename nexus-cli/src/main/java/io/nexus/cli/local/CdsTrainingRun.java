@@ -24,6 +24,7 @@ import java.util.List;
 public final class CdsTrainingRun {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String POOL = "rehearsal";
+    private static final int NODES = 2;
 
     private CdsTrainingRun() {}
 
@@ -34,14 +35,14 @@ public final class CdsTrainingRun {
      */
     public static void run() throws IOException {
         Path dir = Files.createTempDirectory("nexus-rehearsal");
-        try {
-            List<EmbeddedNode> nodes = EmbeddedNode.cluster(dir, 2);
+        try (ProxyTraining proxy = new ProxyTraining(dir, NODES)) {
+            List<EmbeddedNode> nodes = EmbeddedNode.cluster(dir, NODES, proxy::environment);
             try {
                 for (EmbeddedNode node : nodes) {
                     exerciseGrpc(node.grpc());
                     exerciseHttp("http://" + node.http());
                 }
-                ProfileTrainingLoad.run(nodes, ProfileTrainingLoad.usefulDuration());
+                ProfileTrainingLoad.run(nodes, proxy, ProfileTrainingLoad.usefulDuration());
             } finally {
                 nodes.parallelStream()
                         .forEach(EmbeddedNode::close); // In parallel: each waits for a leadership transfer.

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,7 @@ public final class EmbeddedNode implements AutoCloseable {
      * @throws IOException if the node is not ready within a minute
      */
     public EmbeddedNode(Path data) throws IOException {
-        this("n1", data, freeAddresses(1).get(0), List.of(), null);
+        this("n1", data, freeAddresses(1).get(0), List.of(), null, Map.of());
         start();
         try {
             awaitReady();
@@ -49,12 +50,17 @@ public final class EmbeddedNode implements AutoCloseable {
     }
 
     private EmbeddedNode(
-            String name, Path data, Addresses addresses, List<String> peers, @Nullable LocalSecurity security)
+            String name,
+            Path data,
+            Addresses addresses,
+            List<String> peers,
+            @Nullable LocalSecurity security,
+            Map<String, String> settings)
             throws IOException {
         this.addresses = addresses;
         this.security = security;
         this.node = new NexusNode(
-                config(name, data, peers),
+                config(name, data, peers, settings),
                 Version.number(),
                 "127.0.0.1",
                 (message, cause) -> fatalError.set(message + " " + cause));
@@ -67,7 +73,13 @@ public final class EmbeddedNode implements AutoCloseable {
      * @throws IOException if a node is not ready within a minute
      */
     public static List<EmbeddedNode> cluster(Path dir, int size) throws IOException {
-        return cluster(dir, freeAddresses(size), null);
+        return cluster(dir, size, node -> Map.of());
+    }
+
+    /** @param settings returns the additional environment variables of each node, counted from 0 */
+    static List<EmbeddedNode> cluster(Path dir, int size, IntFunction<Map<String, String>> settings)
+            throws IOException {
+        return cluster(dir, freeAddresses(size), null, settings);
     }
 
     /** Like {@link #cluster}, but with TLS and authentication. The credentials are in {@code dir/security}. */
@@ -77,20 +89,24 @@ public final class EmbeddedNode implements AutoCloseable {
                 dir.resolve("security"),
                 IntStream.range(0, size).mapToObj(EmbeddedNode::name).toList(),
                 addresses.stream().map(Addresses::grpc).toList());
-        return cluster(dir, addresses, security);
+        return cluster(dir, addresses, security, node -> Map.of());
     }
 
     private static String name(int index) {
         return "n" + (index + 1);
     }
 
-    private static List<EmbeddedNode> cluster(Path dir, List<Addresses> addresses, @Nullable LocalSecurity security)
+    private static List<EmbeddedNode> cluster(
+            Path dir,
+            List<Addresses> addresses,
+            @Nullable LocalSecurity security,
+            IntFunction<Map<String, String>> settings)
             throws IOException {
         List<String> peers = addresses.stream().map(Addresses::peer).toList();
         List<EmbeddedNode> nodes = new ArrayList<>();
         for (int i = 0; i < addresses.size(); i++) {
             String name = name(i);
-            nodes.add(new EmbeddedNode(name, dir.resolve(name), addresses.get(i), peers, security));
+            nodes.add(new EmbeddedNode(name, dir.resolve(name), addresses.get(i), peers, security, settings.apply(i)));
         }
         try {
             for (EmbeddedNode node : nodes) {
@@ -135,7 +151,8 @@ public final class EmbeddedNode implements AutoCloseable {
         node.close();
     }
 
-    private NodeConfig config(String name, Path data, List<String> peers) throws IOException {
+    private NodeConfig config(String name, Path data, List<String> peers, Map<String, String> settings)
+            throws IOException {
         Map<String, String> environment = new HashMap<>(Map.of(
                 "NEXUS_PEER_ID",
                 name,
@@ -149,6 +166,7 @@ public final class EmbeddedNode implements AutoCloseable {
                 addresses.peer,
                 "NEXUS_RAFT_ADDR",
                 addresses.raft));
+        environment.putAll(settings);
         if (!peers.isEmpty()) {
             environment.put("NEXUS_PEERS", String.join(",", peers));
         }

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * Loads the nodes of a training run with leases, lookups and RADIUS logins. From Java 25, the archive stores the method
+ * Loads the nodes of a training run with leases, lookups and RADIUS over UDP and HTTP. From Java 25, the archive stores the method
  * profiles that this load produces, so a starting node need not collect them again before it compiles its hot paths.
  */
 final class ProfileTrainingLoad {
@@ -33,15 +33,17 @@ final class ProfileTrainingLoad {
 
     private static final int SUBSCRIBERS_PER_ROUND = 32;
 
-    /** One subscriber in this many logs in through RADIUS, and as many renew and release their leases. */
+    /** One subscriber in this many logs in over HTTP, and as many renew and release their leases. */
     private static final int VARIANT_INTERVAL = 4;
 
     private final List<EmbeddedNode> nodes;
     private final List<NexusClient> clients;
+    private final ProxyTraining proxy;
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    private ProfileTrainingLoad(List<EmbeddedNode> nodes) {
+    private ProfileTrainingLoad(List<EmbeddedNode> nodes, ProxyTraining proxy) {
+        this.proxy = proxy;
         this.nodes = nodes;
         this.clients = nodes.stream()
                 .map(node -> new NexusClient(List.of(node.grpc()), TIMEOUT))
@@ -54,8 +56,8 @@ final class ProfileTrainingLoad {
     }
 
     /** Runs at least one round of calls. */
-    static void run(List<EmbeddedNode> nodes, Duration duration) throws IOException {
-        ProfileTrainingLoad load = new ProfileTrainingLoad(nodes);
+    static void run(List<EmbeddedNode> nodes, ProxyTraining proxy, Duration duration) throws IOException {
+        ProfileTrainingLoad load = new ProfileTrainingLoad(nodes, proxy);
         try {
             load.createPools();
             load.serveSubscribers(duration);
@@ -86,6 +88,7 @@ final class ProfileTrainingLoad {
             List<CompletableFuture<?>> round = new ArrayList<>();
             for (int i = 0; i < SUBSCRIBERS_PER_ROUND; i++, served++) {
                 round.add(served % VARIANT_INTERVAL == 0 ? logIn(served) : lease(served));
+                round.add(proxy.runSession(nodeIndex(served), served, pool(served)));
             }
             round.forEach(CompletableFuture::join);
         } while (System.nanoTime() - end < 0 && served < MAX_SUBSCRIBERS);

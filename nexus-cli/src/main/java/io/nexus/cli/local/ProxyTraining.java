@@ -1,0 +1,139 @@
+package io.nexus.cli.local;
+
+import io.nexus.api.common.concurrent.Threads;
+import io.nexus.api.transport.radius.codec.Attribute;
+import io.nexus.api.transport.radius.codec.PacketSigner;
+import io.nexus.api.transport.radius.codec.RadiusMessage;
+import io.nexus.statemachine.model.Macs;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * Takes the sessions of a training run through the nodes' RADIUS proxy. It plays the BNG, and an AAA server on loopback that
+ * accepts every request.
+ */
+final class ProxyTraining implements AutoCloseable {
+    private static final int START = 1;
+    private static final int STOP = 2;
+    private static final int INTERIM_UPDATE = 3;
+    /** Most packets of a reconnect storm are logins and Starts, so only one session in this many goes further. */
+    private static final int STOP_INTERVAL = 5;
+
+    private final String secret = UUID.randomUUID().toString();
+    private final LoopbackRadiusClient bng = new LoopbackRadiusClient(secret);
+    private final DatagramSocket server = new DatagramSocket(0, InetAddress.getLoopbackAddress());
+    private final Path clientsFile;
+    /** Each node's authentication port, followed by its accounting port. */
+    private final List<Integer> ports = new ArrayList<>();
+
+    /** Writes the clients file and its secret to {@code dir}. */
+    ProxyTraining(Path dir, int nodes) throws IOException {
+        Path secretFile = Files.writeString(dir.resolve("bng.secret"), secret);
+        Files.setPosixFilePermissions(secretFile, PosixFilePermissions.fromString("rw-------"));
+        clientsFile = Files.writeString(dir.resolve("radius.yaml"), """
+                - name: training
+                  networks: [127.0.0.1/32]
+                  secret_file: bng.secret
+                  mode: proxy
+                  upstreams: ["127.0.0.1:%1$s:%1$s"]
+                  pools: ["{Called-Station-Id}"]
+                """.formatted(server.getLocalPort()));
+        while (ports.size() < 2 * nodes) {
+            try (DatagramSocket free = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+                if (!ports.contains(free.getLocalPort())) {
+                    ports.add(free.getLocalPort());
+                }
+            }
+        }
+        Threads.daemons("training-aaa").start(this::acceptAll);
+    }
+
+    /** Returns the settings that make a node, counted from 0, a proxy. */
+    Map<String, String> environment(int node) {
+        return Map.of(
+                "NEXUS_RADIUS_AUTH_ADDR",
+                "127.0.0.1:" + ports.get(2 * node),
+                "NEXUS_RADIUS_ACCT_ADDR",
+                "127.0.0.1:" + ports.get(2 * node + 1),
+                "NEXUS_RADIUS_CLIENTS_FILE",
+                clientsFile.toString());
+    }
+
+    /** Logs a subscriber in and reports its session. Fails unless the subscriber gets an address. */
+    CompletableFuture<?> runSession(int node, int number, String pool) {
+        List<Attribute> line = List.of(
+                Attribute.text(Attribute.USER_NAME, "user" + number + "@isp.example"),
+                Attribute.text(Attribute.ACCT_SESSION_ID, "session-" + number),
+                Attribute.text(Attribute.NAS_IDENTIFIER, "bng"),
+                Attribute.integer(Attribute.NAS_PORT, number),
+                Attribute.text(Attribute.NAS_PORT_ID, "ae0:" + number),
+                Attribute.text(
+                        Attribute.CALLING_STATION_ID,
+                        Macs.format(ByteBuffer.allocate(6)
+                                .putShort((short) 0x0200)
+                                .putInt(number)
+                                .array())),
+                Attribute.text(Attribute.CALLED_STATION_ID, pool));
+        byte[] authenticator = new byte[RadiusMessage.AUTHENTICATOR_BYTES];
+        ThreadLocalRandom.current().nextBytes(authenticator);
+        return bng.send(ports.get(2 * node), new RadiusMessage(RadiusMessage.ACCESS_REQUEST, 0, authenticator, line))
+                .thenCompose(accept -> {
+                    if (!accept.has(Attribute.FRAMED_IP_ADDRESS)) {
+                        throw new IllegalStateException("The RADIUS proxy assigned no address.");
+                    }
+                    CompletableFuture<RadiusMessage> started = report(node, START, line, accept);
+                    return number % STOP_INTERVAL != 0
+                            ? started
+                            : started.thenCompose(done -> report(node, INTERIM_UPDATE, line, accept))
+                                    .thenCompose(done -> report(node, STOP, line, accept));
+                });
+    }
+
+    private CompletableFuture<RadiusMessage> report(int node, int status, List<Attribute> line, RadiusMessage accept) {
+        List<Attribute> attributes = new ArrayList<>(line);
+        attributes.add(Attribute.integer(Attribute.ACCT_STATUS_TYPE, status));
+        attributes.add(Attribute.integer(Attribute.EVENT_TIMESTAMP, (int) (System.currentTimeMillis() / 1_000)));
+        attributes.addAll(accept.all(Attribute.FRAMED_IP_ADDRESS));
+        attributes.addAll(accept.all(Attribute.CLASS));
+        return bng.send(ports.get(2 * node + 1), new RadiusMessage(RadiusMessage.ACCOUNTING_REQUEST, 0, attributes));
+    }
+
+    private void acceptAll() {
+        PacketSigner signer = new PacketSigner(secret.getBytes(StandardCharsets.UTF_8));
+        byte[] buffer = new byte[RadiusMessage.BYTES_MAX];
+        while (!server.isClosed()) {
+            try {
+                DatagramPacket received = new DatagramPacket(buffer, buffer.length);
+                server.receive(received);
+                RadiusMessage request = RadiusMessage.parse(buffer, received.getLength());
+                int code = request.code() == RadiusMessage.ACCESS_REQUEST
+                        ? RadiusMessage.ACCESS_ACCEPT
+                        : RadiusMessage.ACCOUNTING_RESPONSE;
+                byte[] response = signer.signResponse(
+                        new RadiusMessage(code, request.identifier(), List.of()), request.authenticator());
+                server.send(new DatagramPacket(response, response.length, received.getSocketAddress()));
+            } catch (IOException e) {
+                // The socket is closed, or the BNG retransmits the request.
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        bng.close();
+        server.close();
+    }
+}
