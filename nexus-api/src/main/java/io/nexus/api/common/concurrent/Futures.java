@@ -2,6 +2,7 @@ package io.nexus.api.common.concurrent;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -30,14 +31,32 @@ public final class Futures {
                 .thenCompose(Function.identity());
     }
 
+    /** Completes {@code target} as {@code source} completes. */
+    public static <T> void forward(CompletableFuture<T> source, CompletableFuture<T> target) {
+        var unused = source.whenComplete((value, thrown) -> {
+            if (thrown == null) {
+                target.complete(value);
+            } else {
+                target.completeExceptionally(thrown);
+            }
+        });
+    }
+
     /** Returns the values in order. Fails if one of the futures does, but only after all are complete. */
     public static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {
+        if (futures.size() == 1) {
+            return futures.get(0).thenApply(Collections::singletonList);
+        }
         return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
                 .thenApply(done -> futures.stream().map(CompletableFuture::join).toList());
     }
 
     /** Returns the values of the futures that succeed, in order, once all are complete. Never fails. */
     public static <T> CompletableFuture<List<T>> successes(List<CompletableFuture<T>> futures) {
+        if (futures.size() == 1) {
+            return futures.get(0)
+                    .handle((value, thrown) -> thrown == null ? Collections.singletonList(value) : List.of());
+        }
         return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
                 .handle((done, thrown) -> futures.stream()
                         .filter(future -> !future.isCompletedExceptionally())

@@ -1,5 +1,6 @@
 package io.nexus.api.replication.records;
 
+import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.crdt.records.Conflict;
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Records implements AutoCloseable {
     private static final int MAX_WRITES_PER_COMMIT = 256;
+    private static final long PROVISIONAL_CHECK_MILLIS = 250;
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final String nodeId;
@@ -54,6 +56,7 @@ public final class Records implements AutoCloseable {
     private final Queue<QueuedWrite> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger queued = new AtomicInteger();
     private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final ProvisionalWrites provisional = new ProvisionalWrites(this::enqueueProvisional);
 
     /** The timer that will commit the deferred writes; null if there is none. A commit disarms it. */
     private final AtomicReference<@Nullable DeferralTimer> deferralTimer = new AtomicReference<>();
@@ -83,7 +86,7 @@ public final class Records implements AutoCloseable {
             InstantSource time,
             Consumer<Throwable> failure) {}
 
-    private record QueuedWrite(RecordWrite write, long queuedNanos, CompletableFuture<Written> result) {}
+    record QueuedWrite(RecordWrite write, long queuedNanos, CompletableFuture<Written> result) {}
 
     /**
      * A durable write.
@@ -104,6 +107,11 @@ public final class Records implements AutoCloseable {
         this.replica = incarnation.open(new NotifyingRecordStore(store, metrics, this::changed));
         this.tail = newTail();
         metrics.gauges(() -> store.state().live(), queued::get, freshness::stalenessMillis);
+        thread.every(PROVISIONAL_CHECK_MILLIS, () -> {
+            if (provisional.releaseOverdue(System.nanoTime())) {
+                drain();
+            }
+        });
     }
 
     public String nodeId() {
@@ -194,19 +202,41 @@ public final class Records implements AutoCloseable {
     /* --------------- writing --------------- */
 
     public CompletableFuture<Written> write(RecordWrite write) {
+        provisional.release(write.key());
         return enqueue(write, this::schedule);
     }
 
     /**
      * Like {@link #write}, but waits for other writes, so that they share one fsync and one message to each peer.
-     * Writes of both kinds are applied in the order of the calls.
+     * Writes of both kinds are applied in the order of the calls. It replaces a provisional write of its key, which then
+     * completes with the same result.
      */
     public CompletableFuture<Written> writeDeferred(RecordWrite write, Duration maxDelay) {
-        return enqueue(write, () -> scheduleDeferred(maxDelay.toNanos()));
+        QueuedWrite replaced = provisional.remove(write.key());
+        CompletableFuture<Written> result = enqueue(write, () -> scheduleDeferred(maxDelay.toNanos()));
+        if (replaced != null) {
+            Futures.forward(result, replaced.result());
+        }
+        return result;
     }
 
-    /** Starts the commit of the deferred writes now. */
+    /** Like {@link #writeDeferred}, but first waits up to two seconds to be replaced; see {@link ProvisionalWrites}. */
+    public CompletableFuture<Written> writeProvisional(RecordWrite write, Duration maxDelay) {
+        QueuedWrite pending = new QueuedWrite(write, System.nanoTime(), new CompletableFuture<>());
+        return queued.get() < RecordSettings.MAX_QUEUED_WRITES / 4 && provisional.offer(pending)
+                ? pending.result()
+                : writeDeferred(write, maxDelay);
+    }
+
+    /** The latency metric starts anew, because the wait so far says nothing about the disk. */
+    private void enqueueProvisional(QueuedWrite pending) {
+        queued.incrementAndGet();
+        queue.add(new QueuedWrite(pending.write(), System.nanoTime(), pending.result()));
+    }
+
+    /** Starts the commit of the deferred and provisional writes now. */
     public void flush() {
+        provisional.releaseAll();
         schedule();
     }
 
@@ -394,6 +424,7 @@ public final class Records implements AutoCloseable {
     @Override
     public void close() {
         closing = true;
+        provisional.close();
         if (thread.shutDown(this::finishWriting)) {
             rejectQueuedWrites();
             store.close();

@@ -1,5 +1,6 @@
 package io.nexus.api.service.record;
 
+import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.replication.records.RecordWrite;
 import io.nexus.api.replication.records.Records;
@@ -25,6 +26,21 @@ final class DeferredPuts {
 
     private record Pending(Map<String, Object> fields, CompletableFuture<Records.Written> committed) {}
 
+    /** How long a write waits for other writes. A commit costs an fsync, and a write on every peer. */
+    enum Delay {
+        /** The caller waits too. */
+        SHORT(Duration.ofMillis(10)),
+        LONG(Duration.ofMillis(100)),
+        /** See {@link Records#writeProvisional}. */
+        PROVISIONAL(Duration.ofMillis(100));
+
+        private final Duration duration;
+
+        Delay(Duration duration) {
+            this.duration = duration;
+        }
+    }
+
     DeferredPuts(Records records) {
         this.records = records;
     }
@@ -35,9 +51,10 @@ final class DeferredPuts {
      * @param yieldsTo tests the fields of a write that has overtaken this one; if true, this one fails with VERSION_MISMATCH
      */
     CompletableFuture<Records.Written> put(
-            String key, Map<String, Object> fields, Duration maxDelay, Predicate<Map<String, Object>> yieldsTo) {
+            String key, Map<String, Object> fields, Delay delay, Predicate<Map<String, Object>> yieldsTo) {
         long queuedMillis = records.now();
         byte[] value = RecordValidator.encoded(fields);
+
         Pending put = new Pending(fields, new CompletableFuture<>());
         pending.put(key, put);
         RecordWrite write = new RecordWrite(key, before -> {
@@ -48,14 +65,10 @@ final class DeferredPuts {
             }
             return value;
         });
-        var unused = records.writeDeferred(write, maxDelay).whenComplete((written, thrown) -> {
-            pending.remove(key, put);
-            if (thrown == null) {
-                put.committed.complete(written);
-            } else {
-                put.committed.completeExceptionally(thrown);
-            }
-        });
+        CompletableFuture<Records.Written> written = delay == Delay.PROVISIONAL
+                ? records.writeProvisional(write, delay.duration)
+                : records.writeDeferred(write, delay.duration);
+        Futures.forward(written.whenComplete((done, thrown) -> pending.remove(key, put)), put.committed);
         return put.committed;
     }
 

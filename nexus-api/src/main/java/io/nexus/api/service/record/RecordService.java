@@ -39,10 +39,11 @@ import org.jspecify.annotations.Nullable;
  * Writes replicate asynchronously, and the later of two concurrent ones wins.
  *
  * <pre>
- * Write        Completes                            Suits
- * put, delete  after the fsync                      a client's write
- * putDeferred  after an fsync shared within 10 ms   a frequent write that must not be lost
- * putBehind    at once; the fsync is within 100 ms  a frequent write that a later one repeats
+ * Write           Completes                              Suits
+ * put, delete     after the fsync                        a client's write
+ * putDeferred     after an fsync shared within 10 ms     a frequent write that must not be lost
+ * putBehind       at once; the fsync is within 100 ms    a frequent write that a later one repeats
+ * putProvisional  at once; the fsync is after 2 seconds  a write that one of the two above usually replaces
  * </pre>
  *
  * <ul>
@@ -65,12 +66,6 @@ public final class RecordService {
 
     /** The length of the write queue from which {@link #putBehind} waits for the disk. */
     private static final int WRITE_BEHIND_MAX = 1_024;
-
-    /** The time for which {@link #putDeferred} waits for other writes. Its caller waits too. */
-    private static final Duration DEFERRAL = Duration.ofMillis(10);
-
-    /** The time for which {@link #putBehind} waits for other writes. A commit costs an fsync, and a write on every peer. */
-    private static final Duration WRITE_BEHIND_DELAY = Duration.ofMillis(100);
 
     private static final long WRITE_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final Pattern VERSION =
@@ -193,7 +188,8 @@ public final class RecordService {
      */
     public CompletableFuture<Version> putDeferred(
             RecordKind kind, String id, Map<String, Object> rawFields, CallContext context) {
-        return guarded(() -> withDeadline(context, defer(kind, id, rawFields, DEFERRAL, newer -> false, context))
+        return guarded(() -> withDeadline(
+                        context, defer(kind, id, rawFields, DeferredPuts.Delay.SHORT, newer -> false, context))
                 .thenApply(written -> Version.of(written.revision())));
     }
 
@@ -209,27 +205,40 @@ public final class RecordService {
             Map<String, Object> rawFields,
             Predicate<Map<String, Object>> yieldsTo,
             CallContext context) {
-        return guarded(() -> {
-            CompletableFuture<Records.Written> committed =
-                    defer(kind, id, rawFields, WRITE_BEHIND_DELAY, yieldsTo, context);
-            return committed.isDone() || records.queueLength() >= WRITE_BEHIND_MAX
-                    ? withDeadline(context, committed)
-                    : CompletableFuture.completedFuture(null);
-        });
+        return guarded(
+                () -> awaitIfBehind(defer(kind, id, rawFields, DeferredPuts.Delay.LONG, yieldsTo, context), context));
+    }
+
+    /** Like {@link #putBehind}, but the write never reaches the disk if another deferred one replaces it within two seconds. */
+    public CompletableFuture<?> putProvisional(
+            RecordKind kind,
+            String id,
+            Map<String, Object> rawFields,
+            Predicate<Map<String, Object>> yieldsTo,
+            CallContext context) {
+        return guarded(() ->
+                awaitIfBehind(defer(kind, id, rawFields, DeferredPuts.Delay.PROVISIONAL, yieldsTo, context), context));
+    }
+
+    private CompletableFuture<Records.Written> awaitIfBehind(
+            CompletableFuture<Records.Written> committed, CallContext context) {
+        return committed.isDone() || records.queueLength() >= WRITE_BEHIND_MAX
+                ? withDeadline(context, committed)
+                : CompletableFuture.completedFuture(null);
     }
 
     private CompletableFuture<Records.Written> defer(
             RecordKind kind,
             String id,
             Map<String, Object> rawFields,
-            Duration maxDelay,
+            DeferredPuts.Delay delay,
             Predicate<Map<String, Object>> yieldsTo,
             CallContext context) {
         requireUnlimited(context);
         String key = kind.key(RecordValidator.id(id));
         requireCluster();
         Map<String, Object> fields = RecordValidator.fields(kind, rawFields);
-        return context.confirmCredential().thenCompose(confirmed -> deferred.put(key, fields, maxDelay, yieldsTo));
+        return context.confirmCredential().thenCompose(confirmed -> deferred.put(key, fields, delay, yieldsTo));
     }
 
     /**

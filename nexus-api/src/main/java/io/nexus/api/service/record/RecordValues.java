@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import java.io.IOException;
 import java.util.Map;
@@ -18,6 +19,8 @@ final class RecordValues {
             .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
             .enable(DeserializationFeature.USE_LONG_FOR_INTS);
 
+    private static final ObjectReader FIELDS = JSON.readerFor(new TypeReference<TreeMap<String, Object>>() {});
+
     private RecordValues() {}
 
     static byte[] encode(Map<String, Object> fields) {
@@ -30,7 +33,7 @@ final class RecordValues {
 
     static Map<String, Object> decode(byte[] bytes) {
         try {
-            return JSON.readValue(bytes, new TypeReference<TreeMap<String, Object>>() {});
+            return FIELDS.readValue(bytes);
         } catch (IOException e) {
             throw new IllegalStateException("A stored record is not valid JSON.", e);
         }

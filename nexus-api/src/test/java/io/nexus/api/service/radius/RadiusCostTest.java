@@ -1,6 +1,7 @@
 package io.nexus.api.service.radius;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.Idempotency;
@@ -87,7 +88,7 @@ class RadiusCostTest {
     }
 
     @Test
-    void deferredLoginYieldsOnlyToALaterStageOfItsOwnSession() {
+    void deferredLoginYieldsToTheStopOfItsOwnSessionOnly() {
         node.createPool("v4", "10.0.0.0/24", 0);
         stallDisk();
         // These writes get their timestamps after the logins, like writes of another node that overtake them.
@@ -108,6 +109,63 @@ class RadiusCostTest {
                         .join()
                         .fields())
                 .containsEntry("state", "accepted");
+    }
+
+    @Test
+    void startReplacesTheRecordOfItsLogin() {
+        node.createPool("v4", "10.0.0.0/24", 0);
+        stallDisk();
+        report("Start", "jane", login("jane", "v4")).join();
+        assertThat(cluster.replica.queueLength()).isOne();
+        diskResumes.complete(null);
+        assertThat(session("jane")).containsEntry("state", "active");
+    }
+
+    @Test
+    void loginWithoutAStartIsWrittenUnprompted_andAtShutdown() {
+        node.createPool("v4", "10.0.0.0/24", 0);
+        login("jane", "v4");
+        await().until(() -> cluster.replica.state().live() == 1);
+        login("john", "v4");
+        cluster.replica.close();
+        assertThat(cluster.replica.state().live()).isEqualTo(2);
+    }
+
+    @Test
+    void clientsWriteFollowsAnEarlierLogin() {
+        node.createPool("v4", "10.0.0.0/24", 0);
+        login("jane", "v4");
+        cluster.records
+                .delete(RecordKind.SESSION, "jane", "", LocalCluster.deadline())
+                .join();
+        assertThat(cluster.records
+                        .list(RecordKind.SESSION, "", "", 0, LocalCluster.deadline())
+                        .join()
+                        .views())
+                .isEmpty();
+    }
+
+    @Test
+    void deferredLoginYieldsToARedialAtAnotherNode() {
+        node.createPool("v4", "10.0.0.0/24", 0);
+        stallDisk();
+        var unused = cluster.records.put(
+                RecordKind.SESSION,
+                "jane",
+                Map.of("state", "active", "session_id", "redial"),
+                "",
+                LocalCluster.deadline());
+        login("jane", "v4");
+        cluster.clockMillis.addAndGet(50);
+        diskResumes.complete(null);
+        assertThat(session("jane")).containsEntry("session_id", "redial");
+    }
+
+    private Map<String, Object> session(String user) {
+        return cluster.records
+                .get(RecordKind.SESSION, user, LocalCluster.deadline())
+                .join()
+                .fields();
     }
 
     private void putStopped(String user, String sessionId) {

@@ -32,7 +32,8 @@ public final class RadiusSessions {
     private static final long SLACK_SECONDS = 5;
 
     private static final long MILLIS_PER_SECOND = 1_000;
-    private static final List<Object> STAGES = List.of("accepted", "active", STOPPED);
+    private static final String ACCEPTED = "accepted";
+    private static final List<Object> STAGES = List.of(ACCEPTED, "active", STOPPED);
 
     private final RecordService records;
     private final InstantSource clock;
@@ -69,13 +70,25 @@ public final class RadiusSessions {
                 - packet.integer("Acct-Session-Time");
     }
 
-    /** Records a login whose leases the Raft log tracks. */
+    /** Records a login whose leases the Raft log tracks. Its Start usually replaces the record before it is written. */
     public CompletableFuture<Void> loggedIn(
             RadiusPacket packet, PacketIdentity identity, List<GrantedLease> granted, CallContext context) {
+        if (!usesRecords(context)) {
+            return CompletableFuture.completedFuture(null);
+        }
         String ip = granted.isEmpty()
                 ? ""
                 : granted.get(0).view().allocation().prefix().address();
-        return putBehind(packet, fields(packet, identity, "accepted", ip, nowSeconds()), context);
+        Map<String, Object> fields = fields(packet, identity, ACCEPTED, ip, nowSeconds());
+        return ignoreFailure(records.putProvisional(
+                RecordKind.SESSION, packet.subscriber(), fields, newer -> supersedesLogin(newer, fields), context));
+    }
+
+    /** A write that has overtaken a login's record stays, unless it shows the end or the login of an earlier session. */
+    private static boolean supersedesLogin(Map<String, Object> stored, Map<String, Object> login) {
+        boolean isEarlier = (Long) stored.getOrDefault("started_at", 0L) <= (Long) login.getOrDefault("started_at", 0L);
+        return isLaterStage(stored, login)
+                || !(isEarlier && (isStopped(stored) || ACCEPTED.equals(stored.get("state"))));
     }
 
     /** Records the end of a line's last session. */
