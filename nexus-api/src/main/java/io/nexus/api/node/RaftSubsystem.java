@@ -269,6 +269,11 @@ public final class RaftSubsystem implements AutoCloseable {
         return true;
     }
 
+    /** Returns the CPU pressure, from 0 to 1. */
+    public double cpuPressure() {
+        return batchers.cpuPressure();
+    }
+
     public CommandRouter router() {
         return router;
     }

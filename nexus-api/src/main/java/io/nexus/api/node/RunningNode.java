@@ -141,6 +141,7 @@ final class RunningNode implements AutoCloseable {
         WriterHandoff handoff = new WriterHandoff(raft.groups(), this::feed, this::incarnationReconciler, repairs);
         membership = newMembership(state, handoff);
         raft.checkAuthorsBy(base.fence());
+        base.searchIndex().pauseUnder(raft::cpuPressure);
         membership.reportEndedCredentials(base.fence()::recentlyEnded);
         view = membership.view();
         recovery = newRecoveryContext(handoff);

@@ -9,6 +9,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +52,7 @@ final class BloomIndex {
     }
 
     private record Write(
-            @SuppressWarnings("ArrayRecordComponent") byte[] key, Searchable row) {}
+            @SuppressWarnings("ArrayRecordComponent") byte[] key, Supplier<Searchable> row) {}
 
     private static final class Chunk {
         @Nullable
@@ -69,12 +71,12 @@ final class BloomIndex {
         chunks.put(FIRST_KEY, new Chunk());
     }
 
-    /** Indexes a row, which must already be visible in the table. */
-    synchronized void add(byte[] key, Searchable row) {
+    /** Indexes a row, which must already be visible in the table. A chunk without a filter does not decode it. */
+    synchronized void add(byte[] key, Supplier<Searchable> row) {
         Chunk chunk = chunkOf(key).getValue();
         BloomFilter filter = chunk.filter;
         if (filter != null) {
-            SearchTerms.of(row, filter::add);
+            SearchTerms.of(row.get(), filter::add);
             if (filter.isFull()) {
                 dropFilter(chunk);
             }
@@ -123,10 +125,10 @@ final class BloomIndex {
         return false;
     }
 
-    /** Builds the missing filters in one pass, until memory runs out or the thread is interrupted. Blocks on disk. */
-    void refresh() {
+    /** Builds the missing filters in one pass, until memory runs out or {@code shouldStop} says so. Blocks on disk. */
+    void refresh(BooleanSupplier shouldStop) {
         Map.Entry<byte[], Chunk> next = nextWithoutFilter(FIRST_KEY, true);
-        while (next != null && bytesLeft.get() > 0 && !Thread.currentThread().isInterrupted()) {
+        while (next != null && bytesLeft.get() > 0 && !shouldStop.getAsBoolean()) {
             rebuild(next.getKey(), next.getValue());
             next = nextWithoutFilter(next.getKey(), false);
         }

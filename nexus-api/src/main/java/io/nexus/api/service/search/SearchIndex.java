@@ -24,12 +24,14 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
+import java.util.function.DoubleSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a {@link BloomIndex} of the records, and of each segment's allocations and reservations. The indexes exist only in
- * the heap. A background thread builds them after a start and after a snapshot install. Thread-safe.
+ * the heap. A background thread builds them after a start and after a snapshot install. It pauses while writes
+ * need the CPU, as in a reconnect storm, unless somebody searches. Thread-safe.
  */
 public final class SearchIndex implements FeedListener, RecordListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SearchIndex.class);
@@ -38,6 +40,9 @@ public final class SearchIndex implements FeedListener, RecordListener, AutoClos
     private static final long CLOSE_SECONDS = 5;
     private static final int RECORDS_PER_READ = 64;
     private static final int HEAP_DIVISOR = 6;
+    private static final double PAUSE_PRESSURE = 0.5;
+    private static final long RECENT_WRITE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long RECENT_SEARCH_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final NodeStore store;
     private final Records records;
@@ -46,6 +51,10 @@ public final class SearchIndex implements FeedListener, RecordListener, AutoClos
     private final Map<RowTable, BloomIndex> rowIndexes = new ConcurrentHashMap<>();
     private final ScheduledExecutorService refresher =
             Threads.daemons("search-index").scheduler();
+
+    private volatile DoubleSupplier cpuPressure = () -> 0;
+    private volatile long lastWriteNanos = System.nanoTime() - RECENT_WRITE_NANOS;
+    private volatile long lastSearchNanos = System.nanoTime() - RECENT_SEARCH_NANOS;
 
     private record RowTable(int segment, byte kind) {}
 
@@ -75,10 +84,23 @@ public final class SearchIndex implements FeedListener, RecordListener, AutoClos
     public void refresh(int segments) {
         for (int segment = ClusterPlan.META_SEGMENT + 1; segment <= segments; segment++) {
             for (byte kind : ROW_KINDS) {
-                rowIndex(segment, kind).refresh();
+                rowIndex(segment, kind).refresh(this::shouldPause);
             }
         }
-        recordIndex.refresh();
+        recordIndex.refresh(this::shouldPause);
+    }
+
+    /** Sets the source of the CPU pressure, from 0 to 1. Without one, the background thread never pauses. */
+    public void pauseUnder(DoubleSupplier pressure) {
+        cpuPressure = pressure;
+    }
+
+    private boolean shouldPause() {
+        long now = System.nanoTime();
+        return Thread.currentThread().isInterrupted()
+                || (cpuPressure.getAsDouble() > PAUSE_PRESSURE
+                        && now - lastWriteNanos < RECENT_WRITE_NANOS
+                        && now - lastSearchNanos >= RECENT_SEARCH_NANOS);
     }
 
     @Override
@@ -86,6 +108,7 @@ public final class SearchIndex implements FeedListener, RecordListener, AutoClos
         if (changeSet.stream() == ClusterPlan.META_SEGMENT) {
             return;
         }
+        lastWriteNanos = System.nanoTime();
         for (RowChange change : changeSet.changes()) {
             byte kind = RowKeys.kind(change.key());
             byte[] value = change.value();
@@ -95,7 +118,7 @@ public final class SearchIndex implements FeedListener, RecordListener, AutoClos
             if (value == null) {
                 rowIndex(changeSet.stream(), kind).remove(change.key());
             } else {
-                rowIndex(changeSet.stream(), kind).add(change.key(), Searchable.ofRow(change.key(), value));
+                rowIndex(changeSet.stream(), kind).add(change.key(), () -> Searchable.ofRow(change.key(), value));
             }
         }
     }
@@ -110,7 +133,7 @@ public final class SearchIndex implements FeedListener, RecordListener, AutoClos
         for (RecordBatch.Change change : batch.changes()) {
             Revision after = change.after();
             if (after != null && after.live()) {
-                recordIndex.add(after.key().getBytes(UTF_8), Searchable.ofRecord(after));
+                recordIndex.add(after.key().getBytes(UTF_8), () -> Searchable.ofRecord(after));
             } else if (after != null) {
                 recordIndex.remove(after.key().getBytes(UTF_8));
             }
@@ -119,6 +142,7 @@ public final class SearchIndex implements FeedListener, RecordListener, AutoClos
 
     /** Returns the ranges of a pool's allocations and reservations that may match. */
     List<BloomIndex.Range> candidates(PoolEntry pool, List<long[]> alternatives) {
+        lastSearchNanos = System.nanoTime();
         List<BloomIndex.Range> ranges = new ArrayList<>();
         for (byte[] from : List.of(RowKeys.allocationsOf(pool.instance()), RowKeys.reservationsOf(pool.instance()))) {
             // One byte more than the key of the highest unit.
@@ -133,6 +157,7 @@ public final class SearchIndex implements FeedListener, RecordListener, AutoClos
 
     /** Returns the ranges of the records with this key prefix that may match. */
     List<BloomIndex.Range> recordCandidates(String prefix, List<long[]> alternatives) {
+        lastSearchNanos = System.nanoTime();
         byte[] from = prefix.getBytes(UTF_8);
         byte[] to =
                 ByteBuffer.allocate(from.length + 1).put(from).put((byte) 0xff).array(); // no byte of UTF-8 is 0xff

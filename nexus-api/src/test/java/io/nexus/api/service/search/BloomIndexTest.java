@@ -38,7 +38,7 @@ final class BloomIndexTest {
                 assertThat(search(prefix)).as(prefix.text()).isEqualTo(scanFor(prefix));
             }
             if (random.nextInt(100) == 0) {
-                index.refresh();
+                index.refresh(() -> false);
             } else if (random.nextInt(2_000) == 0) {
                 index.reset();
             }
@@ -52,7 +52,7 @@ final class BloomIndexTest {
             put(unit, "customer" + (1_000_000 + random.nextInt(1_000_000)) + "@isp.example");
         }
         put(777, "Jane.Doe@isp.example");
-        index.refresh();
+        index.refresh(() -> false);
         rowsRead = 0;
 
         assertThat(search(new SearchText("doe"))).containsExactly("Jane.Doe@isp.example");
@@ -67,12 +67,12 @@ final class BloomIndexTest {
         for (int unit = 0; unit < 10 * BloomIndex.CHUNK_ROWS; unit++) {
             put(unit, Integer.toHexString(unit * 0x9e3779b9) + "@isp.example");
         }
-        index.refresh();
+        index.refresh(() -> false);
         long used = MEMORY - bytesLeft.get();
 
         rows.keySet().forEach(unit -> index.remove(key(unit)));
         rows.clear();
-        index.refresh();
+        index.refresh(() -> false);
 
         assertThat(MEMORY - bytesLeft.get()).isLessThan(used / 10);
     }
@@ -80,7 +80,7 @@ final class BloomIndexTest {
     @Test
     void writeDuringARebuild_isFound() {
         afterScan = () -> put(1, "latecomer");
-        index.refresh();
+        index.refresh(() -> false);
 
         assertThat(search(new SearchText("late"))).containsExactly("latecomer");
     }
@@ -91,7 +91,7 @@ final class BloomIndexTest {
             rows.put(1, named("installed"));
             index.reset();
         };
-        index.refresh();
+        index.refresh(() -> false);
 
         assertThat(search(new SearchText("inst"))).containsExactly("installed");
     }
@@ -102,7 +102,7 @@ final class BloomIndexTest {
         for (int unit = 0; unit < 1_000; unit++) {
             put(unit, "user" + unit);
         }
-        index.refresh();
+        index.refresh(() -> false);
 
         assertThat(bytesLeft.get()).isBetween(-4_096L, 0L);
         assertThat(search(new SearchText("user999"))).containsExactly("user999");
@@ -138,7 +138,7 @@ final class BloomIndexTest {
 
     private void put(int unit, String name) {
         rows.put(unit, named(name));
-        index.add(key(unit), named(name));
+        index.add(key(unit), () -> named(name));
     }
 
     private void scan(byte[] from, BiPredicate<byte[], Searchable> visitor) {
