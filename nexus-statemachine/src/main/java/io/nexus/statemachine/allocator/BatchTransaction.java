@@ -53,6 +53,11 @@ final class BatchTransaction implements AutoCloseable {
     private final PoolUpdates pools;
     private final HistoryUpdates history;
     private final List<DisputedUnit> disputed = new ArrayList<>();
+    /** A command asks for its unit several times, and the stored rows do not change during a batch. */
+    private @Nullable StoredRow lastRead;
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record StoredRow(long id, byte[] value, UnitRow row) {}
 
     /** A unit whose lease has ended while live sessions of other lines report its address. */
     record DisputedUnit(PoolState pool, long unit, AllocationRow ended, List<AccountingSession> sessions) {}
@@ -125,12 +130,15 @@ final class BatchTransaction implements AutoCloseable {
         if (!pool.isAllocated(unit) && !pool.isFormer(unit)) {
             return new UnitState(pool, unit, null, null);
         }
-        byte[] value = Invariant.present(
-                rows.get(RowKeys.allocation(pool.instance(), unit)),
-                "unit %d of pool %d is taken but has no row",
-                unit,
-                pool.instance());
-        return stored(pool, unit, value, UnitRow.decode(value));
+        if (lastRead == null || lastRead.id != id(pool, unit)) {
+            byte[] value = Invariant.present(
+                    rows.get(RowKeys.allocation(pool.instance(), unit)),
+                    "unit %d of pool %d is taken but has no row",
+                    unit,
+                    pool.instance());
+            lastRead = new StoredRow(id(pool, unit), value, UnitRow.decode(value));
+        }
+        return stored(pool, unit, lastRead.value, lastRead.row);
     }
 
     static UnitState stored(PoolState pool, long unit, byte[] value, UnitRow row) {

@@ -85,10 +85,12 @@ final class BngIndex {
         if (!(row instanceof AllocationRow lease) || lease.usage().sessions().isEmpty()) {
             return List.of();
         }
-        return lease.usage().sessions().stream()
-                .filter(BngIndex::isIndexed)
-                .map(AccountingSession::bng)
-                .distinct()
-                .toList();
+        List<Bng> bngs = new ArrayList<>(1);
+        for (AccountingSession session : lease.usage().sessions()) {
+            if (isIndexed(session) && !bngs.contains(session.bng())) {
+                bngs.add(session.bng());
+            }
+        }
+        return bngs;
     }
 }

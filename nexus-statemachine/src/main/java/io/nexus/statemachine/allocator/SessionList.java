@@ -42,11 +42,22 @@ final class SessionList {
     }
 
     List<AccountingSession> matching(Predicate<AccountingSession> test) {
-        return sessions.stream().filter(test).toList();
+        List<AccountingSession> found = new ArrayList<>(sessions.size());
+        for (AccountingSession session : sessions) {
+            if (test.test(session)) {
+                found.add(session);
+            }
+        }
+        return found;
     }
 
     boolean has(Predicate<AccountingSession> test) {
-        return sessions.stream().anyMatch(test);
+        for (AccountingSession session : sessions) {
+            if (test.test(session)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Removes the matching sessions and returns them. */

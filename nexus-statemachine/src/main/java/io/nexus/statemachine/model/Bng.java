@@ -2,6 +2,7 @@ package io.nexus.statemachine.model;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A BNG as a RADIUS packet identifies it. No single attribute is enough: factory settings repeat both names and addresses,
@@ -104,6 +105,21 @@ public record Bng(String name, String ipv4, String ipv6, String source) implemen
             return name + address;
         }
         return name + " (" + address + ")";
+    }
+
+    /** A command looks its BNG up many times, and the generated methods are slow until C2 has compiled them. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Bng bng
+                && name.equals(bng.name)
+                && ipv4.equals(bng.ipv4)
+                && ipv6.equals(bng.ipv6)
+                && source.equals(bng.source);
+    }
+
+    @Override
+    public int hashCode() {
+        return ((name.hashCode() * 31 + ipv4.hashCode()) * 31 + ipv6.hashCode()) * 31 + source.hashCode();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.model;
 
+import java.util.Arrays;
 import java.util.HexFormat;
 
 /** Decodes the separated hexadecimal notation that MAC addresses and DUIDs share. */
@@ -8,8 +9,7 @@ final class HexOctets {
 
     /** The caller has checked that the text is groups of one or two hex digits with one separator between them. */
     static byte[] parseSeparated(String text) {
-        byte[] octets = new byte
-                [(int) text.chars().filter(c -> !HexFormat.isHexDigit(c)).count() + 1];
+        byte[] octets = new byte[text.length() / 2 + 1];
         int index = 0;
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
@@ -19,6 +19,6 @@ final class HexOctets {
                 index++;
             }
         }
-        return octets;
+        return Arrays.copyOf(octets, index + 1);
     }
 }

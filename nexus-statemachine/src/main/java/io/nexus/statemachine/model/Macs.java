@@ -1,5 +1,6 @@
 package io.nexus.statemachine.model;
 
+import io.nexus.crdt.Internal;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -33,6 +34,9 @@ public final class Macs {
 
     /** Like {@link #parse}, but returns null for other text. Most other text is rejected without allocating. */
     static byte @Nullable [] octets(String text) {
+        if (hasColonForm(text)) {
+            return HexOctets.parseSeparated(text);
+        }
         if (text.length() < TEXT_LENGTH_MIN || text.length() > TEXT_LENGTH_MAX) {
             return null;
         }
@@ -48,6 +52,20 @@ public final class Macs {
         return GROUPED.matcher(text).matches()
                 ? HexFormat.of().parseHex(text.replace("-", "").replace(".", ""))
                 : null;
+    }
+
+    /** Returns whether the text has the usual form, {@code aa:bb:cc:dd:ee:ff} in either case. */
+    @Internal
+    public static boolean hasColonForm(String text) {
+        if (text.length() != TEXT_LENGTH_MAX) {
+            return false;
+        }
+        for (int i = 0; i < TEXT_LENGTH_MAX; i++) {
+            if (i % 3 == 2 ? text.charAt(i) != ':' : !HexFormat.isHexDigit(text.charAt(i))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Every notation that {@link #parse} reads, in lower and in upper case. The list may contain duplicates. */

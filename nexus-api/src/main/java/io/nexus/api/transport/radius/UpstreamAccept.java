@@ -128,8 +128,18 @@ final class UpstreamAccept {
 
     private List<String> all(Forms forms) {
         List<String> found = new ArrayList<>();
-        forms.names.forEach(name -> found.addAll(all(name)));
-        all(CISCO_PAIR).stream().map(forms::ciscoValue).filter(Objects::nonNull).forEach(found::add);
+        for (String name : forms.names) {
+            List<String> ofName = values.get(name);
+            if (ofName != null) {
+                found.addAll(ofName);
+            }
+        }
+        for (String pair : all(CISCO_PAIR)) {
+            String value = forms.ciscoValue(pair);
+            if (value != null) {
+                found.add(value);
+            }
+        }
         return found;
     }
 

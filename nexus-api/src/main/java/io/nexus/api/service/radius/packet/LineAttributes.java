@@ -26,7 +26,7 @@ final class LineAttributes {
 
     private static final Set<String> NO_DEVICE = Set.of("00:00:00:00:00:00", "ff:ff:ff:ff:ff:ff");
     private static final Set<String> PLACEHOLDERS = Set.of("unknown", "anonymous", "none", "null", "n/a", "-", "0");
-    private static final Pattern COLON_MAC = Pattern.compile("(?:\\p{XDigit}{2}:){5}\\p{XDigit}{2}");
+
     private static final Pattern BARE_MAC = Pattern.compile("\\p{XDigit}{12}");
     /** Twelve decimal digits, unless they begin like a unicast MAC: no country code begins with 0. */
     private static final Pattern PHONE_NUMBER = Pattern.compile("(?!0[02468])[0-9]{12}");
@@ -119,6 +119,9 @@ final class LineAttributes {
     }
 
     private static String canonicalMac(String text) {
+        if (Macs.hasColonForm(text)) {
+            return text.toLowerCase(Locale.ROOT);
+        }
         if (BARE_MAC.matcher(text).matches()) {
             return Macs.format(HexFormat.of().parseHex(text));
         }
@@ -127,7 +130,7 @@ final class LineAttributes {
     }
 
     private static boolean isIpAddress(String text) {
-        if (COLON_MAC.matcher(text).matches()) {
+        if (Macs.hasColonForm(text)) {
             return false; // the usual Calling-Station-Id, which the IPv6 parser is slow to reject
         }
         Matcher socket = SOCKET_ADDRESS.matcher(text);

@@ -11,6 +11,8 @@ import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;
 import io.nexus.statemachine.model.ReportTiming;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,7 +40,8 @@ public record RadiusPacket(
     private static final long MILLIS_PER_SECOND = 1_000;
 
     public RadiusPacket {
-        attributes = Map.copyOf(attributes);
+        attributes = Collections.unmodifiableMap(
+                new HashMap<>(attributes)); // Map.copyOf is slow to miss, and most lookups do
         subscriber = subscriber.isEmpty() ? AttributeText.decode(first(attributes, "User-Name")) : subscriber;
         bngId = bngId.isEmpty() ? bngLabel(attributes) : bngId;
     }
@@ -223,7 +226,11 @@ public record RadiusPacket(
     }
 
     private String address(String name) {
-        Parsed<Prefix> parsed = AddressText.parseAddress(text(name));
+        String text = text(name);
+        if (text.isEmpty()) {
+            return "";
+        }
+        Parsed<Prefix> parsed = AddressText.parseAddress(text);
         boolean isKnown =
                 parsed.isOk() && (parsed.get().hi() != 0 || parsed.get().lo() != 0);
         return isKnown ? parsed.get().address() : "";

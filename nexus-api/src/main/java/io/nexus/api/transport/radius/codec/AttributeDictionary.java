@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.BiPredicate;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -210,20 +209,25 @@ public final class AttributeDictionary {
         if (definition == null) {
             throw new IllegalArgumentException("Nexus does not know the attribute.");
         }
-        String text = definition.valueNames.entrySet().stream()
-                .filter(named -> named.getValue().equalsIgnoreCase(value))
-                .map(Map.Entry::getKey)
-                .findAny()
-                .orElse(value);
-        Matcher tagged = TAGGED_NAME.matcher(name);
-        int tag = tagged.matches() ? Integer.parseInt(tagged.group(2)) : 0;
+        String text = value;
+        for (Map.Entry<String, String> named : definition.valueNames.entrySet()) {
+            text = named.getValue().equalsIgnoreCase(value) ? named.getKey() : text;
+        }
+        int colon = tagColon(name);
+        int tag = colon < 0 ? 0 : Integer.parseInt(name.substring(colon + 1));
         Attribute attribute = new Attribute(definition.number, definition.type.encode(text, tag));
         return definition.vendor == 0 ? attribute : vendorSpecific(definition.vendor, List.of(attribute));
     }
 
     private static @Nullable Definition byName(String name) {
-        Matcher tagged = TAGGED_NAME.matcher(name);
-        return BY_LOWER_CASE_NAME.get((tagged.matches() ? tagged.group(1) : name).toLowerCase(Locale.ROOT));
+        int colon = tagColon(name);
+        return BY_LOWER_CASE_NAME.get((colon < 0 ? name : name.substring(0, colon)).toLowerCase(Locale.ROOT));
+    }
+
+    /** Returns the index of the colon before the tag, or -1 if the name has no tag. */
+    private static int tagColon(String name) {
+        int colon = name.lastIndexOf(':');
+        return colon >= 0 && TAGGED_NAME.matcher(name).matches() ? colon : -1;
     }
 
     private static @Nullable String text(Definition definition, Attribute attribute) {
