@@ -65,7 +65,8 @@ public final class RadiusEndpoint implements AutoCloseable {
 
     private InetSocketAddress listen(InetSocketAddress address, int code) throws IOException {
         return loop.listen(address, (socket, from, buffer, size) -> {
-            ClientPacket packet = gate.check(code, from, buffer, size);
+            ClientPacket packet =
+                    gate.check(code, from, buffer, size, request -> dispatcher.shed(socket, from, request));
             if (packet != null) {
                 dispatcher.receive(socket, code, packet, gate.signer(packet.client()));
             }

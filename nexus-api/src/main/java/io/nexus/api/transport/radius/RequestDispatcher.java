@@ -31,12 +31,21 @@ import org.jspecify.annotations.Nullable;
  *   <li>A retransmission repeats only the step that has not finished and is not running.
  * </ul>
  *
- * <p>Few decisions run at once, so that each finishes within its deadline, and the others queue. While the oldest has
- * queued for too long, the dispatcher admits no new request. Only the endpoint's thread uses it.
+ * <p>Few decisions run at once, so that each finishes within its deadline, and the others queue. Once the oldest has
+ * queued for too long, the dispatcher <em>sheds</em> load: it admits only enough logins to keep a short queue, until a
+ * second has passed without a drop. Only the endpoint's thread uses it.
  */
 final class RequestDispatcher {
     static final int PENDING_MAX = 16_384;
     static final int DECISIONS_MAX = 512;
+    /** Starting a decision is most of the thread's work, so the thread reads its sockets again after this many. */
+    private static final int DECISIONS_PER_TURN = 32;
+
+    private static final long SHEDDING_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int SHEDDING_QUEUE_MAX = 2 * DECISIONS_PER_TURN;
+    /** To authenticate and record a dropped login costs a tenth of serving it, and each one returns several times. */
+    private static final int RECORDED_DROPS_PER_TICK = 5;
+
     private static final long LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(30);
     /** At the limit, a request of this age stops waiting for a live AAA server, to make room for a new one. */
     private static final long EVICTABLE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -56,6 +65,12 @@ final class RequestDispatcher {
 
     private final Deque<PendingRequest> queue = new ArrayDeque<>();
     private int runningDecisions;
+    private boolean isStartScheduled;
+    private long shedsUntilNanos;
+    /** The logins admitted since decisions last started. The AAA server has them, and they will join the queue. */
+    private int recentLogins;
+
+    private int dropsInTick;
 
     /** @param canServe tells whether this node is in contact with a majority */
     RequestDispatcher(Network network, RadiusDecisions decisions, PacketMonitor monitor, BooleanSupplier canServe) {
@@ -63,7 +78,24 @@ final class RequestDispatcher {
         this.decisions = decisions;
         this.monitor = monitor;
         this.canServe = canServe;
+        this.shedsUntilNanos = network.nanos();
         this.upstreams = new Upstreams(network, monitor, this::onUpstreamResponse);
+    }
+
+    /** Drops a new login before its signature is checked, if the dispatcher sheds load. Returns whether it did. */
+    boolean shed(Network.Socket socket, InetSocketAddress source, RadiusMessage message) {
+        if (dropsInTick < RECORDED_DROPS_PER_TICK
+                || message.code() != RadiusMessage.ACCESS_REQUEST
+                || message.has(Attribute.STATE)
+                || !isOverloaded(false)) {
+            return false;
+        }
+        PendingRequest.Key key = new PendingRequest.Key(socket, source, message.identifier());
+        if (pending.containsKey(key) || cache.contains(key, message.authenticator())) {
+            return false;
+        }
+        monitor.dropped(DropCause.OVERLOADED, source, "the node sheds logins", network.nanos());
+        return true;
     }
 
     /** @param portCode the code of the requests that the socket serves */
@@ -109,17 +141,30 @@ final class RequestDispatcher {
     private void admit(PendingRequest request) {
         RadiusMessage message = request.packet.message();
         boolean isFollowUp = request.packet.isAccounting() || message.has(Attribute.STATE);
-        boolean isLate = queueNanos() > (isFollowUp ? FOLLOW_UP_QUEUE_NANOS_MAX : LOGIN_QUEUE_NANOS_MAX);
-        if ((isLate && !isOnlyForUpstream(request)) || !makeRoom()) {
+        if ((isOverloaded(isFollowUp) && !isOnlyForUpstream(request)) || !makeRoom()) {
+            dropsInTick++;
             drop(DropCause.OVERLOADED, request, pending.size() + " requests are pending");
         } else if (!isFollowUp && message.has(Attribute.EAP_MESSAGE) && !canServe.getAsBoolean()) {
             // The BNG must fail over now, because it will send the rest of the exchange to the node that responds.
             drop(DropCause.UNAVAILABLE, request, "this node sees no majority");
         } else {
             pending.put(request.key, request);
+            recentLogins += isFollowUp ? 0 : 1;
             monitor.received(request.packet);
             advance(request);
         }
+    }
+
+    private boolean isOverloaded(boolean isFollowUp) {
+        return isFollowUp
+                ? isLate(FOLLOW_UP_QUEUE_NANOS_MAX)
+                : isLate(LOGIN_QUEUE_NANOS_MAX)
+                        || (network.nanos() - shedsUntilNanos < 0 && queue.size() + recentLogins >= SHEDDING_QUEUE_MAX);
+    }
+
+    /** A node that has just started is slow for a few seconds. A drop would gain nothing while it has few requests. */
+    private boolean isLate(long queueNanosMax) {
+        return runningDecisions + queue.size() > DECISIONS_MAX && queueNanos() > queueNanosMax;
     }
 
     private long queueNanos() {
@@ -164,7 +209,7 @@ final class RequestDispatcher {
             request.isDeciding = true;
             request.queuedNanos = network.nanos();
             queue.addLast(request);
-            startDecisions();
+            scheduleDecisions();
         }
     }
 
@@ -185,8 +230,21 @@ final class RequestDispatcher {
         }
     }
 
+    private boolean canStartDecision() {
+        return runningDecisions < DECISIONS_MAX && !queue.isEmpty();
+    }
+
+    private void scheduleDecisions() {
+        if (!isStartScheduled && canStartDecision()) {
+            isStartScheduled = true;
+            network.execute(this::startDecisions);
+        }
+    }
+
     private void startDecisions() {
-        while (runningDecisions < DECISIONS_MAX && !queue.isEmpty()) {
+        isStartScheduled = false;
+        recentLogins = 0;
+        for (int i = 0; i < DECISIONS_PER_TURN && canStartDecision(); i++) {
             PendingRequest request = queue.removeFirst();
             if (!request.isEnded) {
                 runningDecisions++;
@@ -195,6 +253,7 @@ final class RequestDispatcher {
                                 (response, thrown) -> network.execute(() -> onDecided(request, response, thrown)));
             }
         }
+        scheduleDecisions();
     }
 
     /** Yields the response of a login, or the acknowledgement that shadow mode sends for a report. */
@@ -210,7 +269,7 @@ final class RequestDispatcher {
     private void onDecided(PendingRequest request, @Nullable RadiusMessage response, @Nullable Throwable thrown) {
         runningDecisions--;
         request.isDeciding = false;
-        startDecisions();
+        scheduleDecisions();
         if (thrown != null) {
             monitor.dropped(
                     DropCause.UNAVAILABLE,
@@ -294,6 +353,11 @@ final class RequestDispatcher {
     /** Ends what has outlived its time. Call it several times a second. */
     void tick() {
         long now = network.nanos();
+        if (dropsInTick > 0 && !queue.isEmpty()) {
+            shedsUntilNanos = now + SHEDDING_NANOS;
+        }
+        dropsInTick = 0;
+        recentLogins = 0;
         while (!pending.isEmpty()) {
             PendingRequest oldest = pending.values().iterator().next();
             if (now - oldest.admittedNanos < LIFETIME_NANOS) {

@@ -12,6 +12,7 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,9 +39,11 @@ final class RequestGate {
      * Returns the request, or null after reporting why it was dropped.
      *
      * @param portCode the code of the requests that the port serves, besides Status-Server
+     * @param shedder returns true if it has dropped the request, which is not authenticated yet
      */
     @Nullable
-    ClientPacket check(int portCode, InetSocketAddress source, byte[] buffer, int size) {
+    ClientPacket check(
+            int portCode, InetSocketAddress source, byte[] buffer, int size, Predicate<RadiusMessage> shedder) {
         RadiusClient client = clients.get().find(source.getAddress());
         if (client == null) {
             monitor.dropped(DropCause.UNKNOWN_SOURCE, source, "no entry", nanos.getAsLong());
@@ -51,6 +54,9 @@ final class RequestGate {
             request = RadiusMessage.parse(buffer, size);
         } catch (ProtocolException e) {
             monitor.dropped(DropCause.MALFORMED, source, String.valueOf(e.getMessage()), nanos.getAsLong());
+            return null;
+        }
+        if (shedder.test(request)) {
             return null;
         }
         ClientPacket packet =

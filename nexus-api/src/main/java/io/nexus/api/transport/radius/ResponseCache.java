@@ -38,6 +38,12 @@ final class ResponseCache {
         return null;
     }
 
+    /** Unlike {@link #find}, changes nothing, so the request need not be authentic. */
+    boolean contains(PendingRequest.Key key, byte[] requestAuthenticator) {
+        Entry entry = entries.get(key);
+        return entry != null && Arrays.equals(entry.requestAuthenticator, requestAuthenticator);
+    }
+
     /** Adds the response to a request for which {@link #find} has returned null. */
     void put(PendingRequest.Key key, byte[] requestAuthenticator, byte[] datagram, long nowNanos) {
         Entry entry = new Entry(requestAuthenticator, datagram, nowNanos);

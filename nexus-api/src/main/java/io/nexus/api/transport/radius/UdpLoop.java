@@ -23,8 +23,11 @@ final class UdpLoop implements Network {
     private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
     /** The system may grant less; Linux caps it at {@code net.core.rmem_max}. */
     private static final int RECEIVE_BUFFER_BYTES = 4 << 20;
-    /** A flood on one socket must not keep the loop from the responses that complete admitted requests. */
-    private static final int DATAGRAMS_PER_TURN = 64;
+    /**
+     * A flood on one socket must not keep the loop from the responses that complete admitted requests. The limit far exceeds
+     * the decisions of a turn, so that an overload queues in the dispatcher, which can shed it, and not in the kernel.
+     */
+    static final int DATAGRAMS_PER_TURN = 256;
 
     private final Selector selector = Selector.open();
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
@@ -86,8 +89,8 @@ final class UdpLoop implements Network {
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-            for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-                guarded(task);
+            for (int left = tasks.size(); left > 0; left--) { // a task that these add waits for the next turn
+                guarded(tasks.remove());
             }
             if (nanos() - tickedNanos >= TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS)) {
                 tickedNanos = nanos();

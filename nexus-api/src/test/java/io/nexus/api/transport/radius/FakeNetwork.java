@@ -41,8 +41,13 @@ final class FakeNetwork implements Network {
         }
 
         void deliver(InetSocketAddress from, byte[] datagram) {
-            receiver.receive(this, from, datagram, datagram.length);
+            read(from, datagram);
             runTasks();
+        }
+
+        /** Delivers a datagram, and leaves the tasks to {@link #endTurn}. */
+        void read(InetSocketAddress from, byte[] datagram) {
+            receiver.receive(this, from, datagram, datagram.length);
         }
 
         @Override
@@ -83,6 +88,14 @@ final class FakeNetwork implements Network {
     /** Returns what the endpoint has sent since the last call. */
     List<Datagram> take() {
         runTasks();
+        return endTurn();
+    }
+
+    /** Like {@link #take}, but runs only the tasks that are queued now, as one turn of {@link UdpLoop} does. */
+    List<Datagram> endTurn() {
+        for (int left = tasks.size(); left > 0; left--) {
+            tasks.remove().run();
+        }
         List<Datagram> taken = List.copyOf(sent);
         sent.clear();
         return taken;

@@ -32,6 +32,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Covers the way of a request from the gate to its response, with a simulated AAA server, cluster and clock. */
 final class RequestDispatcherTest {
@@ -50,6 +52,8 @@ final class RequestDispatcherTest {
     private final List<String> refusedLogins = new ArrayList<>();
     private RadiusClients clients = clients(RadiusClient.Mode.PROXY, false);
     private boolean canServe = true;
+    /** If positive, a decision takes this much of the endpoint's thread, and the cluster is infinitely fast. */
+    private Duration decisionCost = Duration.ZERO;
 
     private final PacketMonitor monitor = new PacketMonitor(new Meters(), new PacketMonitor.Listener() {
         @Override
@@ -82,6 +86,10 @@ final class RequestDispatcherTest {
 
         @Override
         public CompletableFuture<?> account(ClientPacket request) {
+            if (!decisionCost.isZero()) {
+                network.advance(decisionCost);
+                return CompletableFuture.completedFuture(null);
+            }
             decisions.add(new CompletableFuture<>());
             return decisions.get(decisions.size() - 1);
         }
@@ -365,6 +373,69 @@ final class RequestDispatcherTest {
         assertThat(drops).containsOnly(DropCause.UPSTREAM_TIMEOUT);
     }
 
+    /** The thread can serve 500 logins a second. Retransmissions turn a threefold overload into a twelvefold one. */
+    @ParameterizedTest
+    @ValueSource(ints = {1_500, 6_000})
+    void overloadOfTheThread_answersAtItsCapacityBeforeTheBngGivesUp(int perSecond) {
+        decisionCost = Duration.ofMillis(2);
+        long second = Duration.ofSeconds(1).toNanos();
+        long spacing = second / perSecond;
+        int read = 0;
+        int answeredInTime = 0;
+        long nextTick = 0;
+        while (network.nanos() < 10 * second) {
+            // The logins that have arrived and are not read yet wait in the socket's buffer.
+            for (int i = 0; i < UdpLoop.DATAGRAMS_PER_TURN && read * spacing <= network.nanos(); i++, read++) {
+                auth.read(new InetSocketAddress(BNG.getAddress(), read / 256), signer.signRequest(login(read, read)));
+            }
+            for (Datagram sent : network.endTurn()) {
+                RadiusMessage message = sent.message();
+                if (sent.to().equals(FIRST)) {
+                    sent.from()
+                            .read(
+                                    FIRST,
+                                    signer.signResponse(
+                                            new RadiusMessage(ACCESS_ACCEPT, message.identifier(), List.of()),
+                                            message.authenticator()));
+                } else if (network.nanos() - (sent.to().getPort() * 256L + message.identifier()) * spacing < 3 * second
+                        && network.nanos() > 7 * second) {
+                    answeredInTime++;
+                }
+            }
+            network.advance(Duration.ofMillis(1));
+            if (network.nanos() >= nextTick) {
+                dispatcher.tick();
+                nextTick = network.nanos() + second / 10;
+            }
+        }
+        assertThat(answeredInTime).as("logins in the last three seconds").isGreaterThan(1_200);
+        assertThat(refusedLogins).isNotEmpty().hasSizeLessThanOrEqualTo(500);
+
+        network.take();
+        pass(1);
+        pass(1);
+        assertThat(sendMany(1_000)).as("a burst after the overload").hasSize(1_000);
+    }
+
+    @Test
+    void shedding_sparesRetransmissionsAndEapExchanges() {
+        answer(only(send(login(1, 1))), ACCESS_ACCEPT);
+        decide(0);
+        send(login(2, 2));
+        sendMany(RequestDispatcher.DECISIONS_MAX + 1).forEach(forwarded -> answer(forwarded, ACCESS_ACCEPT));
+        pass(1);
+        for (int i = 10; i < 30; i++) {
+            assertThat(send(login(i, i))).isEmpty();
+        }
+        assertThat(drops).hasSize(20).containsOnly(DropCause.OVERLOADED);
+
+        assertThat(only(send(login(1, 1))).to()).isEqualTo(BNG);
+        assertThat(only(send(login(2, 2))).to()).isEqualTo(FIRST);
+        assertThat(only(send(login(3, 3, EAP, Attribute.text(Attribute.STATE, "step 2"))))
+                        .to())
+                .isEqualTo(FIRST);
+    }
+
     private List<Datagram> sendMany(int logins) {
         for (int i = 0; i < logins; i++) {
             auth.deliver(new InetSocketAddress(BNG.getAddress(), 10_000 + i / 256), signer.signRequest(login(i, i)));
@@ -435,7 +506,8 @@ final class RequestDispatcherTest {
 
     private FakeNetwork.FakeSocket listen(int code) {
         return network.listen((socket, from, buffer, size) -> {
-            ClientPacket packet = gate.check(code, from, buffer, size);
+            ClientPacket packet =
+                    gate.check(code, from, buffer, size, request -> dispatcher.shed(socket, from, request));
             if (packet != null) {
                 dispatcher.receive(socket, code, packet, gate.signer(packet.client()));
             }
