@@ -179,7 +179,10 @@ final class BatchScheduler {
                         (long) (averageRoundNanos * LINGER_ROUND_TIME_FACTOR * cpuPressure.getAsDouble()),
                         maxLingerNanos);
             }
-            if (lingerNanos > 0 && (waitingSegments.isEmpty() || shouldLingerDespiteWaiters(now, lingerNanos))) {
+            // The next command would end the lingering for a single caller anyway, so it needs no timer.
+            if (lingerNanos > 0
+                    && completedCommands + queuedAtFirstResponse > 1
+                    && (waitingSegments.isEmpty() || shouldLingerDespiteWaiters(now, lingerNanos))) {
                 lingerTarget = completedCommands + queuedAtFirstResponse;
             } else {
                 lingerNanos = 0;
