@@ -1,7 +1,6 @@
 package io.nexus.api.transport.http.route;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.javalin.http.Context;
 import io.nexus.api.access.AccessControl;
 import io.nexus.api.access.AccessControl.Admission;
 import io.nexus.api.access.AuditDetails;
@@ -15,7 +14,6 @@ import java.security.cert.X509Certificate;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
@@ -61,30 +59,23 @@ public final class HttpAccess {
         return admission;
     }
 
-    Admission admit(Context context, String operation) {
-        return admit(ServletContextRequest.getServletContextRequest(context.req()), operation);
-    }
-
     /** Reports the result of a routed request to the audit log. */
-    public static void finish(Context context) {
-        Admission admission = context.attribute(ADMISSION_ATTRIBUTE);
-        if (admission != null) {
-            String reason = context.attribute(Exchange.REASON_ATTRIBUTE);
-            admission.finish(Objects.requireNonNullElse(reason, AuditEvent.OK), () -> details(context));
+    static void finish(HttpCall call) {
+        if (call.request().getAttribute(ADMISSION_ATTRIBUTE) instanceof Admission admission) {
+            String reason = (String) call.request().getAttribute(Exchange.REASON_ATTRIBUTE);
+            admission.finish(Objects.requireNonNullElse(reason, AuditEvent.OK), () -> details(call));
         }
     }
 
-    private static Map<String, String> details(Context context) {
+    private static Map<String, String> details(HttpCall call) {
         AuditDetails details = new AuditDetails();
-        Map<String, String> path = context.attribute(Routes.PATH_PARAMETERS_ATTRIBUTE);
-        if (path != null) {
-            path.forEach(details::add);
+        if (call.request().getAttribute(Routes.PATH_PARAMETERS_ATTRIBUTE) instanceof Map<?, ?> path) {
+            path.forEach((name, value) -> details.add((String) name, (String) value));
         }
-        JsonNode body = context.attribute(BODY_ATTRIBUTE);
-        if (body != null) {
+        if (call.request().getAttribute(BODY_ATTRIBUTE) instanceof JsonNode body) {
             details.add(body);
         }
-        context.queryParamMap().forEach((name, values) -> details.add(name, String.join(",", values)));
+        call.queryParameters().forEach((name, values) -> details.add(name, String.join(",", values)));
         return details.toMap();
     }
 

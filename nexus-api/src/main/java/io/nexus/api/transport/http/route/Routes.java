@@ -3,6 +3,8 @@ package io.nexus.api.transport.http.route;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
+import io.javalin.http.HttpResponseException;
+import io.javalin.http.MethodNotAllowedResponse;
 import io.nexus.api.access.AccessControl.Admission;
 import io.nexus.api.access.AccessRules;
 import io.nexus.api.error.Problem;
@@ -13,6 +15,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.eclipse.jetty.server.Request;
 
 /**
  * Registers routes with Javalin. A handler runs only if {@link HttpAccess} admits the request. It gets an {@link Exchange}, and a {@code ProblemException} that it throws
@@ -20,10 +23,12 @@ import java.util.function.Consumer;
  */
 public final class Routes {
     /** The request attribute that holds the matched route, for metrics. */
-    public static final String ROUTE_ATTRIBUTE = "nexus.route";
+    static final String ROUTE_ATTRIBUTE = "nexus.route";
 
     /** The request attribute that holds the decoded path parameters, for the audit log. */
     static final String PATH_PARAMETERS_ATTRIBUTE = "nexus.path";
+
+    private static final String START_NANOS_ATTRIBUTE = "nexus.start";
 
     private final RoutesConfig routes;
     private final Settings settings;
@@ -35,7 +40,8 @@ public final class Routes {
      * @param executor renders asynchronous responses, because the threads that complete the futures must not wait for a
      *     slow client
      */
-    public record Settings(Duration timeout, Executor executor, BodyReader bodies, HttpAccess access) {}
+    public record Settings(
+            Duration timeout, Executor executor, BodyReader bodies, HttpAccess access, DirectRoutes direct) {}
 
     public Routes(RoutesConfig routes, Settings settings) {
         this(routes, settings, Map.of());
@@ -62,6 +68,43 @@ public final class Routes {
         add(HandlerType.POST, path, handler);
     }
 
+    /** Registers a handler that never blocks or streams, so that {@link DirectRoutes} can serve it too. */
+    void direct(HandlerType method, String path, Consumer<Exchange> handler) {
+        String operation = method.name() + " " + path;
+        settings.direct().add(operation, call -> run(call, path, operation, handler));
+        add(method, path, handler);
+    }
+
+    /** Registers what Javalin does around every route: metrics, the audit log and error responses. */
+    public void registerCommonHandlers(RouteMeters meters) {
+        routes.before(context -> context.attribute(START_NANOS_ATTRIBUTE, System.nanoTime()));
+        routes.after(context -> {
+            HttpCall call = new ServletCall(context, settings);
+            Long startNanos = context.attribute(START_NANOS_ATTRIBUTE);
+            meters.record(call.request(), context.statusCode(), startNanos == null ? System.nanoTime() : startNanos);
+            HttpAccess.finish(call);
+        });
+        routes.exception(HttpResponseException.class, this::routingError);
+        routes.exception(
+                Exception.class, (error, context) -> Exchange.internalError(new ServletCall(context, settings), error));
+    }
+
+    /** Reports an error that Javalin raised: an unknown route, a wrong method or an unreadable request. */
+    private void routingError(HttpResponseException error, Context context) {
+        int status = error.getStatus();
+        if (error instanceof MethodNotAllowedResponse) {
+            // The exception's only detail is the list of allowed methods. Its key depends on the request.
+            context.header("Allow", String.join(", ", error.getDetails().values()));
+        }
+        String reason = status == 404 ? "NO_SUCH_ROUTE" : status == 405 ? "METHOD_NOT_ALLOWED" : "BAD_REQUEST";
+        String message = switch (status) {
+            case 404 -> "There is no route " + context.path() + ". See /openapi.json for the routes.";
+            case 405 -> "This route does not support " + context.method() + ". The Allow header lists its methods.";
+            default -> "The request is malformed.";
+        };
+        Exchange.error(new ServletCall(context, settings), status, reason, message);
+    }
+
     void put(String path, Consumer<Exchange> handler) {
         add(HandlerType.PUT, path, handler);
     }
@@ -77,22 +120,26 @@ public final class Routes {
     private void add(HandlerType method, String path, Consumer<Exchange> handler) {
         String operation = (method.equals(HandlerType.HEAD) ? HandlerType.GET : method).name() + " " + path;
         AccessRules.of(operation); // fails the start if the route has no rule
-        routes.addHttpHandler(method, path, context -> run(context, path, operation, handler));
+        routes.addHttpHandler(
+                method, path, context -> run(new ServletCall(context, settings), path, operation, handler));
     }
 
-    private void run(Context context, String path, String operation, Consumer<Exchange> handler) {
-        context.attribute(ROUTE_ATTRIBUTE, path);
-        Admission admission = settings.access().admit(context, operation);
-        Exchange exchange = new Exchange(context, admission, settings, fieldNames);
+    private void run(HttpCall call, String path, String operation, Consumer<Exchange> handler) {
+        Request request = call.request();
+        request.setAttribute(ROUTE_ATTRIBUTE, path);
+        Admission admission = settings.access().admit(request, operation);
+        Exchange exchange = new Exchange(call, admission, settings.timeout(), fieldNames);
         try {
             if (admission.mayBeAudited()) {
-                context.attribute(PATH_PARAMETERS_ATTRIBUTE, context.pathParamMap());
+                request.setAttribute(PATH_PARAMETERS_ATTRIBUTE, call.pathParameters());
             }
             Problem refusal = admission.refusal();
             if (refusal != null) {
                 int status = StatusTable.row(refusal.reason()).http();
                 exchange.fail(
-                        RadiusRoutes.denialStatus(status, path, context.header(RadiusRoutes.SECTION_HEADER)), refusal);
+                        RadiusRoutes.denialStatus(
+                                status, path, request.getHeaders().get(RadiusRoutes.SECTION_HEADER)),
+                        refusal);
                 return;
             }
             exchange.requireDecodableQuery();
