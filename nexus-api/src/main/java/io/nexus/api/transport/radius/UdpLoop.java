@@ -27,7 +27,7 @@ final class UdpLoop implements Network {
      * A flood on one socket must not keep the loop from the responses that complete admitted requests. The limit far exceeds
      * the decisions of a turn, so that an overload queues in the dispatcher, which can shed it, and not in the kernel.
      */
-    static final int DATAGRAMS_PER_TURN = 256;
+    static final int DATAGRAMS_PER_TURN = 1024;
 
     private final Selector selector = Selector.open();
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();

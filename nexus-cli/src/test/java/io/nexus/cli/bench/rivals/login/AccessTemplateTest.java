@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class AccessTemplateTest {
-    private static final PppoeSubscriber SUBSCRIBER = new PppoeSubscriber(17, "pool-5");
+    private static final PppoeSubscriber SUBSCRIBER = new PppoeSubscriber(17, "pool-5", false);
 
     @Test
     void shippedTemplateExpandsToARequestThatANodeReads() throws IOException {

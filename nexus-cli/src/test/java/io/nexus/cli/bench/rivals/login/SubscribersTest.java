@@ -12,17 +12,17 @@ final class SubscribersTest {
 
     @Test
     void addressThatIsAllocatedTwiceFailsTheRun() {
-        subscribers.recordAddress(new PppoeSubscriber(0, "pool-0"), FIRST);
-        subscribers.recordAddress(new PppoeSubscriber(1, "pool-1"), FIRST + 256);
+        subscribers.recordAddress(new PppoeSubscriber(0, "pool-0", false), FIRST);
+        subscribers.recordAddress(new PppoeSubscriber(1, "pool-1", false), FIRST + 256);
         subscribers.requireNoViolations();
-        subscribers.recordAddress(new PppoeSubscriber(2, "pool-0"), FIRST);
+        subscribers.recordAddress(new PppoeSubscriber(2, "pool-0", false), FIRST);
         assertThatThrownBy(subscribers::requireNoViolations).hasMessageContaining("10.0.0.0 was allocated to both");
     }
 
     @Test
     void addressOutsideThePoolFailsTheRun() {
         assertThat(subscribers.cidr(1)).isEqualTo("10.0.1.0/24");
-        subscribers.recordAddress(new PppoeSubscriber(1, "pool-1"), FIRST);
+        subscribers.recordAddress(new PppoeSubscriber(1, "pool-1", false), FIRST);
         assertThatThrownBy(subscribers::requireNoViolations).hasMessageContaining("not in pool-1");
     }
 }
