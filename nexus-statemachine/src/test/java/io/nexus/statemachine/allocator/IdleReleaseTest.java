@@ -51,9 +51,7 @@ class IdleReleaseTest {
         List<Part> parts = releaseIdle(segment.clock);
 
         assertThat(parts).hasSize(13).allMatch(part -> part.read <= 16);
-        assertThat(parts.stream().mapToInt(Part::read).sum())
-                .as("each once, and the history of the one that ended")
-                .isEqualTo(201);
+        assertThat(parts.stream().mapToInt(Part::read).sum()).as("each once").isEqualTo(200);
         assertThat(parts.get(12).count).isEqualTo(1);
         segment.rejected(TestSegment.release(1, "sub/199"), Reason.NO_SUCH_ALLOCATION);
     }
@@ -70,7 +68,7 @@ class IdleReleaseTest {
         List<Outcome> outcomes = segment.applyAll(part, part, part);
 
         assertThat(outcomes).allMatch(outcome -> ((ReleasedPart) outcome).nextUnit() > 0);
-        assertThat(segment.read).isEqualTo(4 + 1 + 1);
+        assertThat(segment.read).as("the third part's row is still cached").isEqualTo(4 + 1);
     }
 
     /** As older logs have it. */
