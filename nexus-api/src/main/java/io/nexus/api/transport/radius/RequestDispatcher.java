@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>Few decisions run at once, so that each finishes within its deadline, and the others queue. Once the oldest has
- * queued for too long, the dispatcher <em>sheds</em> load: it admits only enough logins to keep a short queue, until a
- * second has passed without a drop. Only the endpoint's thread uses it.
+ * queued for too long, the dispatcher <em>sheds</em> load: it admits only enough logins to keep a few of them queued, until a
+ * second has passed without a drop behind a backlog. Only the endpoint's thread uses it.
  */
 final class RequestDispatcher {
     static final int PENDING_MAX = 16_384;
@@ -43,7 +43,7 @@ final class RequestDispatcher {
 
     private static final long SHEDDING_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int SHEDDING_QUEUE_MAX = 2 * DECISIONS_PER_TURN;
-    /** To authenticate and record a dropped login costs a tenth of serving it, and each one returns several times. */
+    /** To authenticate and record a dropped login costs a tenth of serving it, and the BNG retransmits it. */
     private static final int RECORDED_DROPS_PER_TICK = 5;
 
     private static final long LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -64,6 +64,7 @@ final class RequestDispatcher {
     private final Map<PendingRequest.Key, PendingRequest> pending = new LinkedHashMap<>();
 
     private final Deque<PendingRequest> queue = new ArrayDeque<>();
+    private int queuedLogins;
     private int runningDecisions;
     private boolean isStartScheduled;
     private long shedsUntilNanos;
@@ -159,7 +160,7 @@ final class RequestDispatcher {
         return isFollowUp
                 ? isLate(FOLLOW_UP_QUEUE_NANOS_MAX)
                 : isLate(LOGIN_QUEUE_NANOS_MAX)
-                        || (network.nanos() - shedsUntilNanos < 0 && queue.size() + recentLogins >= SHEDDING_QUEUE_MAX);
+                        || (network.nanos() - shedsUntilNanos < 0 && queuedLogins + recentLogins >= SHEDDING_QUEUE_MAX);
     }
 
     /** A node that has just started is slow for a few seconds. A drop would gain nothing while it has few requests. */
@@ -209,6 +210,7 @@ final class RequestDispatcher {
             request.isDeciding = true;
             request.queuedNanos = network.nanos();
             queue.addLast(request);
+            queuedLogins += request.packet.isAccounting() ? 0 : 1;
             scheduleDecisions();
         }
     }
@@ -246,6 +248,7 @@ final class RequestDispatcher {
         recentLogins = 0;
         for (int i = 0; i < DECISIONS_PER_TURN && canStartDecision(); i++) {
             PendingRequest request = queue.removeFirst();
+            queuedLogins -= request.packet.isAccounting() ? 0 : 1;
             if (!request.isEnded) {
                 runningDecisions++;
                 var unused = Futures.guarded(() -> decide(request))

@@ -436,6 +436,30 @@ final class RequestDispatcherTest {
                 .isEqualTo(FIRST);
     }
 
+    @Test
+    void shedding_admitsLoginsBehindAShortDelayOfManyReports() {
+        int outstanding = RequestDispatcher.DECISIONS_MAX + 100;
+        sendReports(0, outstanding);
+        pass(1);
+        assertThat(send(login(1, 1))).isEmpty();
+        pass(0);
+
+        for (int i = 0; i < 100; i++) {
+            decide(i);
+        }
+        sendReports(outstanding, outstanding + 100);
+
+        assertThat(only(send(login(2, 2))).to()).isEqualTo(FIRST);
+    }
+
+    private void sendReports(int from, int to) {
+        for (int i = from; i < to; i++) {
+            accounting.deliver(
+                    new InetSocketAddress(BNG.getAddress(), 10_000 + i / 256), signer.signRequest(report(i)));
+        }
+        network.take();
+    }
+
     private List<Datagram> sendMany(int logins) {
         for (int i = 0; i < logins; i++) {
             auth.deliver(new InetSocketAddress(BNG.getAddress(), 10_000 + i / 256), signer.signRequest(login(i, i)));
