@@ -29,6 +29,7 @@ import io.nexus.api.transport.http.route.BlockRoutes;
 import io.nexus.api.transport.http.route.BngRoutes;
 import io.nexus.api.transport.http.route.BodyReader;
 import io.nexus.api.transport.http.route.CatalogueRoutes;
+import io.nexus.api.transport.http.route.CommonHandlers;
 import io.nexus.api.transport.http.route.DirectRoutes;
 import io.nexus.api.transport.http.route.EventRoutes;
 import io.nexus.api.transport.http.route.HistoryRoutes;
@@ -89,7 +90,6 @@ public final class HttpServer implements AutoCloseable {
     private final Services services;
     private final AccessControl access;
     private final Meters meters;
-
     private final GracefulHandler graceful = new GracefulHandler();
     private final GracefulHandler directGraceful = new GracefulHandler();
     private @Nullable Javalin javalin;
@@ -223,8 +223,8 @@ public final class HttpServer implements AutoCloseable {
             handler.insertHandler(new WatchStream(services.watches(), httpAccess, meters));
         });
         BodyReader bodies = new BodyReader(settings.threadsMax() / 2);
-        Routes routes =
-                new Routes(config.routes, new Routes.Settings(settings.timeout(), threads, bodies, httpAccess, direct));
+        Routes.Settings shared = new Routes.Settings(settings.timeout(), threads, bodies, httpAccess, direct);
+        Routes routes = new Routes(config.routes, shared);
         new ShortRoutes(services.allocations(), services.lookups()).register(routes);
         QueryRoutes queries = new QueryRoutes(services.queries(), services.bngReleases(), services.pools());
         queries.register(routes);
@@ -248,6 +248,6 @@ public final class HttpServer implements AutoCloseable {
         new IdentityRoutes().register(routes);
         new PageRoutes().register(routes);
         new OpenApiRoutes(services.cluster().version()).register(routes);
-        routes.registerCommonHandlers(routeMeters);
+        new CommonHandlers(shared).register(config.routes, routeMeters);
     }
 }

@@ -70,7 +70,11 @@ final class DirectRoutesTest {
         try (HttpFixture http = withPool();
                 Socket socket = http.open(head("POST /allocate") + length(JANE + " ") + JANE)) {
             socket.shutdownOutput();
-            assertThat(socket.getInputStream().readAllBytes()).asString().startsWith("HTTP/1.1 400");
+            assertThat(socket.getInputStream().readAllBytes())
+                    .asString()
+                    .startsWith("HTTP/1.1 400")
+                    .contains("could not be read");
+            assertThat(requestCounts(http)).anyMatch(line -> line.contains("/allocate"));
             assertThat(http.get("/api/v1/allocations/jane").status()).isEqualTo(404);
         }
     }

@@ -68,8 +68,12 @@ public final class BodyReader {
             }
             return bytes;
         } catch (IOException e) {
-            throw Problem.field("body", "could not be read").exception();
+            throw unreadable();
         }
+    }
+
+    static RuntimeException unreadable() {
+        return Problem.field("body", "could not be read").exception();
     }
 
     private static RuntimeException tooLarge() {

@@ -19,11 +19,12 @@ final class DirectCall implements HttpCall {
     private final Response response;
     private final Map<String, String> pathParameters;
     private final Map<String, List<String>> queryParameters;
-    private final byte[] requestBody;
+    private final byte @Nullable [] requestBody;
     private byte[] responseBody = {};
     private CompletableFuture<?> rendered = CompletableFuture.completedFuture(null);
 
-    DirectCall(Request request, Response response, Map<String, String> pathParameters, byte[] requestBody) {
+    /** @param requestBody null if the client did not send all of it in time */
+    DirectCall(Request request, Response response, Map<String, String> pathParameters, byte @Nullable [] requestBody) {
         this.request = request;
         this.response = response;
         this.pathParameters = pathParameters;
@@ -49,6 +50,9 @@ final class DirectCall implements HttpCall {
 
     @Override
     public byte[] body() {
+        if (requestBody == null) {
+            throw BodyReader.unreadable();
+        }
         return requestBody;
     }
 

@@ -10,7 +10,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
-import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
@@ -99,8 +98,11 @@ public final class DirectRoutes extends Handler.Wrapper {
                     Promise.from(
                             body -> new DirectCall(request, response, match.pathParameters, BufferUtil.toArray(body))
                                     .serve(match.route, meters, callback),
-                            unreadable ->
-                                    Response.writeError(request, response, callback, HttpStatus.BAD_REQUEST_400)));
+                            unreadable -> {
+                                response.getHeaders().put(HttpHeader.CONNECTION, "close");
+                                new DirectCall(request, response, match.pathParameters, null)
+                                        .serve(match.route, meters, callback);
+                            }));
             return true;
         }
     }

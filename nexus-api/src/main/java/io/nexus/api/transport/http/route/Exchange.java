@@ -73,7 +73,6 @@ public final class Exchange {
     private final HttpCall call;
     private final Admission admission;
     private final long deadlineNanos;
-
     private final Map<String, String> fieldNames;
 
     /**
@@ -83,7 +82,6 @@ public final class Exchange {
         this.call = call;
         this.admission = admission;
         this.deadlineNanos = System.nanoTime() + timeout.toNanos();
-
         this.fieldNames = fieldNames;
     }
 
@@ -462,7 +460,6 @@ public final class Exchange {
 
     private static void error(
             HttpCall call, int status, String reason, String message, @Nullable String field, ObjectNode extraFields) {
-
         call.request().setAttribute(REASON_ATTRIBUTE, reason);
         if (status == 401) {
             call.header("WWW-Authenticate", HttpAccess.CHALLENGE);
