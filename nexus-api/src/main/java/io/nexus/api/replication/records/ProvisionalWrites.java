@@ -1,9 +1,9 @@
 package io.nexus.api.replication.records;
 
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProvisionalWrites {
     static final int MAX_WRITES = RecordSettings.MAX_QUEUED_WRITES / 2;
-    private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
+    static final Duration MAX_WAIT = Duration.ofSeconds(2);
 
     private final Consumer<Records.QueuedWrite> writeQueue;
     /** The oldest first. */
@@ -52,7 +52,7 @@ final class ProvisionalWrites {
         int before = byKey.size();
         for (Iterator<Records.QueuedWrite> oldest = byKey.values().iterator(); oldest.hasNext(); ) {
             Records.QueuedWrite write = oldest.next();
-            if (nowNanos - write.queuedNanos() < MAX_WAIT_NANOS) {
+            if (nowNanos - write.queuedNanos() < MAX_WAIT.toNanos()) {
                 break;
             }
             oldest.remove();

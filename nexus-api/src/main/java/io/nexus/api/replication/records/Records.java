@@ -220,10 +220,15 @@ public final class Records implements AutoCloseable {
         return result;
     }
 
-    /** Like {@link #writeDeferred}, but first waits up to two seconds to be replaced; see {@link ProvisionalWrites}. */
+    /**
+     * Like {@link #writeDeferred}, but first waits up to two seconds to be replaced; see {@link ProvisionalWrites}. A replica that
+     * lags by more does not wait, because the write would then overwrite later ones that it cannot see.
+     */
     public CompletableFuture<Written> writeProvisional(RecordWrite write, Duration maxDelay) {
         QueuedWrite pending = new QueuedWrite(write, System.nanoTime(), new CompletableFuture<>());
-        return queued.get() < RecordSettings.MAX_QUEUED_WRITES / 4 && provisional.offer(pending)
+        long staleness = freshness.stalenessMillis();
+        boolean isCurrent = staleness >= 0 && staleness <= ProvisionalWrites.MAX_WAIT.toMillis();
+        return isCurrent && queued.get() < RecordSettings.MAX_QUEUED_WRITES / 4 && provisional.offer(pending)
                 ? pending.result()
                 : writeDeferred(write, maxDelay);
     }
@@ -237,6 +242,12 @@ public final class Records implements AutoCloseable {
     /** Starts the commit of the deferred and provisional writes now. */
     public void flush() {
         provisional.releaseAll();
+        schedule();
+    }
+
+    /** Like {@link #flush()}, but the provisional writes of other keys keep waiting. */
+    public void flush(String key) {
+        provisional.release(key);
         schedule();
     }
 

@@ -54,7 +54,6 @@ final class DeferredPuts {
             String key, Map<String, Object> fields, Delay delay, Predicate<Map<String, Object>> yieldsTo) {
         long queuedMillis = records.now();
         byte[] value = RecordValidator.encoded(fields);
-
         Pending put = new Pending(fields, new CompletableFuture<>());
         pending.put(key, put);
         RecordWrite write = new RecordWrite(key, before -> {
@@ -82,7 +81,11 @@ final class DeferredPuts {
     /** Commits the key's write, if there is one. Never fails. */
     CompletableFuture<?> commit(String key) {
         Pending put = pending.get(key);
-        return put == null ? CompletableFuture.completedFuture(null) : flushAndAwait(put.committed);
+        if (put == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        records.flush(key);
+        return await(put.committed);
     }
 
     /** Commits the writes of all keys with the prefix. Never fails. */
@@ -91,13 +94,14 @@ final class DeferredPuts {
                 .filter(entry -> entry.getKey().startsWith(prefix))
                 .map(entry -> entry.getValue().committed)
                 .toArray(CompletableFuture[]::new);
-        return writes.length == 0
-                ? CompletableFuture.completedFuture(null)
-                : flushAndAwait(CompletableFuture.allOf(writes));
+        if (writes.length == 0) {
+            return CompletableFuture.completedFuture(null);
+        }
+        records.flush();
+        return await(CompletableFuture.allOf(writes));
     }
 
-    private CompletableFuture<?> flushAndAwait(CompletableFuture<?> writes) {
-        records.flush();
+    private static CompletableFuture<?> await(CompletableFuture<?> writes) {
         return writes.handle((done, thrown) -> thrown == null)
                 .completeOnTimeout(false, COMMIT_WAIT_SECONDS, TimeUnit.SECONDS);
     }

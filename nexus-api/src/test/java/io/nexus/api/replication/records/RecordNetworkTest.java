@@ -65,6 +65,19 @@ class RecordNetworkTest {
                 .allSatisfy(node -> assertThat(node.get(key)).isEqualTo(value)));
     }
 
+    @Test
+    void provisionalWrite_doesNotWaitOnALaggingReplica() {
+        eventually(() -> assertThat(a.records.freshness().stalenessMillis()).isNotNegative());
+        lab.cut(a, b);
+        eventually(() -> assertThat(a.records.freshness().stalenessMillis())
+                .isGreaterThan(ProvisionalWrites.MAX_WAIT.toMillis()));
+
+        var unused = a.records.writeProvisional(new RecordWrite("k", before -> new byte[1]), Duration.ofMinutes(1));
+
+        assertThat(a.records.queueLength()).isOne();
+        a.records.flush();
+    }
+
     /** What nobody else has may be deleted nowhere. */
     @Test
     void otherCopies_areCompleteWhileSomebodyAnswersWhoHasAll() {

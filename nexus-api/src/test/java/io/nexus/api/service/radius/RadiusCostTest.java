@@ -161,6 +161,42 @@ class RadiusCostTest {
         assertThat(session("jane")).containsEntry("session_id", "redial");
     }
 
+    @Test
+    void deferredLoginReplacesTheReportOfAnEarlierSession() {
+        node.createPool("v4", "10.0.0.0/24", 0);
+        stallDisk();
+        Map<String, Object> report =
+                Map.of("state", "active", "session_id", "old", "started_at", cluster.clockMillis.get() / 1_000 - 60);
+        var unused = cluster.records.put(RecordKind.SESSION, "jane", report, "", LocalCluster.deadline());
+        login("jane", "v4");
+        cluster.clockMillis.addAndGet(50);
+        diskResumes.complete(null);
+        assertThat(session("jane")).containsEntry("state", "accepted");
+    }
+
+    @Test
+    void deferredLoginWithoutASessionIdYieldsToItsStop() {
+        node.createPool("v4", "10.0.0.0/24", 0);
+        stallDisk();
+        Map<String, Object> stop =
+                Map.of("state", "stopped", "session_id", "own", "started_at", cluster.clockMillis.get() / 1_000);
+        var unused = cluster.records.put(RecordKind.SESSION, "jane", stop, "", LocalCluster.deadline());
+        node.login(new RadiusPacket(Map.of(), "jane", "bng", 0), "v4");
+        cluster.clockMillis.addAndGet(50);
+        diskResumes.complete(null);
+        assertThat(session("jane")).containsEntry("state", "stopped");
+    }
+
+    @Test
+    void readReleasesOnlyItsOwnLogin() {
+        node.createPool("v4", "10.0.0.0/24", 0);
+        stallDisk();
+        login("jane", "v4");
+        login("john", "v4");
+        var unused = cluster.records.get(RecordKind.SESSION, "jane", LocalCluster.deadline());
+        await().until(() -> cluster.replica.queueLength() == 1);
+    }
+
     private Map<String, Object> session(String user) {
         return cluster.records
                 .get(RecordKind.SESSION, user, LocalCluster.deadline())
@@ -201,6 +237,7 @@ class RadiusCostTest {
     }
 
     private void stallDisk() {
+        await().until(() -> cluster.replica.freshness().stalenessMillis() >= 0);
         var unused = cluster.replica.betweenWrites(diskResumes::join);
     }
 

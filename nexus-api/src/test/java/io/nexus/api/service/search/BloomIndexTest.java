@@ -78,6 +78,15 @@ final class BloomIndexTest {
     }
 
     @Test
+    void pausedRefresh_readsNothing_andLosesNoRow() {
+        put(1, "jane");
+        index.refresh(() -> true);
+
+        assertThat(rowsRead).isZero();
+        assertThat(search(new SearchText("jane"))).containsExactly("jane");
+    }
+
+    @Test
     void writeDuringARebuild_isFound() {
         afterScan = () -> put(1, "latecomer");
         index.refresh(() -> false);

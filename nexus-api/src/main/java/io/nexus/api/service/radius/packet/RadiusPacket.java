@@ -40,8 +40,8 @@ public record RadiusPacket(
     private static final long MILLIS_PER_SECOND = 1_000;
 
     public RadiusPacket {
-        attributes = Collections.unmodifiableMap(
-                new HashMap<>(attributes)); // Map.copyOf is slow to miss, and most lookups do
+        // Map.copyOf is slow to miss, and most lookups miss.
+        attributes = Collections.unmodifiableMap(new HashMap<>(attributes));
         subscriber = subscriber.isEmpty() ? AttributeText.decode(first(attributes, "User-Name")) : subscriber;
         bngId = bngId.isEmpty() ? bngLabel(attributes) : bngId;
     }

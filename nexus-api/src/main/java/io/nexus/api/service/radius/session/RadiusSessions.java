@@ -84,11 +84,19 @@ public final class RadiusSessions {
                 RecordKind.SESSION, packet.subscriber(), fields, newer -> supersedesLogin(newer, fields), context));
     }
 
-    /** A write that has overtaken a login's record stays, unless it shows the end or the login of an earlier session. */
+    /** A write that has overtaken a login's record stays, unless it shows an earlier session. */
     private static boolean supersedesLogin(Map<String, Object> stored, Map<String, Object> login) {
-        boolean isEarlier = (Long) stored.getOrDefault("started_at", 0L) <= (Long) login.getOrDefault("started_at", 0L);
-        return isLaterStage(stored, login)
-                || !(isEarlier && (isStopped(stored) || ACCEPTED.equals(stored.get("state"))));
+        long earlierBySeconds =
+                (Long) login.getOrDefault("started_at", 0L) - (Long) stored.getOrDefault("started_at", 0L);
+        if (earlierBySeconds < 0 || isLaterStage(stored, login)) {
+            return true;
+        }
+        if (isStopped(stored)) {
+            // A login without a session id has only the start time in common with its own Stop.
+            return earlierBySeconds == 0 && "".equals(login.get("session_id"));
+        }
+        return !ACCEPTED.equals(stored.get("state"))
+                && (earlierBySeconds <= SLACK_SECONDS || !stored.containsKey("started_at"));
     }
 
     /** Records the end of a line's last session. */
