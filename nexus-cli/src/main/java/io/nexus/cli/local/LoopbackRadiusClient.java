@@ -76,8 +76,8 @@ public final class LoopbackRadiusClient implements AutoCloseable {
     /** Gives the request an identifier, signs it and sends it. Without a response, the future fails with a timeout. */
     public synchronized CompletableFuture<RadiusMessage> send(int port, RadiusMessage message) {
         try {
-            if (free.size()
-                    < IDENTIFIERS / 2) { // a server may still be busy with an identifier that it has just answered
+            // A server may still be busy with an identifier that it has just answered.
+            if (free.size() < IDENTIFIERS / 2) {
                 openSocket();
             }
             Identifier identifier = free.removeFirst();

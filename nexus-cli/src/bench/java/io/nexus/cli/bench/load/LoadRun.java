@@ -53,7 +53,11 @@ public final class LoadRun {
         for (long i = 0; i < incomplete; i++) {
             recorder.failed(0, NO_ANSWER);
         }
-        double seconds = (lastCompletionNanos - beginNanos) / 1e9;
+        // A server that stops responding must not shorten the run.
+        double seconds = Math.max(
+                        lastCompletionNanos - beginNanos,
+                        incomplete > 0 ? limits.time().toNanos() : 0)
+                / 1e9;
         recorder.tick(Math.max(seconds, 1e-3));
         return recorder.result(loadModel, seconds, driver.notStarted());
     }

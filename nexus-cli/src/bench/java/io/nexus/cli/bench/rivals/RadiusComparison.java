@@ -138,7 +138,9 @@ final class RadiusComparison {
         int measuredPhases = isSelected(ComparedSystem.login_overload) ? 2 : 1;
         Subscribers subscribers = new Subscribers(
                 options.pools(), (Comparison.WARMUP_ADDRESS_FACTOR + measuredPhases) * options.addresses());
-        Map<String, String> common = NodeEnvironment.forWarmup(options, System.getenv());
+        Map<String, String> common = isSelected(ComparedSystem.login_cold)
+                ? NodeEnvironment.withDefaultCompiler(options, System.getenv())
+                : NodeEnvironment.forWarmup(options, System.getenv());
         Path dir = runner.prepare(LOGIN_PROXY);
         List<Comparison.Row> rows;
         try (FreeRadius radius = startFreeRadius(installation, FreeRadius.Backend.NONE, dir, threads())) {
@@ -208,7 +210,8 @@ final class RadiusComparison {
                 subject.job(),
                 new LoadModel.Open(offered, OVERLOAD_IN_FLIGHT_MAX),
                 limits);
-        return subject.row(LOGIN_OVERLOAD, ", " + Math.round(offered) + "/s offered", round);
+        return subject.row(
+                LOGIN_OVERLOAD, ", " + Math.round(offered) + "/s offered for " + millis / 1_000 + " s", round);
     }
 
     private boolean isSelected(ComparedSystem system) {

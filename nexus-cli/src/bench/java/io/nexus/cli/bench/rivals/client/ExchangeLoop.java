@@ -93,7 +93,6 @@ public final class ExchangeLoop implements AutoCloseable {
         private static final Runnable NOTHING = () -> {};
 
         private final InetSocketAddress server;
-
         private final ByteBuffer response = ByteBuffer.allocate(RESPONSE_BYTES_MAX);
         private @Nullable ByteChannel channel;
         private @Nullable ResponseReader reader;

@@ -25,6 +25,8 @@ public final class Subscribers {
     private final AtomicInteger next = new AtomicInteger();
     /** Maps an address offset to the holder's number plus 1. */
     private final AtomicIntegerArray holders;
+    /** Maps a subscriber's number to its address offset plus 1. */
+    private final AtomicIntegerArray offsets;
 
     private final Verification verification = new Verification();
 
@@ -35,6 +37,7 @@ public final class Subscribers {
         // A backend may lease a further tenth of a pool before the run.
         this.poolSize = Math.max(POOL_SIZE_MIN, Integer.highestOneBit(perPool() + perPool() / 10) << 1);
         this.holders = new AtomicIntegerArray(pools * poolSize);
+        this.offsets = new AtomicIntegerArray(capacity);
     }
 
     int pools() {
@@ -81,7 +84,7 @@ public final class Subscribers {
         return new PppoeSubscriber(number, poolName(number % pools), true);
     }
 
-    /** Checks that the address is in the subscriber's pool and that no other subscriber got it. */
+    /** Checks that the address is in the subscriber's pool, that no other subscriber got it, and that a redial keeps it. */
     void recordAddress(PppoeSubscriber subscriber, long address) {
         long offset = address - FIRST_ADDRESS;
         if (Math.floorDiv(offset, poolSize) != subscriber.number() % pools) {
@@ -91,6 +94,10 @@ public final class Subscribers {
                 && holders.get((int) offset) != subscriber.number() + 1) {
             verification.violation(PoolLedger.formatAddress(address) + " was allocated to both subscriber "
                     + (holders.get((int) offset) - 1) + " and subscriber " + subscriber.number());
+        } else if (!offsets.compareAndSet(subscriber.number(), 0, (int) offset + 1)
+                && offsets.get(subscriber.number()) != offset + 1) {
+            verification.violation(
+                    subscriber.userName() + " got a second address, " + PoolLedger.formatAddress(address));
         }
         verification.countResponse();
     }

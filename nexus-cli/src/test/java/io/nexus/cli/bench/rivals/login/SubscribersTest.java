@@ -20,6 +20,15 @@ final class SubscribersTest {
     }
 
     @Test
+    void redialThatChangesItsAddressFailsTheRun() {
+        subscribers.recordAddress(new PppoeSubscriber(0, "pool-0", false), FIRST);
+        subscribers.recordAddress(subscribers.redialing(0), FIRST);
+        subscribers.requireNoViolations();
+        subscribers.recordAddress(subscribers.redialing(0), FIRST + 1);
+        assertThatThrownBy(subscribers::requireNoViolations).hasMessageContaining("a second address");
+    }
+
+    @Test
     void addressOutsideThePoolFailsTheRun() {
         assertThat(subscribers.cidr(1)).isEqualTo("10.0.1.0/24");
         subscribers.recordAddress(new PppoeSubscriber(1, "pool-1", false), FIRST);
