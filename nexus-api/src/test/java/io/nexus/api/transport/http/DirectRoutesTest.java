@@ -66,6 +66,14 @@ final class DirectRoutesTest {
     }
 
     @Test
+    void unknownPoolOfALogin_namesTheQueryParameter() {
+        try (HttpFixture http = withPool()) {
+            assertThat(http.raw(head("POST /api/v1/radius/access?pool_id=missing") + length(LOGIN) + LOGIN))
+                    .contains("\"field\":\"pool_id\"");
+        }
+    }
+
+    @Test
     void truncatedBody_allocatesNothing() throws IOException {
         try (HttpFixture http = withPool();
                 Socket socket = http.open(head("POST /allocate") + length(JANE + " ") + JANE)) {

@@ -32,7 +32,8 @@ public final class RadiusRoutes {
         this.accounting = accounting;
     }
 
-    public void register(Routes routes) {
+    public void register(Routes baseRoutes) {
+        Routes routes = baseRoutes.withFieldNames(Map.of("id", "pool_id"));
         routes.direct(HandlerType.POST, ACCESS_PATH, this::access);
         routes.direct(HandlerType.POST, ACCOUNTING_PATH, this::accounting);
     }
