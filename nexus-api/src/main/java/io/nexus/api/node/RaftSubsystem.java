@@ -220,6 +220,7 @@ public final class RaftSubsystem implements AutoCloseable {
             supervisor.round(System.nanoTime());
             balancer.round(System.nanoTime());
         });
+        every(maintenanceTimer, LeaderBalancer.SYNC_CHECK_INTERVAL, () -> balancer.checkSyncs(System.nanoTime()));
         runExpiryRound();
         ElectionWarmup warmup = new ElectionWarmup(groups::hosted);
         every(warmupTimer, MAINTENANCE_INTERVAL, warmup::round);

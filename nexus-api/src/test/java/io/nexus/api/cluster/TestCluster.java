@@ -116,6 +116,11 @@ public final class TestCluster implements AutoCloseable {
                 .orElse(null);
     }
 
+    /** Replaces the voters of each group in the plan; the first is the preferred leader. */
+    public void prefer(List<List<String>> voters) {
+        plan = new ClusterPlan(1, id.toString(), plan.nodes(), voters.size() - 1, 7, 1, 150, voters);
+    }
+
     public List<TestNode> others(TestNode than) {
         return nodes.values().stream().filter(node -> node != than).toList();
     }

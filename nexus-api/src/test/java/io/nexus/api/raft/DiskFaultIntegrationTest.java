@@ -274,6 +274,7 @@ class DiskFaultIntegrationTest {
                 new ConsensusMetrics(leader.meters()));
         synchronized (slow.groups().hosted(0).division().getStateMachine().data()) {
             for (int second = 0; second < 60; second++) {
+                balancer.checkSyncs(TimeUnit.SECONDS.toNanos(second));
                 balancer.round(TimeUnit.SECONDS.toNanos(second));
                 leader.decide(0, 6 + second, 6 + second);
             }
@@ -283,7 +284,9 @@ class DiskFaultIntegrationTest {
 
         AtomicLong later = new AtomicLong(60);
         await().atMost(TestCluster.PATIENCE).until(() -> {
-            balancer.round(TimeUnit.SECONDS.toNanos(later.addAndGet(10)));
+            long now = TimeUnit.SECONDS.toNanos(later.addAndGet(10));
+            balancer.checkSyncs(now);
+            balancer.round(now);
             return slow.leads(0);
         });
     }

@@ -26,9 +26,12 @@ import org.slf4j.LoggerFactory;
  * preferred leader. It also gives up leadership when this node is drained, is still installing a segment, or shuts
  * down.
  *
- * <p>One thread at a time calls {@link #round}. Any thread may call {@link #transferAll}.
+ * <p>One thread at a time calls {@link #round} and {@link #checkSyncs}. Any thread may call {@link #transferAll}.
  */
 public final class LeaderBalancer {
+    /** A transfer waits for many syncs in a row, so slower ones interrupt the writes for seconds. */
+    public static final Duration SYNC_CHECK_INTERVAL = Duration.ofMillis(250);
+
     private static final Logger LOG = LoggerFactory.getLogger(LeaderBalancer.class);
     /** A follower counts as responsive for two Ratis heartbeat intervals after its last response. */
     private static final Duration RESPONSIVE_FOLLOWER_WINDOW = Duration.ofSeconds(1);
@@ -89,7 +92,6 @@ public final class LeaderBalancer {
         if (!stopping) {
             groups.hosted().forEach(group -> transferIfInstalling(group, nowNanos));
             transferIfDrained(nowNanos);
-            groups.hosted().forEach(group -> postponeIfSlow(group, nowNanos));
         }
         if (stopping
                 || (anyTransfer && nowNanos - lastTransferNanos < limits.transferInterval.toNanos())
@@ -113,9 +115,13 @@ public final class LeaderBalancer {
     }
 
     /**
-     * Postpones balancing by the quiet period if a replica has not synced what the leader had appended a round ago. On
-     * a disk that slow, the election would time out, and each attempt would interrupt the segment's writes.
+     * Postpones a group's balancing by the transfer interval if a replica has not synced what the leader had appended at the
+     * previous call. Called every {@link #SYNC_CHECK_INTERVAL}.
      */
+    public void checkSyncs(long nowNanos) {
+        groups.hosted().forEach(group -> postponeIfSlow(group, nowNanos));
+    }
+
     private void postponeIfSlow(HostedGroup group, long nowNanos) {
         Long previous = previousLastIndexes.remove(group.segment());
         long[] matched = group.division().getInfo().getFollowerMatchIndices();
@@ -128,7 +134,7 @@ public final class LeaderBalancer {
         if (previous != null && synced < previous) {
             nextBalanceNanos.merge(
                     group.segment(),
-                    nowNanos + limits.quietPeriod.toNanos(),
+                    nowNanos + limits.transferInterval.toNanos(),
                     (planned, postponed) -> postponed - planned > 0 ? postponed : planned);
         }
     }
