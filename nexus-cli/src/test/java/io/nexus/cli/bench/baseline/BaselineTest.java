@@ -48,10 +48,14 @@ class BaselineTest {
     }
 
     @Test
-    void ratioWithAFloor_ignoresTheBaseline() {
+    void ratioWithAFloor_ignoresABaselineWithoutATolerance() {
         Ratio ratio = Ratio.secure_lookup_of_plain;
         assertThat(BaselineCheck.isRegression(ratio, 0.84, null)).isTrue();
-        assertThat(BaselineCheck.isRegression(ratio, 0.84, new Baseline.Entry(0.5, 0.5)))
+        assertThat(BaselineCheck.isRegression(ratio, 0.84, new Baseline.Entry(0.5, 0)))
+                .isTrue();
+        assertThat(BaselineCheck.isRegression(ratio, 0.41, new Baseline.Entry(0.5, 0.2)))
+                .isFalse();
+        assertThat(BaselineCheck.isRegression(ratio, 0.39, new Baseline.Entry(0.5, 0.2)))
                 .isTrue();
         assertThat(BaselineCheck.isRegression(ratio, Double.NaN, null)).isTrue();
         assertThat(BaselineCheck.isRegression(ratio, 0.85, new Baseline.Entry(1, 0)))
