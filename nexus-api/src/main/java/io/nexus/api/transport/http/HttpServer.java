@@ -2,10 +2,17 @@ package io.nexus.api.transport.http;
 
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
+import io.javalin.http.Context;
+import io.javalin.http.HttpResponseException;
+import io.javalin.http.MethodNotAllowedResponse;
 import io.javalin.router.Endpoint;
 import io.nexus.api.access.AccessControl;
 import io.nexus.api.admin.verify.Verifications;
+import io.nexus.api.error.Problem;
+import io.nexus.api.error.Problems;
 import io.nexus.api.metrics.Meters;
+import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.metrics.RadiusMeters;
 import io.nexus.api.service.alert.AlertService;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.BngReleaseService;
@@ -29,9 +36,8 @@ import io.nexus.api.transport.http.route.BlockRoutes;
 import io.nexus.api.transport.http.route.BngRoutes;
 import io.nexus.api.transport.http.route.BodyReader;
 import io.nexus.api.transport.http.route.CatalogueRoutes;
-import io.nexus.api.transport.http.route.CommonHandlers;
-import io.nexus.api.transport.http.route.DirectRoutes;
 import io.nexus.api.transport.http.route.EventRoutes;
+import io.nexus.api.transport.http.route.Exchange;
 import io.nexus.api.transport.http.route.HistoryRoutes;
 import io.nexus.api.transport.http.route.HttpAccess;
 import io.nexus.api.transport.http.route.IdentityRoutes;
@@ -43,7 +49,6 @@ import io.nexus.api.transport.http.route.PageRoutes;
 import io.nexus.api.transport.http.route.QueryRoutes;
 import io.nexus.api.transport.http.route.RadiusRoutes;
 import io.nexus.api.transport.http.route.RecordRoutes;
-import io.nexus.api.transport.http.route.RouteMeters;
 import io.nexus.api.transport.http.route.Routes;
 import io.nexus.api.transport.http.route.SearchRoutes;
 import io.nexus.api.transport.http.route.ShortRoutes;
@@ -55,7 +60,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -72,7 +77,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The Javalin and Jetty server behind the HTTP port. It serves the {@code /api/v1} routes, the short routes and the
- * operations routes on a bounded thread pool, unless {@link LookupShortcut} or {@link DirectRoutes} takes the request.
+ * operations routes on a bounded thread pool.
  */
 public final class HttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
@@ -84,14 +89,16 @@ public final class HttpServer implements AutoCloseable {
     private static final long BODY_BYTES_PER_SECOND_MIN = 512;
 
     private static final long SHUTDOWN_TIMEOUT_MILLIS = 5_000;
+    private static final String START_NANOS_ATTRIBUTE = "nexus.start";
+    private static final String UNMATCHED_ROUTE = "_unmatched";
 
     private final int selectors = Math.min(SELECTORS_MAX, Runtime.getRuntime().availableProcessors());
     private final Settings settings;
     private final Services services;
     private final AccessControl access;
     private final Meters meters;
+    private final Map<String, RadiusMeters> radiusMetersByRoute;
     private final GracefulHandler graceful = new GracefulHandler();
-    private final GracefulHandler directGraceful = new GracefulHandler();
     private @Nullable Javalin javalin;
 
     /**
@@ -134,6 +141,9 @@ public final class HttpServer implements AutoCloseable {
         this.settings = settings;
         this.services = services;
         this.meters = meters;
+        this.radiusMetersByRoute = Map.of(
+                RadiusRoutes.ACCESS_PATH, new RadiusMeters(meters, "access"),
+                RadiusRoutes.ACCOUNTING_PATH, new RadiusMeters(meters, "accounting"));
     }
 
     /** Returns once the server is listening. Throws an unchecked exception if the address cannot be bound. */
@@ -182,8 +192,7 @@ public final class HttpServer implements AutoCloseable {
     /** Waits only for requests. Jetty's graceful stop would also wait for the idle connections that BNGs keep open. */
     private void awaitRequestsInFlight() {
         try {
-            CompletableFuture.allOf(graceful.shutdown(), directGraceful.shutdown())
-                    .get(SHUTDOWN_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+            graceful.shutdown().get(SHUTDOWN_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
@@ -193,11 +202,6 @@ public final class HttpServer implements AutoCloseable {
 
     private void configure(JavalinConfig config, QueuedThreadPool threads) {
         HttpAccess httpAccess = new HttpAccess(access);
-        RouteMeters routeMeters = new RouteMeters(meters);
-        DirectRoutes direct = new DirectRoutes(routeMeters, handler -> {
-            directGraceful.setHandler(handler);
-            return new MinimumDataRateHandler(directGraceful, BODY_BYTES_PER_SECOND_MIN, 0);
-        });
         config.startup.showJavalinBanner = false;
         config.startup.showOldJavalinVersionWarning = false;
         config.startup.startupWatcherEnabled = false;
@@ -210,8 +214,7 @@ public final class HttpServer implements AutoCloseable {
             server.addBean(new NetworkConnectionLimit(settings.connectionsMax(), server));
             Handler.Wrapper first =
                     new LookupShortcut(services.lookups(), services.pools(), httpAccess, settings.timeout(), meters);
-            first.setHandler(direct);
-            direct.setHandler(new BlockingHandoff()); // Javalin attaches its handler below the last one
+            first.setHandler(new BlockingHandoff()); // Javalin attaches its handler below the last one
             server.setHandler(new HttpConnector.EntryHandler(first));
         });
         config.jetty.modifyServletContextHandler(handler -> {
@@ -223,8 +226,7 @@ public final class HttpServer implements AutoCloseable {
             handler.insertHandler(new WatchStream(services.watches(), httpAccess, meters));
         });
         BodyReader bodies = new BodyReader(settings.threadsMax() / 2);
-        Routes.Settings shared = new Routes.Settings(settings.timeout(), threads, bodies, httpAccess, direct);
-        Routes routes = new Routes(config.routes, shared);
+        Routes routes = new Routes(config.routes, new Routes.Settings(settings.timeout(), threads, bodies, httpAccess));
         new ShortRoutes(services.allocations(), services.lookups()).register(routes);
         QueryRoutes queries = new QueryRoutes(services.queries(), services.bngReleases(), services.pools());
         queries.register(routes);
@@ -248,6 +250,49 @@ public final class HttpServer implements AutoCloseable {
         new IdentityRoutes().register(routes);
         new PageRoutes().register(routes);
         new OpenApiRoutes(services.cluster().version()).register(routes);
-        new CommonHandlers(shared).register(config.routes, routeMeters);
+        config.routes.before(context -> context.attribute(START_NANOS_ATTRIBUTE, System.nanoTime()));
+        config.routes.after(this::recordMetrics);
+        config.routes.after(HttpAccess::finish);
+        config.routes.exception(HttpResponseException.class, HttpServer::routingError);
+        config.routes.exception(Exception.class, HttpServer::internalError);
+    }
+
+    private void recordMetrics(Context context) {
+        String matched = context.attribute(Routes.ROUTE_ATTRIBUTE);
+        String route = matched == null ? UNMATCHED_ROUTE : matched;
+        Long start = context.attribute(START_NANOS_ATTRIBUTE);
+        meters.counter(MetricNames.HTTP_REQUESTS, "route", route, "status", Integer.toString(context.statusCode()))
+                .inc();
+        String reason = context.attribute(Exchange.REASON_ATTRIBUTE);
+        meters.countRejection(reason);
+        if (start != null) {
+            long nanos = System.nanoTime() - start;
+            meters.timer(MetricNames.HTTP_LATENCY, "route", route).update(nanos, TimeUnit.NANOSECONDS);
+            RadiusMeters radius = radiusMetersByRoute.get(route);
+            if (radius != null) {
+                radius.record(nanos, reason);
+            }
+        }
+    }
+
+    /** Reports an error that Javalin raised: an unknown route, a wrong method or an unreadable request. */
+    private static void routingError(HttpResponseException error, Context context) {
+        int status = error.getStatus();
+        if (error instanceof MethodNotAllowedResponse) {
+            // The exception's only detail is the list of allowed methods. Its key depends on the request.
+            context.header("Allow", String.join(", ", error.getDetails().values()));
+        }
+        String reason = status == 404 ? "NO_SUCH_ROUTE" : status == 405 ? "METHOD_NOT_ALLOWED" : "BAD_REQUEST";
+        String message = switch (status) {
+            case 404 -> "There is no route " + context.path() + ". See /openapi.json for the routes.";
+            case 405 -> "This route does not support " + context.method() + ". The Allow header lists its methods.";
+            default -> "The request is malformed.";
+        };
+        Exchange.error(context, status, reason, message, null);
+    }
+
+    private static void internalError(Exception error, Context context) {
+        Problem problem = Problems.of(error);
+        Exchange.error(context, 500, problem.reason().name(), problem.message(), null);
     }
 }

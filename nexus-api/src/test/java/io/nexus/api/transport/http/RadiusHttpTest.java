@@ -33,6 +33,11 @@ final class RadiusHttpTest {
         http.close();
     }
 
+    @Test
+    void unknownPoolOfALogin_namesTheQueryParameter() {
+        assertThat(access("?pool_id=missing", packet("joe")).body()).contains("\"field\":\"pool_id\"");
+    }
+
     /** @param attributes names and values in turn */
     private static String packet(String user, String... attributes) {
         StringBuilder json = new StringBuilder("{\"NAS-Identifier\":{\"type\":\"string\",\"value\":[\"bng-1\"]}");

@@ -68,12 +68,8 @@ public final class BodyReader {
             }
             return bytes;
         } catch (IOException e) {
-            throw unreadable();
+            throw Problem.field("body", "could not be read").exception();
         }
-    }
-
-    static RuntimeException unreadable() {
-        return Problem.field("body", "could not be read").exception();
     }
 
     private static RuntimeException tooLarge() {

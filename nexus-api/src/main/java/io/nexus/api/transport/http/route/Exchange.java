@@ -2,9 +2,12 @@ package io.nexus.api.transport.http.route;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.javalin.http.Context;
+import io.javalin.http.HandlerType;
 import io.nexus.api.access.AccessControl.Admission;
 import io.nexus.api.common.DurationText;
 import io.nexus.api.error.Problem;
+import io.nexus.api.error.ProblemException;
 import io.nexus.api.error.Problems;
 import io.nexus.api.error.StatusTable;
 import io.nexus.api.mapping.ApiV1Json;
@@ -21,11 +24,10 @@ import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Reason;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
@@ -45,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  *       the request: a release with {@code ?pool=homes} in place of {@code ?pool_id=homes} would cover every pool.
  *   <li>An empty consistency token or a staleness bound of 0 is rejected, because the caller would take a stale read for a
  *       fresh one.
+ *   <li>A response that completes later is rendered on the executor, so that it never occupies a Raft or network thread.
  *   <li>An error has a body only if the client can be expected to read it; see {@link #error}.
  * </ul>
  */
@@ -54,7 +57,7 @@ public final class Exchange {
     static final String RETRY_AGE_HEADER = "X-Nexus-Retry-Age-Ms";
     public static final String POSITION_HEADER = "X-Nexus-Position";
     /** The request attribute that holds the error reason of a failed request, for metrics. */
-    static final String REASON_ATTRIBUTE = "nexus.reason";
+    public static final String REASON_ATTRIBUTE = "nexus.reason";
 
     static final String JSON_LINES = "application/x-ndjson";
 
@@ -64,24 +67,25 @@ public final class Exchange {
 
     private static final Map<String, String> MEDIA_TYPES = Map.of("jsonl", JSON_LINES, "csv", "text/csv");
     /** A client that sends a body is assumed to read the body of an error too. */
-    private static final Set<String> METHODS_WITH_BODY = Set.of("POST", "PUT", "PATCH");
-
-    private static final byte[] NO_BODY = {};
+    private static final Set<HandlerType> METHODS_WITH_BODY =
+            Set.of(HandlerType.POST, HandlerType.PUT, HandlerType.PATCH);
 
     private static final Pattern INTEGER = Pattern.compile("-?[0-9]{1,18}");
 
-    private final HttpCall call;
+    private final Context context;
     private final Admission admission;
     private final long deadlineNanos;
+    private final Routes.Settings settings;
     private final Map<String, String> fieldNames;
 
     /**
      * @param fieldNames maps field names of {@code nexus.v1} to this route's names, where they differ
      */
-    Exchange(HttpCall call, Admission admission, Duration timeout, Map<String, String> fieldNames) {
-        this.call = call;
+    Exchange(Context context, Admission admission, Routes.Settings settings, Map<String, String> fieldNames) {
+        this.context = context;
         this.admission = admission;
-        this.deadlineNanos = System.nanoTime() + timeout.toNanos();
+        this.deadlineNanos = System.nanoTime() + settings.timeout().toNanos();
+        this.settings = settings;
         this.fieldNames = fieldNames;
     }
 
@@ -105,7 +109,7 @@ public final class Exchange {
     void requireValidCredential() {
         Problem lapse = admission.recheck();
         if (lapse != null) {
-            call.request().setAttribute(REASON_ATTRIBUTE, lapse.reason().name());
+            context.attribute(REASON_ATTRIBUTE, lapse.reason().name());
             throw lapse.exception();
         }
     }
@@ -117,7 +121,7 @@ public final class Exchange {
      * that are not UTF-8, which would make different names equal.
      */
     void requireDecodableQuery() {
-        String query = call.request().getHttpURI().getQuery();
+        String query = context.queryString();
         if (query != null) {
             String unused = KeyPath.decoded("query", query);
         }
@@ -125,24 +129,19 @@ public final class Exchange {
 
     /** Returns a decoded path parameter. */
     String path(String name) {
-        return Objects.requireNonNull(call.pathParameters().get(name));
-    }
-
-    private @Nullable String firstValue(String parameter) {
-        List<String> values = call.queryParameters().get(parameter);
-        return values == null || values.isEmpty() ? null : values.get(0);
+        return context.pathParam(name);
     }
 
     /** Returns a query parameter, or null if it is missing or empty. */
     @Nullable
     String query(String name) {
-        String value = firstValue(name);
+        String value = context.queryParam(name);
         return value == null || value.isEmpty() ? null : value;
     }
 
     /** Returns a query parameter, or an empty string if it is missing. */
     String queryOrEmpty(String name) {
-        String value = firstValue(name);
+        String value = context.queryParam(name);
         return value == null ? "" : value;
     }
 
@@ -156,7 +155,7 @@ public final class Exchange {
     }
 
     void rejectUnknownParameters(List<String> known) {
-        for (String name : new TreeSet<>(call.queryParameters().keySet())) {
+        for (String name : new TreeSet<>(context.queryParamMap().keySet())) {
             if (!known.contains(name)) {
                 throw Problem.field(
                                 name,
@@ -170,7 +169,7 @@ public final class Exchange {
     /** Returns a query parameter, or null if it is missing. Rejects one that is empty or repeated. */
     @Nullable
     String singleQuery(String name) {
-        if (call.queryParameters().getOrDefault(name, List.of()).size() > 1) {
+        if (context.queryParams(name).size() > 1) {
             throw Problem.field(name, "must be given only once").exception();
         }
         rejectEmpty(name);
@@ -180,7 +179,7 @@ public final class Exchange {
     /** Rejects a parameter without a value, which would otherwise count as missing against the caller's intent. */
     private void rejectEmpty(String... names) {
         for (String name : names) {
-            if (firstValue(name) != null && query(name) == null) {
+            if (context.queryParam(name) != null && query(name) == null) {
                 throw Problem.field(name, "must not be empty; give a value or omit the parameter")
                         .exception();
             }
@@ -222,7 +221,7 @@ public final class Exchange {
     String format(String... others) {
         String requested = query("format");
         if (requested == null) {
-            String accept = String.valueOf(call.request().getHeaders().get("Accept"));
+            String accept = String.valueOf(context.header("Accept"));
             return Stream.of(others)
                     .filter(other -> !accept.contains(JSON) && accept.contains(MEDIA_TYPES.getOrDefault(other, JSON)))
                     .findFirst()
@@ -237,7 +236,7 @@ public final class Exchange {
 
     /** Returns all values of a request header. */
     List<String> requestHeaders(String name) {
-        return call.request().getHeaders().getValuesList(name);
+        return Collections.list(context.req().getHeaders(name));
     }
 
     /** Returns true for {@code If-None-Match: *}. Rejects any other value, and that header together with If-Match. */
@@ -267,7 +266,7 @@ public final class Exchange {
             throw Problem.field("max_staleness_ms", "must be at least 1; for a linearizable read, use owner=true")
                     .exception();
         }
-        String header = call.request().getHeaders().get(TOKEN_HEADER);
+        String header = context.header(TOKEN_HEADER);
         if (header != null && header.isEmpty()) {
             throw Problem.field("token", "must not be empty in the " + TOKEN_HEADER + " header")
                     .exception();
@@ -283,7 +282,7 @@ public final class Exchange {
 
     /** The time since the caller sent its first attempt; 0 if the header {@value #RETRY_AGE_HEADER} is missing. */
     long retryAgeMillis() {
-        String header = call.request().getHeaders().get(RETRY_AGE_HEADER);
+        String header = context.header(RETRY_AGE_HEADER);
         if (header != null && !header.matches("[0-9]{1,18}")) {
             throw Problem.field(RETRY_AGE_HEADER, "must be a whole number of milliseconds, 0 or more")
                     .exception();
@@ -303,10 +302,9 @@ public final class Exchange {
     }
 
     /** Returns the lookup that {@link LookupShortcut} already started for this request, or null. */
-    @SuppressWarnings("unchecked") // the type that LookupShortcut stores
     @Nullable
     CompletableFuture<LookupView> startedLookup() {
-        return (CompletableFuture<LookupView>) call.request().getAttribute(LookupShortcut.LOOKUP_ATTRIBUTE);
+        return context.attribute(LookupShortcut.LOOKUP_ATTRIBUTE);
     }
 
     JsonFields body() {
@@ -321,22 +319,33 @@ public final class Exchange {
 
     private JsonFields parsed(byte[] bytes) {
         JsonFields body = JsonFields.parse(bytes);
-        call.request().setAttribute(HttpAccess.BODY_ATTRIBUTE, body.tree());
+        context.attribute(HttpAccess.BODY_ATTRIBUTE, body.tree());
         return body;
     }
 
     byte[] bodyBytes() {
-        return call.body();
+        try {
+            return settings.bodies().read(context.req());
+        } catch (ProblemException e) {
+            // The rest of the body stays unread, so the connection cannot be reused.
+            context.header("Connection", "close");
+            throw e;
+        }
     }
 
     /* --------------- response --------------- */
 
-    /** Renders the future's result, or its error. Rendering must not block if the route is {@linkplain Routes#direct direct}. */
+    /** Renders the future's result, or its error. If the future is not yet complete, rendering runs on the executor. */
     <T> void respond(CompletableFuture<T> future, Consumer<? super T> render) {
         if (future.isDone()) {
             finish(future, render);
         } else {
-            call.renderAfter(future, () -> finish(future, render));
+            context.future(() -> future.handleAsync(
+                    (value, thrown) -> {
+                        finish(future, render);
+                        return null;
+                    },
+                    settings.executor()));
         }
     }
 
@@ -352,34 +361,35 @@ public final class Exchange {
     }
 
     void json(int status, ObjectNode body) {
-        call.result(status, JSON, body.toString().getBytes(StandardCharsets.UTF_8));
+        context.status(status).contentType(JSON).result(body.toString().getBytes(StandardCharsets.UTF_8));
     }
 
     void text(int status, String contentType, String body) {
-        call.result(status, contentType, body.getBytes(StandardCharsets.UTF_8));
+        context.status(status).contentType(contentType).result(body);
     }
 
     /** Starts a streamed 200 response. Writes block the request's thread until the client has read enough. */
     OutputStream stream(String contentType) {
-        return ((ServletCall) call).stream(contentType);
+        context.status(200).contentType(contentType);
+        return context.outputStream();
     }
 
     void empty(int status) {
-        call.result(status, null, NO_BODY);
+        context.status(status);
     }
 
     void header(String name, String value) {
-        call.header(name, value);
+        context.header(name, value);
     }
 
     /** Sets the ETag header to the version or revision of the resource. */
     void etag(Object version) {
-        call.header("ETag", "\"" + version + '"');
+        context.header("ETag", "\"" + version + '"');
     }
 
     void token(@Nullable Token token) {
         if (token != null) {
-            call.header(TOKEN_HEADER, token.encode());
+            context.header(TOKEN_HEADER, token.encode());
         }
     }
 
@@ -392,8 +402,8 @@ public final class Exchange {
     ObjectNode asOf(List<ReadPosition> replicas) {
         long stalenessMillis = ReadPosition.stalenessMillis(replicas);
         String position = ReadPosition.position(replicas);
-        call.header(STALENESS_HEADER, Long.toString(stalenessMillis));
-        call.header(POSITION_HEADER, position);
+        context.header(STALENESS_HEADER, Long.toString(stalenessMillis));
+        context.header(POSITION_HEADER, position);
         return ApiV1Json.asOf(stalenessMillis, position);
     }
 
@@ -409,10 +419,7 @@ public final class Exchange {
     void fail(Problem problem, ObjectNode extraFields) {
         int status = StatusTable.row(problem.reason()).http();
         if (problem.reason() == Reason.UNAUTHENTICATED) { // a leader may refuse a credential that this node admitted
-            status = RadiusRoutes.denialStatus(
-                    status,
-                    call.request().getHttpURI().getPath(),
-                    call.request().getHeaders().get(RadiusRoutes.SECTION_HEADER));
+            status = RadiusRoutes.denialStatus(status, context.path(), context.header(RadiusRoutes.SECTION_HEADER));
         }
         fail(status, problem, extraFields);
     }
@@ -425,10 +432,10 @@ public final class Exchange {
     private void fail(int status, Problem problem, ObjectNode extraFields) {
         if (problem.retryAfter() != null) {
             long seconds = Math.max(1, problem.retryAfter().plusMillis(999).toSeconds());
-            call.header("Retry-After", Long.toString(seconds));
+            context.header("Retry-After", Long.toString(seconds));
         }
         String message = withFieldName(problem.message(), problem.field());
-        error(call, status, problem.reason().name(), message, fieldName(problem), extraFields);
+        error(context, status, problem.reason().name(), message, fieldName(problem), extraFields);
     }
 
     private @Nullable String fieldName(Problem problem) {
@@ -448,28 +455,28 @@ public final class Exchange {
      * Sends an error. The body is omitted unless the client sent a body or accepts JSON, because some BNG clients,
      * which send no Accept header, lose their connection over the body of a 404.
      */
-    static void error(HttpCall call, int status, String reason, String message) {
-        error(call, status, reason, message, null, JsonNodeFactory.instance.objectNode());
-    }
-
-    /** Reports an exception that no route has expected. */
-    static void internalError(HttpCall call, Throwable thrown) {
-        Problem problem = Problems.of(thrown);
-        error(call, 500, problem.reason().name(), problem.message());
+    public static void error(Context context, int status, String reason, String message, @Nullable String field) {
+        error(context, status, reason, message, field, JsonNodeFactory.instance.objectNode());
     }
 
     private static void error(
-            HttpCall call, int status, String reason, String message, @Nullable String field, ObjectNode extraFields) {
-        call.request().setAttribute(REASON_ATTRIBUTE, reason);
+            Context context,
+            int status,
+            String reason,
+            String message,
+            @Nullable String field,
+            ObjectNode extraFields) {
+        context.status(status);
+        context.attribute(REASON_ATTRIBUTE, reason);
         if (status == 401) {
-            call.header("WWW-Authenticate", HttpAccess.CHALLENGE);
+            context.header("WWW-Authenticate", HttpAccess.CHALLENGE);
         }
-        String accept = call.request().getHeaders().get("Accept");
-        boolean hasRequestBody = METHODS_WITH_BODY.contains(call.request().getMethod());
+        String accept = context.header("Accept");
+        boolean hasRequestBody = METHODS_WITH_BODY.contains(context.method());
         boolean sendsBody =
                 hasRequestBody || (accept != null && (accept.contains(JSON) || accept.contains(ANY_MEDIA_TYPE)));
         if (!sendsBody) {
-            call.result(status, null, NO_BODY);
+            context.result("");
             return;
         }
         ObjectNode body = JsonNodeFactory.instance.objectNode();
@@ -478,6 +485,6 @@ public final class Exchange {
             body.put("field", field);
         }
         body.setAll(extraFields);
-        call.result(status, JSON, body.toString().getBytes(StandardCharsets.UTF_8));
+        context.contentType(JSON).result(body.toString().getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -1,6 +1,7 @@
 package io.nexus.api.transport.http.route;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.javalin.http.Context;
 import io.nexus.api.access.AccessControl;
 import io.nexus.api.access.AccessControl.Admission;
 import io.nexus.api.access.AuditDetails;
@@ -14,6 +15,7 @@ import java.security.cert.X509Certificate;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
@@ -59,23 +61,30 @@ public final class HttpAccess {
         return admission;
     }
 
+    Admission admit(Context context, String operation) {
+        return admit(ServletContextRequest.getServletContextRequest(context.req()), operation);
+    }
+
     /** Reports the result of a routed request to the audit log. */
-    static void finish(HttpCall call) {
-        if (call.request().getAttribute(ADMISSION_ATTRIBUTE) instanceof Admission admission) {
-            String reason = (String) call.request().getAttribute(Exchange.REASON_ATTRIBUTE);
-            admission.finish(Objects.requireNonNullElse(reason, AuditEvent.OK), () -> details(call));
+    public static void finish(Context context) {
+        Admission admission = context.attribute(ADMISSION_ATTRIBUTE);
+        if (admission != null) {
+            String reason = context.attribute(Exchange.REASON_ATTRIBUTE);
+            admission.finish(Objects.requireNonNullElse(reason, AuditEvent.OK), () -> details(context));
         }
     }
 
-    private static Map<String, String> details(HttpCall call) {
+    private static Map<String, String> details(Context context) {
         AuditDetails details = new AuditDetails();
-        if (call.request().getAttribute(Routes.PATH_PARAMETERS_ATTRIBUTE) instanceof Map<?, ?> path) {
-            path.forEach((name, value) -> details.add((String) name, (String) value));
+        Map<String, String> path = context.attribute(Routes.PATH_PARAMETERS_ATTRIBUTE);
+        if (path != null) {
+            path.forEach(details::add);
         }
-        if (call.request().getAttribute(BODY_ATTRIBUTE) instanceof JsonNode body) {
+        JsonNode body = context.attribute(BODY_ATTRIBUTE);
+        if (body != null) {
             details.add(body);
         }
-        call.queryParameters().forEach((name, values) -> details.add(name, String.join(",", values)));
+        context.queryParamMap().forEach((name, values) -> details.add(name, String.join(",", values)));
         return details.toMap();
     }
 

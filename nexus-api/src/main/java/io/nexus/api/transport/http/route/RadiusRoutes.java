@@ -1,6 +1,5 @@
 package io.nexus.api.transport.http.route;
 
-import io.javalin.http.HandlerType;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.radius.LoginOptions;
 import io.nexus.api.service.radius.RadiusAccess;
@@ -34,8 +33,8 @@ public final class RadiusRoutes {
 
     public void register(Routes baseRoutes) {
         Routes routes = baseRoutes.withFieldNames(Map.of("id", "pool_id"));
-        routes.direct(HandlerType.POST, ACCESS_PATH, this::access);
-        routes.direct(HandlerType.POST, ACCOUNTING_PATH, this::accounting);
+        routes.post(ACCESS_PATH, this::access);
+        routes.post(ACCOUNTING_PATH, this::accounting);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.nexus.api.transport.http.route;
 
 import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
 import io.nexus.api.access.AccessControl.Admission;
 import io.nexus.api.access.AccessRules;
@@ -12,15 +13,14 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import org.eclipse.jetty.server.Request;
 
 /**
- * Registers routes with Javalin and {@link DirectRoutes}. A handler runs only if {@link HttpAccess} admits the request. It
- * gets an {@link Exchange}, and a {@code ProblemException} that it throws becomes the error response.
+ * Registers routes with Javalin. A handler runs only if {@link HttpAccess} admits the request. It gets an {@link Exchange}, and a {@code ProblemException} that it throws
+ * becomes the error response.
  */
 public final class Routes {
     /** The request attribute that holds the matched route, for metrics. */
-    static final String ROUTE_ATTRIBUTE = "nexus.route";
+    public static final String ROUTE_ATTRIBUTE = "nexus.route";
 
     /** The request attribute that holds the decoded path parameters, for the audit log. */
     static final String PATH_PARAMETERS_ATTRIBUTE = "nexus.path";
@@ -35,8 +35,7 @@ public final class Routes {
      * @param executor renders asynchronous responses, because the threads that complete the futures must not wait for a
      *     slow client
      */
-    public record Settings(
-            Duration timeout, Executor executor, BodyReader bodies, HttpAccess access, DirectRoutes direct) {}
+    public record Settings(Duration timeout, Executor executor, BodyReader bodies, HttpAccess access) {}
 
     public Routes(RoutesConfig routes, Settings settings) {
         this(routes, settings, Map.of());
@@ -63,13 +62,6 @@ public final class Routes {
         add(HandlerType.POST, path, handler);
     }
 
-    /** Registers a handler that never blocks or streams, so that {@link DirectRoutes} can serve it too. */
-    void direct(HandlerType method, String path, Consumer<Exchange> handler) {
-        String operation = method.name() + " " + path;
-        settings.direct().add(operation, call -> run(call, path, operation, handler));
-        add(method, path, handler);
-    }
-
     void put(String path, Consumer<Exchange> handler) {
         add(HandlerType.PUT, path, handler);
     }
@@ -85,26 +77,22 @@ public final class Routes {
     private void add(HandlerType method, String path, Consumer<Exchange> handler) {
         String operation = (method.equals(HandlerType.HEAD) ? HandlerType.GET : method).name() + " " + path;
         AccessRules.of(operation); // fails the start if the route has no rule
-        routes.addHttpHandler(
-                method, path, context -> run(new ServletCall(context, settings), path, operation, handler));
+        routes.addHttpHandler(method, path, context -> run(context, path, operation, handler));
     }
 
-    private void run(HttpCall call, String path, String operation, Consumer<Exchange> handler) {
-        Request request = call.request();
-        request.setAttribute(ROUTE_ATTRIBUTE, path);
-        Admission admission = settings.access().admit(request, operation);
-        Exchange exchange = new Exchange(call, admission, settings.timeout(), fieldNames);
+    private void run(Context context, String path, String operation, Consumer<Exchange> handler) {
+        context.attribute(ROUTE_ATTRIBUTE, path);
+        Admission admission = settings.access().admit(context, operation);
+        Exchange exchange = new Exchange(context, admission, settings, fieldNames);
         try {
             if (admission.mayBeAudited()) {
-                request.setAttribute(PATH_PARAMETERS_ATTRIBUTE, call.pathParameters());
+                context.attribute(PATH_PARAMETERS_ATTRIBUTE, context.pathParamMap());
             }
             Problem refusal = admission.refusal();
             if (refusal != null) {
                 int status = StatusTable.row(refusal.reason()).http();
                 exchange.fail(
-                        RadiusRoutes.denialStatus(
-                                status, path, request.getHeaders().get(RadiusRoutes.SECTION_HEADER)),
-                        refusal);
+                        RadiusRoutes.denialStatus(status, path, context.header(RadiusRoutes.SECTION_HEADER)), refusal);
                 return;
             }
             exchange.requireDecodableQuery();

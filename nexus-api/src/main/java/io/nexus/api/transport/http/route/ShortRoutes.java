@@ -1,7 +1,6 @@
 package io.nexus.api.transport.http.route;
 
 import com.google.protobuf.Message;
-import io.javalin.http.HandlerType;
 import io.nexus.api.error.Problem;
 import io.nexus.api.mapping.ProtoJson;
 import io.nexus.api.mapping.ProtoMapper;
@@ -39,19 +38,12 @@ public final class ShortRoutes {
     }
 
     public void register(Routes routes) {
-        routes.direct(
-                HandlerType.POST,
-                "/allocate",
-                write(operations.allocate, ShortRoutes::allocateRequest, Granted::token));
-        routes.direct(
-                HandlerType.POST, "/offer", write(operations.offer, ShortRoutes::allocateRequest, Granted::token));
-        routes.direct(
-                HandlerType.POST, "/confirm", write(operations.confirm, ShortRoutes::confirmRequest, Renewed::token));
-        routes.direct(
-                HandlerType.POST, "/decline", write(operations.decline, ShortRoutes::releaseRequest, Released::token));
-        routes.direct(
-                HandlerType.POST, "/release", write(operations.release, ShortRoutes::releaseRequest, Released::token));
-        routes.direct(HandlerType.POST, "/renew", write(operations.renew, ShortRoutes::renewRequest, Renewed::token));
+        routes.post("/allocate", write(operations.allocate, ShortRoutes::allocateRequest, Granted::token));
+        routes.post("/offer", write(operations.offer, ShortRoutes::allocateRequest, Granted::token));
+        routes.post("/confirm", write(operations.confirm, ShortRoutes::confirmRequest, Renewed::token));
+        routes.post("/decline", write(operations.decline, ShortRoutes::releaseRequest, Released::token));
+        routes.post("/release", write(operations.release, ShortRoutes::releaseRequest, Released::token));
+        routes.post("/renew", write(operations.renew, ShortRoutes::renewRequest, Renewed::token));
         routes.get("/lookup", this::lookup);
     }
 
