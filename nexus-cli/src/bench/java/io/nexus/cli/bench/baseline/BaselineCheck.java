@@ -48,7 +48,7 @@ public final class BaselineCheck {
         for (Ratio ratio : Ratio.all()) {
             double value = measured.getOrDefault(ratio, Double.NaN);
             Baseline.Entry base = baseline.ratios().get(ratio);
-            OptionalDouble floor = effectiveFloor(ratio, base);
+            OptionalDouble floor = ratio.floor();
             boolean regressed = isRegression(ratio, value, base);
             anyRegressed |= regressed;
             String tolerance = base == null ? "-" : String.format(Locale.ROOT, "%.0f %%", base.tolerance() * 100);
@@ -65,15 +65,10 @@ public final class BaselineCheck {
     }
 
     static boolean isRegression(Ratio ratio, double value, Baseline.@Nullable Entry base) {
-        OptionalDouble floor = effectiveFloor(ratio, base);
-        if (floor.isPresent()) {
-            return !Double.isFinite(value) || value < floor.getAsDouble();
+        if (ratio.floor().isPresent()) {
+            return !Double.isFinite(value) || value < ratio.floor().getAsDouble();
         }
         return base != null && (Double.isNaN(value) || ratio.worse(value, base.value(), base.tolerance()));
-    }
-
-    private static OptionalDouble effectiveFloor(Ratio ratio, Baseline.@Nullable Entry base) {
-        return base != null && base.tolerance() > 0 ? OptionalDouble.empty() : ratio.floor();
     }
 
     private static void save(Path file, Baseline baseline) {

@@ -55,7 +55,7 @@ public enum Ratio {
         return tolerance;
     }
 
-    /** Returns the lowest acceptable value if this ratio has a goal. A tolerance in the baseline overrides it. */
+    /** Returns the lowest acceptable value if this ratio is a fixed requirement, which the baseline does not affect. */
     public OptionalDouble floor() {
         return Double.isNaN(floor) ? OptionalDouble.empty() : OptionalDouble.of(floor);
     }

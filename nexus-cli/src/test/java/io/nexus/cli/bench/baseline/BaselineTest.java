@@ -48,14 +48,10 @@ class BaselineTest {
     }
 
     @Test
-    void ratioWithAFloor_ignoresABaselineWithoutATolerance() {
+    void ratioWithAFloor_ignoresTheBaseline() {
         Ratio ratio = Ratio.secure_lookup_of_plain;
         assertThat(BaselineCheck.isRegression(ratio, 0.84, null)).isTrue();
-        assertThat(BaselineCheck.isRegression(ratio, 0.84, new Baseline.Entry(0.5, 0)))
-                .isTrue();
-        assertThat(BaselineCheck.isRegression(ratio, 0.41, new Baseline.Entry(0.5, 0.2)))
-                .isFalse();
-        assertThat(BaselineCheck.isRegression(ratio, 0.39, new Baseline.Entry(0.5, 0.2)))
+        assertThat(BaselineCheck.isRegression(ratio, 0.84, new Baseline.Entry(0.5, 0.5)))
                 .isTrue();
         assertThat(BaselineCheck.isRegression(ratio, Double.NaN, null)).isTrue();
         assertThat(BaselineCheck.isRegression(ratio, 0.85, new Baseline.Entry(1, 0)))
