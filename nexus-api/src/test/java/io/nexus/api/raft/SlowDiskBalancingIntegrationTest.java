@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 final class SlowDiskBalancingIntegrationTest {
     private static final List<String> ABC = List.of("a", "b", "c");
-    private static final long SYNC_MILLIS = 700;
+    private static final Duration SYNC_TIME = Duration.ofMillis(700);
 
     @Test
     void leadershipMovesOnlyOnceSyncsAreFastAgain(@TempDir Path directory) throws Exception {
@@ -43,11 +43,14 @@ final class SlowDiskBalancingIntegrationTest {
         }
     }
 
-    /** The log's sync needs the lock, so the sleep is the injected delay of the disk. */
+    /** The log's sync needs the lock, so it takes as long as this method watches the leader. */
     private static void writeWithASlowSync(TestNode leader, TestNode slow, int command) throws Exception {
         synchronized (slow.groups().hosted(0).division().getStateMachine().data()) {
             leader.decide(0, command, command);
-            Thread.sleep(SYNC_MILLIS);
+            await().pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofMillis(20))
+                    .during(SYNC_TIME)
+                    .until(() -> leader.leads(0));
         }
         await().atMost(TestCluster.PATIENCE).until(() -> slow.seen(0).size() == command);
     }
