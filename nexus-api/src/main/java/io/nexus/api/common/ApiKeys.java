@@ -18,6 +18,8 @@ public final class ApiKeys {
     private static final int RANDOM_BYTES = 32;
     private static final Pattern KEY = Pattern.compile(PREFIX + "[0-9a-f]{8,}");
 
+    private static final ThreadLocal<MessageDigest> SHA_256 = ThreadLocal.withInitial(ApiKeys::newDigest);
+
     private ApiKeys() {}
 
     public static String generate() {
@@ -33,9 +35,12 @@ public final class ApiKeys {
 
     /** Returns the SHA-256 hash of the key's UTF-8 bytes, in lower-case hex. */
     public static String hash(String key) {
+        return HexFormat.of().formatHex(SHA_256.get().digest(key.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private static MessageDigest newDigest() {
         try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(key.getBytes(StandardCharsets.UTF_8)));
+            return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("The JDK does not provide SHA-256.", e);
         }

@@ -7,11 +7,11 @@ import io.nexus.api.cluster.PeerReports;
 import io.nexus.api.common.Warning;
 import io.nexus.api.common.Warning.Kind;
 import io.nexus.api.peer.tls.TlsFailures;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -101,10 +101,14 @@ public final class FailureDetector implements PeerReports {
 
     @Override
     public List<PeerReport> reports() {
-        return peers.values().stream()
-                .map(PeerState::report)
-                .filter(Objects::nonNull)
-                .toList();
+        List<PeerReport> reports = new ArrayList<>();
+        for (PeerState peer : peers.values()) {
+            PeerReport report = peer.report();
+            if (report != null) {
+                reports.add(report);
+            }
+        }
+        return reports;
     }
 
     /**

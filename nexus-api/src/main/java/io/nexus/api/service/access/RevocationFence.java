@@ -105,7 +105,9 @@ public final class RevocationFence implements Author.Check {
 
     /** Returns whether this node's catalogue is stale, and a peer reports that the credential has ended. */
     boolean hasEndedElsewhere(Credential credential) {
-        return !isCurrent(sources.stalenessMillis().getAsLong()) && isReportedEnded(Author.idOf(credential));
+        // Every call comes here, and the staleness costs more than the reports.
+        return isReportedEnded(Author.idOf(credential))
+                && !isCurrent(sources.stalenessMillis().getAsLong());
     }
 
     /** Completes when the author may write a record. It waits up to {@link #CURRENT} for a stale catalogue to catch up. */
@@ -151,8 +153,12 @@ public final class RevocationFence implements Author.Check {
     }
 
     private boolean isReportedEnded(long credentialId) {
-        return sources.reports().get().stream()
-                .anyMatch(report -> report.endedCredentials().contains(credentialId));
+        for (PeerReport report : sources.reports().get()) {
+            if (report.endedCredentials().contains(credentialId)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @SuppressWarnings("ReferenceEquality") // the source returns the same list until a credential changes
