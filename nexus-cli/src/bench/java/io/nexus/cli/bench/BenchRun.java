@@ -41,6 +41,12 @@ public record BenchRun(
      * @param nodeControl stops and starts nodes, or null if the benchmark did not start the cluster
      */
     public BenchReport run(ProgressListener progress, @Nullable NodeControl nodeControl) throws InterruptedException {
+        return run(Workload.create(workload), progress, nodeControl);
+    }
+
+    /** Connects to the cluster and runs the given steps in place of the workload's own. */
+    public BenchReport run(Workload steps, ProgressListener progress, @Nullable NodeControl nodeControl)
+            throws InterruptedException {
         try (Fleet fleet = Fleet.open(servers, security, connections, plan.callMode(), plan.timeout())) {
             BenchReport report = new BenchReport(
                     workload.toString(),
@@ -50,7 +56,7 @@ public record BenchRun(
                     new Verification());
             WorkloadContext context = new WorkloadContext(fleet, plan, report, progress, nodeControl);
             try {
-                Workload.create(workload).run(context);
+                steps.run(context);
             } finally {
                 if (cleanUp && !keep) {
                     context.cleanUp();

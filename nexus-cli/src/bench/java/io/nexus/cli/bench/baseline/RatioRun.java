@@ -11,6 +11,8 @@ import io.nexus.cli.bench.load.RunLimits;
 import io.nexus.cli.bench.report.BenchReport;
 import io.nexus.cli.bench.rivals.Echo;
 import io.nexus.cli.bench.workload.ProgressListener;
+import io.nexus.cli.bench.workload.RepeatableLoad;
+import io.nexus.cli.bench.workload.Workload;
 import io.nexus.cli.bench.workload.WorkloadPlan;
 import io.nexus.cli.command.bench.CallMode;
 import io.nexus.cli.command.bench.Workloads;
@@ -33,7 +35,7 @@ public final class RatioRun {
     private static final int NODES = 3;
     private static final int IN_FLIGHT = 64;
     private static final int CONNECTIONS = 2;
-    private static final int SECURITY_ROUNDS = 5;
+    private static final int SECURITY_ROUNDS = 21;
 
     /** A node uses four of its ten ports, so a second cluster fits between the nodes of the first. */
     private static final int PORTS_PER_NODE = 4;
@@ -124,15 +126,25 @@ public final class RatioRun {
                 BenchCluster.start(NODES, null, basePort + PORTS_PER_NODE, launcher, false, Map.of(), true)) {
             runAllocations(secure);
             runLookups(secure);
-            SecurityOverhead overhead = new SecurityOverhead(plaintext, secure, scale < 1 ? 1 : SECURITY_ROUNDS);
-            LoadModel load = new LoadModel.Closed(IN_FLIGHT);
-            ratios.put(
-                    Ratio.secure_allocate_of_plain,
-                    overhead.ratio(cluster -> rate(run(cluster, Workloads.ALLOCATE, load, 2, 5, 0), 0)));
-            ratios.put(
-                    Ratio.secure_lookup_of_plain,
-                    overhead.ratio(cluster -> rate(run(cluster, Workloads.LOOKUP, load, 2, 3, 10_000), 0)));
+            compare(Ratio.secure_allocate_of_plain, Workloads.ALLOCATE, plaintext, secure);
+            compare(Ratio.secure_lookup_of_plain, Workloads.LOOKUP, plaintext, secure);
         }
+    }
+
+    private void compare(Ratio ratio, Workloads workload, BenchCluster plaintext, BenchCluster secure)
+            throws InterruptedException {
+        WorkloadPlan plan = plan(workload, new LoadModel.Closed(IN_FLIGHT), 10, 2, 10_000);
+        run(
+                plaintext,
+                workload,
+                plan,
+                plaintextContext -> run(secure, workload, plan, secureContext -> {
+                    SecurityOverhead overhead = new SecurityOverhead(
+                            RepeatableLoad.prepare(workload, plaintextContext),
+                            RepeatableLoad.prepare(workload, secureContext),
+                            scale < 1 ? 1 : SECURITY_ROUNDS);
+                    ratios.put(ratio, overhead.ratio());
+                }));
     }
 
     private Throughput measureLookups(BenchCluster cluster) throws InterruptedException {
@@ -175,7 +187,13 @@ public final class RatioRun {
             double duration,
             int subscribers)
             throws InterruptedException {
-        WorkloadPlan plan = new WorkloadPlan(
+        return run(
+                cluster, workload, plan(workload, loadModel, warmup, duration, subscribers), Workload.create(workload));
+    }
+
+    private WorkloadPlan plan(
+            Workloads workload, LoadModel loadModel, double warmup, double duration, int subscribers) {
+        return new WorkloadPlan(
                 "any",
                 CallMode.unary,
                 loadModel,
@@ -187,9 +205,13 @@ public final class RatioRun {
                 TIMEOUT,
                 "",
                 0);
+    }
+
+    private BenchReport run(BenchCluster cluster, Workloads workload, WorkloadPlan plan, Workload steps)
+            throws InterruptedException {
         BenchReport report = new BenchRun(
                         workload, plan, cluster.servers(), cluster.security(), CONNECTIONS, true, false)
-                .run(progress, null);
+                .run(steps, progress, null);
         if (report.verification().violations() > 0) {
             throw new CommandException(
                     ExitCode.FAILED,

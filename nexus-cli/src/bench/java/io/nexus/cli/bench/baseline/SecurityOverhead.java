@@ -1,28 +1,24 @@
 package io.nexus.cli.bench.baseline;
 
-import io.nexus.cli.bench.BenchCluster;
+import io.nexus.cli.bench.workload.RepeatableLoad;
 import java.util.Arrays;
 
 /**
  * Compares the throughput of a secured cluster with that of a plaintext one. Short runs alternate between the two, so
- * that a change in the machine's speed affects both alike.
+ * that a change in the machine's speed affects both alike. The runs reuse their connections and pools: after a TLS handshake, the JIT
+ * compilers take a large share of the cores for seconds.
  *
  * @param rounds the number of runs on each cluster; odd, so that the median is one of the measurements
  */
-record SecurityOverhead(BenchCluster plaintext, BenchCluster secure, int rounds) {
-    /** One run of a workload. */
-    @FunctionalInterface
-    interface Measurement {
-        double perSecond(BenchCluster cluster) throws InterruptedException;
-    }
+record SecurityOverhead(RepeatableLoad plaintext, RepeatableLoad secure, int rounds) {
 
     /** Returns the median of the rounds' ratios of secure to plaintext throughput. */
-    double ratio(Measurement measurement) throws InterruptedException {
+    double ratio() throws InterruptedException {
         double[] ratios = new double[rounds];
         for (int round = 0; round < rounds; round++) {
             boolean secureFirst = round % 2 == 0;
-            double first = measurement.perSecond(secureFirst ? secure : plaintext);
-            double second = measurement.perSecond(secureFirst ? plaintext : secure);
+            double first = (secureFirst ? secure : plaintext).perSecond(rounds);
+            double second = (secureFirst ? plaintext : secure).perSecond(rounds);
             ratios[round] = secureFirst ? first / second : second / first;
         }
         Arrays.sort(ratios);

@@ -9,11 +9,8 @@ final class LookupWorkload implements Workload {
     @Override
     public void run(WorkloadContext context) throws InterruptedException {
         int subscribers = context.plan().subscribers();
-        CheckedCalls calls = context.createPools(subscribers, subscribers);
-        context.populate(calls, subscribers, 0);
-        Job bySubscriber = FunctionJob.of(
-                "by subscriber",
-                ticket -> calls.lookup(randomBelow(calls.pools()), randomBelow(subscribers), ticket, 0));
+        CheckedCalls calls = prepare(context);
+        Job bySubscriber = bySubscriber(calls, subscribers);
         Job byAddress = FunctionJob.of(
                 "by address",
                 ticket -> calls.lookupAddress(randomBelow(calls.pools()), randomBelow(subscribers), ticket, 0));
@@ -26,6 +23,19 @@ final class LookupWorkload implements Workload {
         context.measure("address", byAddress);
         context.measure("no subscriber", unknownSubscriber);
         context.measure("free address", freeAddress);
+    }
+
+    static CheckedCalls prepare(WorkloadContext context) throws InterruptedException {
+        int subscribers = context.plan().subscribers();
+        CheckedCalls calls = context.createPools(subscribers, subscribers);
+        context.populate(calls, subscribers, 0);
+        return calls;
+    }
+
+    static Job bySubscriber(CheckedCalls calls, int subscribers) {
+        return FunctionJob.of(
+                "by subscriber",
+                ticket -> calls.lookup(randomBelow(calls.pools()), randomBelow(subscribers), ticket, 0));
     }
 
     private static int randomBelow(int bound) {

@@ -143,7 +143,7 @@ public final class WorkloadContext {
         }
     }
 
-    private LoadResult run(String phase, Job job, LoadModel loadModel, RunLimits limits) throws InterruptedException {
+    LoadResult run(String phase, Job job, LoadModel loadModel, RunLimits limits) throws InterruptedException {
         return new LoadRun(job, loadModel, limits, (tick, done, failed) -> progress.tick(phase, tick, done, failed))
                 .run();
     }
