@@ -8,6 +8,9 @@ package io.nexus.crdt.records;
 public final class HybridClock {
     private final long maxSkewMillis;
     private long last;
+    /** No tombstone that this node has dropped, lost or skipped has a greater timestamp. */
+    private long backdatingLimit;
+
     /** The time until which timestamps may have been lost, or {@link Long#MAX_VALUE} if none were lost. */
     private long stateLostUntilMillis = Long.MAX_VALUE;
 
@@ -18,6 +21,7 @@ public final class HybridClock {
     public HybridClock(long maxSkewMillis, long last) {
         this.maxSkewMillis = maxSkewMillis;
         this.last = last;
+        this.backdatingLimit = last;
     }
 
     /** Returns the greatest timestamp issued or observed so far. */
@@ -29,10 +33,22 @@ public final class HybridClock {
     public long next(long nowMillis) {
         if (forgetful()) {
             observe(Hlc.ofMillis(Math.min(stateLostUntilMillis, nowMillis) + maxSkewMillis + 1));
+            limitBackdating(last);
             stateLostUntilMillis = Long.MAX_VALUE;
         }
         last = Math.max(last + 1, Hlc.ofMillis(nowMillis));
         return last;
+    }
+
+    /** Issues the wanted timestamp, or the earliest later one that follows all tombstones that this node no longer has. */
+    long backdate(long wanted, long nowMillis) {
+        long next = next(nowMillis);
+        return Math.min(next, Math.max(wanted, backdatingLimit + 1));
+    }
+
+    /** Keeps {@link #backdate} from going back to this timestamp. */
+    void limitBackdating(long timestamp) {
+        backdatingLimit = Math.max(backdatingLimit, timestamp);
     }
 
     public boolean accepts(long timestamp, long nowMillis) {

@@ -131,6 +131,21 @@ public final class RecordReplica {
     }
 
     /**
+     * Writes a record with the timestamp of an earlier request, so that a later write at another node wins even if it has not
+     * arrived yet. The write does replace the live revision that this replica has.
+     *
+     * @return null, without writing, if the record was deleted after the request
+     */
+    public @Nullable Revision writeBackdated(String key, byte[] value, long timestamp, long nowMillis) {
+        Revision before = pending.get(key);
+        if (before != null && !before.live() && before.hlc() >= timestamp) {
+            return null;
+        }
+        long wanted = before == null ? timestamp : Math.max(timestamp, before.hlc() + 1);
+        return write(before, key, value, clock.backdate(wanted, nowMillis));
+    }
+
+    /**
      * Restores a record from a backup with its original timestamp, so that any later write wins on every replica. If a
      * later tombstone may have been dropped, the record gets a new timestamp instead.
      *
@@ -220,6 +235,9 @@ public final class RecordReplica {
     /** Starts to receive a bulk transfer. Several transfers may run at once. */
     public CatchUp catchUp(CatchUp.Kind kind, RecordState source) {
         reportedSinceTransfer.clear();
+        if (kind != CatchUp.Kind.NEWS) {
+            clock.limitBackdating(source.clock()); // the transfer skips the tombstones that the source has dropped
+        }
         return new CatchUp(this, kind, source);
     }
 
@@ -300,15 +318,21 @@ public final class RecordReplica {
      * @return the number of tombstones dropped
      */
     public int collect(Set<UUID> others, int max, long nowMillis) {
+        return collect(others, max, Long.MAX_VALUE, nowMillis);
+    }
+
+    /** Like {@link #collect(Set, int, long)}, but keeps the tombstones that a write backdated to {@code keepFrom} must see. */
+    public int collect(Set<UUID> others, int max, long keepFrom, long nowMillis) {
         boolean complete = updateStableFrontier(others);
         List<Revision> tombstones = store.tombstones(collectedUpTo, max);
         collectedUpTo = tombstones.size() < max ? "" : tombstones.get(max - 1).key();
         int dropped = 0;
         for (Revision tombstone : tombstones) {
-            boolean stable = complete && stableFrontier.covers(tombstone.dot());
+            boolean stable = complete && stableFrontier.covers(tombstone.dot()) && tombstone.hlc() < keepFrom;
             boolean old = Hlc.millis(tombstone.hlc()) + BROKEN_TTL_MILLIS < nowMillis;
             if (rules.contains(Rule.STABLE_TOMBSTONES) ? stable : old) {
                 pending.replace(tombstone, null);
+                clock.limitBackdating(tombstone.hlc());
                 pending.collected(VersionVector.of(tombstone.dot()));
                 dropped++;
             }

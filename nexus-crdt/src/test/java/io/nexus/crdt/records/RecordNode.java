@@ -105,7 +105,15 @@ final class RecordNode {
 
     /** Writes what a backup has, unless there is something newer. */
     List<Revision> restore(String key, byte[] value, long writtenAt, long time) {
-        Revision written = replica.restore(key, value, Hlc.ofMillis(writtenAt), now(time));
+        return commit(replica.restore(key, value, Hlc.ofMillis(writtenAt), now(time)));
+    }
+
+    /** Writes with the timestamp of an earlier request. */
+    List<Revision> writeBackdated(String key, byte[] value, long requestedAt, long time) {
+        return commit(replica.writeBackdated(key, value, Hlc.ofMillis(now(requestedAt)), now(time)));
+    }
+
+    private List<Revision> commit(@Nullable Revision written) {
         if (written == null) {
             return List.of();
         }

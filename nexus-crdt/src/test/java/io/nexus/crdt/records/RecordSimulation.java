@@ -138,7 +138,9 @@ final class RecordSimulation {
         boolean restores = value != null && !terms.losesDisks() && random.nextInt(6) == 0;
         List<Revision> written = restores
                 ? node.restore(pick(KEYS), value, time - random.nextInt(2_000), time)
-                : node.write(pick(KEYS), value, time);
+                : value != null && random.nextInt(3) == 0
+                        ? node.writeBackdated(pick(KEYS), value, time - random.nextInt(2_000), time)
+                        : node.write(pick(KEYS), value, time);
         written.forEach(each -> oracle.wrote(each, seen));
         restored += restores ? written.size() : 0;
     }

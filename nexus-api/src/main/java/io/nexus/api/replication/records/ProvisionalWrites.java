@@ -61,6 +61,13 @@ final class ProvisionalWrites {
         return byKey.size() < before;
     }
 
+    /** Returns the timestamp of the write that has waited longest, or {@link Long#MAX_VALUE} if none waits. */
+    synchronized long oldestTimestamp() {
+        return byKey.isEmpty()
+                ? Long.MAX_VALUE
+                : byKey.values().iterator().next().backdatedTo();
+    }
+
     synchronized void releaseAll() {
         byKey.values().forEach(writeQueue);
         byKey.clear();

@@ -172,7 +172,8 @@ public final class RecordSync implements AutoCloseable, RecordFollower.Events {
         RecordReplica replica = records.replica();
         // A running transfer may still deliver a write older than a tombstone that would be dropped now.
         if (!fetches.isRunning()) {
-            metrics.dropped(replica.collect(others, MAX_TOMBSTONES_PER_CLEANUP, records.now()));
+            metrics.dropped(replica.collect(
+                    others, MAX_TOMBSTONES_PER_CLEANUP, records.oldestProvisionalTimestamp(), records.now()));
             records.publish(replica.adopt(others, records.now()));
         }
     }

@@ -4,6 +4,7 @@ import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.crdt.records.Conflict;
+import io.nexus.crdt.records.Hlc;
 import io.nexus.crdt.records.OwnTail;
 import io.nexus.crdt.records.RecordBatch;
 import io.nexus.crdt.records.RecordReplica;
@@ -86,7 +87,8 @@ public final class Records implements AutoCloseable {
             InstantSource time,
             Consumer<Throwable> failure) {}
 
-    record QueuedWrite(RecordWrite write, long queuedNanos, CompletableFuture<Written> result) {}
+    /** @param backdatedTo the timestamp of a provisional write's request, or else {@link RecordWrite#NEW} */
+    record QueuedWrite(RecordWrite write, long backdatedTo, long queuedNanos, CompletableFuture<Written> result) {}
 
     /**
      * A durable write.
@@ -221,14 +223,13 @@ public final class Records implements AutoCloseable {
     }
 
     /**
-     * Like {@link #writeDeferred}, but first waits up to two seconds to be replaced; see {@link ProvisionalWrites}. A replica that
-     * lags by more does not wait, because the write would then overwrite later ones that it cannot see.
+     * Like {@link #writeDeferred}, but first waits up to two seconds to be replaced; see {@link ProvisionalWrites}. The write keeps the
+     * timestamp of this call, so the wait does not let it win against later writes at other nodes.
      */
     public CompletableFuture<Written> writeProvisional(RecordWrite write, Duration maxDelay) {
-        QueuedWrite pending = new QueuedWrite(write, System.nanoTime(), new CompletableFuture<>());
-        long staleness = freshness.stalenessMillis();
-        boolean isCurrent = staleness >= 0 && staleness <= ProvisionalWrites.MAX_WAIT.toMillis();
-        return isCurrent && queued.get() < RecordSettings.MAX_QUEUED_WRITES / 4 && provisional.offer(pending)
+        long timestamp = Math.max(Hlc.ofMillis(now()), state().clock() + 1);
+        QueuedWrite pending = new QueuedWrite(write, timestamp, System.nanoTime(), new CompletableFuture<>());
+        return queued.get() < RecordSettings.MAX_QUEUED_WRITES / 4 && provisional.offer(pending)
                 ? pending.result()
                 : writeDeferred(write, maxDelay);
     }
@@ -236,7 +237,7 @@ public final class Records implements AutoCloseable {
     /** The latency metric starts anew, because the wait so far says nothing about the disk. */
     private void enqueueProvisional(QueuedWrite pending) {
         queued.incrementAndGet();
-        queue.add(new QueuedWrite(pending.write(), System.nanoTime(), pending.result()));
+        queue.add(new QueuedWrite(pending.write(), pending.backdatedTo(), System.nanoTime(), pending.result()));
     }
 
     /** Starts the commit of the deferred and provisional writes now. */
@@ -266,7 +267,7 @@ public final class Records implements AutoCloseable {
                             "This node's queue of record writes is full. Retry later, or use another node.")
                     .exception());
         }
-        QueuedWrite pending = new QueuedWrite(write, System.nanoTime(), new CompletableFuture<>());
+        QueuedWrite pending = new QueuedWrite(write, RecordWrite.NEW, System.nanoTime(), new CompletableFuture<>());
         queue.add(pending);
         scheduleCommit.run();
         return pending.result();
@@ -333,7 +334,7 @@ public final class Records implements AutoCloseable {
         List<Revision> written = new ArrayList<>();
         for (QueuedWrite pending : batch) {
             try {
-                Written done = applyOne(pending.write());
+                Written done = applyOne(pending.write(), pending.backdatedTo());
                 written.add(done.revision());
                 completions.add(() -> {
                     metrics.written(System.nanoTime() - pending.queuedNanos());
@@ -348,12 +349,17 @@ public final class Records implements AutoCloseable {
         completions.forEach(Runnable::run);
     }
 
-    private Written applyOne(RecordWrite write) {
+    private Written applyOne(RecordWrite write, long backdatedTo) {
         Revision before = replica.current(write.key());
         byte[] value = write.value().apply(before);
-        Revision written = value == null || write.timestamp() == RecordWrite.NEW
-                ? replica.write(write.key(), value, time.millis())
-                : replica.restore(write.key(), value, write.timestamp(), time.millis());
+        Revision written;
+        if (value != null && backdatedTo != RecordWrite.NEW) {
+            written = replica.writeBackdated(write.key(), value, backdatedTo, time.millis());
+        } else if (value != null && write.timestamp() != RecordWrite.NEW) {
+            written = replica.restore(write.key(), value, write.timestamp(), time.millis());
+        } else {
+            written = replica.write(write.key(), value, time.millis());
+        }
         if (written == null) {
             throw Problem.of(Reason.VERSION_MISMATCH, "A newer write of %s exists.", write.key())
                     .exception();
@@ -369,6 +375,15 @@ public final class Records implements AutoCloseable {
 
     RecordReplica replica() {
         return replica;
+    }
+
+    /** Returns the oldest timestamp of the uncommitted provisional writes, or {@link Long#MAX_VALUE} if there are none. */
+    long oldestProvisionalTimestamp() {
+        long waiting = provisional.oldestTimestamp(); // first, because writes move from there to the queue
+        return queue.stream()
+                .mapToLong(QueuedWrite::backdatedTo)
+                .filter(timestamp -> timestamp != RecordWrite.NEW)
+                .reduce(waiting, Math::min);
     }
 
     WriterIncarnation incarnation() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.crdt.records.Conflict;
+import io.nexus.crdt.records.Hlc;
 import io.nexus.crdt.records.RecordBatch;
 import io.nexus.crdt.records.RecordState;
 import io.nexus.crdt.records.Revision;
@@ -66,16 +67,39 @@ class RecordNetworkTest {
     }
 
     @Test
-    void provisionalWrite_doesNotWaitOnALaggingReplica() {
-        eventually(() -> assertThat(a.records.freshness().stalenessMillis()).isNotNegative());
+    void provisionalWrite_losesAgainstALaterWriteBehindAPartition() {
+        CompletableFuture<?> login = writeProvisionalAtA();
         lab.cut(a, b);
-        eventually(() -> assertThat(a.records.freshness().stalenessMillis())
-                .isGreaterThan(ProvisionalWrites.MAX_WAIT.toMillis()));
+        lab.cut(a, c);
+        b.put("k", "stopped");
 
-        var unused = a.records.writeProvisional(new RecordWrite("k", before -> new byte[1]), Duration.ofMinutes(1));
+        login.join();
+        lab.heal();
 
-        assertThat(a.records.queueLength()).isOne();
-        a.records.flush();
+        everywhere("k", "stopped");
+    }
+
+    /** The write waits for several sync intervals, in which the nodes drop their tombstones. */
+    @Test
+    void provisionalWrite_doesNotUndoALaterDeletion() {
+        CompletableFuture<?> login = writeProvisionalAtA();
+        b.delete("k");
+
+        eventually(() -> assertThat(login).isDone());
+
+        everywhere("k", null);
+    }
+
+    private CompletableFuture<?> writeProvisionalAtA() {
+        a.put("k", "earlier");
+        everywhere("k", "earlier");
+        eventually(() -> assertThat(a.records.freshness().stalenessMillis()).isBetween(0L, 1_000L));
+        CompletableFuture<?> written =
+                a.records.writeProvisional(new RecordWrite("k", before -> new byte[1]), Duration.ZERO);
+        long requestedMillis =
+                Math.max(a.records.now(), Hlc.millis(a.records.state().clock()));
+        eventually(() -> assertThat(b.records.now()).isGreaterThan(requestedMillis));
+        return written;
     }
 
     /** What nobody else has may be deleted nowhere. */

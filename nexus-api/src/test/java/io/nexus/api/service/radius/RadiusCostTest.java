@@ -14,6 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counts the Raft commands and the record commits of RADIUS packets at the highest feature level. */
 class RadiusCostTest {
@@ -174,12 +176,18 @@ class RadiusCostTest {
         assertThat(session("jane")).containsEntry("state", "accepted");
     }
 
-    @Test
-    void deferredLoginWithoutASessionIdYieldsToItsStop() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 5})
+    void deferredLoginWithoutASessionIdYieldsToItsStop(int startErrorSeconds) {
         node.createPool("v4", "10.0.0.0/24", 0);
         stallDisk();
-        Map<String, Object> stop =
-                Map.of("state", "stopped", "session_id", "own", "started_at", cluster.clockMillis.get() / 1_000);
+        Map<String, Object> stop = Map.of(
+                "state",
+                "stopped",
+                "session_id",
+                "own",
+                "started_at",
+                cluster.clockMillis.get() / 1_000 - startErrorSeconds);
         var unused = cluster.records.put(RecordKind.SESSION, "jane", stop, "", LocalCluster.deadline());
         node.login(new RadiusPacket(Map.of(), "jane", "bng", 0), "v4");
         cluster.clockMillis.addAndGet(50);
@@ -237,7 +245,7 @@ class RadiusCostTest {
     }
 
     private void stallDisk() {
-        await().until(() -> cluster.replica.freshness().stalenessMillis() >= 0);
+
         var unused = cluster.replica.betweenWrites(diskResumes::join);
     }
 

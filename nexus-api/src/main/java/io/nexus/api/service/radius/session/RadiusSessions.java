@@ -93,7 +93,7 @@ public final class RadiusSessions {
         }
         if (isStopped(stored)) {
             // A login without a session id has only the start time in common with its own Stop.
-            return earlierBySeconds == 0 && "".equals(login.get("session_id"));
+            return earlierBySeconds <= SLACK_SECONDS && "".equals(login.get("session_id"));
         }
         return !ACCEPTED.equals(stored.get("state"))
                 && (earlierBySeconds <= SLACK_SECONDS || !stored.containsKey("started_at"));
