@@ -35,7 +35,7 @@ public final class RatioRun {
     private static final int NODES = 3;
     private static final int IN_FLIGHT = 64;
     private static final int CONNECTIONS = 2;
-    private static final int SECURITY_ROUNDS = 21;
+    private static final int SECURITY_ROUNDS = 11;
 
     /** A node uses four of its ten ports, so a second cluster fits between the nodes of the first. */
     private static final int PORTS_PER_NODE = 4;

@@ -8,7 +8,7 @@ import java.util.Arrays;
  * that a change in the machine's speed affects both alike. The runs reuse their connections and pools: after a TLS handshake, the JIT
  * compilers take a large share of the cores for seconds.
  *
- * @param rounds the number of runs on each cluster; odd, so that the median is one of the measurements
+ * @param rounds the number of rounds, each with two runs on each cluster; odd, so that the median is one of the measurements
  */
 record SecurityOverhead(RepeatableLoad plaintext, RepeatableLoad secure, int rounds) {
 
@@ -16,10 +16,12 @@ record SecurityOverhead(RepeatableLoad plaintext, RepeatableLoad secure, int rou
     double ratio() throws InterruptedException {
         double[] ratios = new double[rounds];
         for (int round = 0; round < rounds; round++) {
-            boolean secureFirst = round % 2 == 0;
-            double first = (secureFirst ? secure : plaintext).perSecond(rounds);
-            double second = (secureFirst ? plaintext : secure).perSecond(rounds);
-            ratios[round] = secureFirst ? first / second : second / first;
+            // Each cluster runs once after itself, and once beside the background work that the other has left.
+            int runs = 2 * rounds;
+            double secureSum = secure.perSecond(runs);
+            double plaintextSum = plaintext.perSecond(runs) + plaintext.perSecond(runs);
+            secureSum += secure.perSecond(runs);
+            ratios[round] = secureSum / plaintextSum;
         }
         Arrays.sort(ratios);
         return ratios[rounds / 2];
