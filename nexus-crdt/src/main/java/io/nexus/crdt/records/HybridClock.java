@@ -1,7 +1,8 @@
 package io.nexus.crdt.records;
 
 /**
- * A node's hybrid logical clock. Each timestamp exceeds all that were issued or observed before and stays close to the
+ * A node's hybrid logical clock. Unless it is backdated, each timestamp
+ * exceeds all that were issued or observed before and stays close to the
  * supplied physical time. Timestamps too far in the future are rejected, or one wrong clock would win every conflict.
  * When a millisecond's counter overflows, the next millisecond begins early.
  */

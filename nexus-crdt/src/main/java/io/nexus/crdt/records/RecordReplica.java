@@ -1,6 +1,7 @@
 package io.nexus.crdt.records;
 
 import io.nexus.crdt.Digest;
+import io.nexus.crdt.Internal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -134,15 +135,17 @@ public final class RecordReplica {
      * Writes a record with the timestamp of an earlier request, so that a later write at another node wins even if it has not
      * arrived yet. The write does replace the live revision that this replica has.
      *
+     * @param earliest the write gets at least this timestamp
      * @return null, without writing, if the record was deleted after the request
      */
-    public @Nullable Revision writeBackdated(String key, byte[] value, long timestamp, long nowMillis) {
+    @Internal
+    public @Nullable Revision writeBackdated(String key, byte[] value, long timestamp, long earliest, long nowMillis) {
         Revision before = pending.get(key);
         if (before != null && !before.live() && before.hlc() >= timestamp) {
             return null;
         }
         long wanted = before == null ? timestamp : Math.max(timestamp, before.hlc() + 1);
-        return write(before, key, value, clock.backdate(wanted, nowMillis));
+        return write(before, key, value, clock.backdate(Math.max(wanted, earliest), nowMillis));
     }
 
     /**
@@ -322,6 +325,7 @@ public final class RecordReplica {
     }
 
     /** Like {@link #collect(Set, int, long)}, but keeps the tombstones that a write backdated to {@code keepFrom} must see. */
+    @Internal
     public int collect(Set<UUID> others, int max, long keepFrom, long nowMillis) {
         boolean complete = updateStableFrontier(others);
         List<Revision> tombstones = store.tombstones(collectedUpTo, max);

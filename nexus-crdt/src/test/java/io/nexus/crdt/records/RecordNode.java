@@ -110,7 +110,7 @@ final class RecordNode {
 
     /** Writes with the timestamp of an earlier request. */
     List<Revision> writeBackdated(String key, byte[] value, long requestedAt, long time) {
-        return commit(replica.writeBackdated(key, value, Hlc.ofMillis(now(requestedAt)), now(time)));
+        return commit(replica.writeBackdated(key, value, Hlc.ofMillis(now(requestedAt)), 0, now(time)));
     }
 
     private List<Revision> commit(@Nullable Revision written) {

@@ -26,8 +26,9 @@ public final class AwaitedWrites implements RecordListener {
      *
      * @param hlc the write's hybrid logical clock timestamp
      * @param node the node that made the write
+     * @param mayBeProvisional whether the write may have been applied seconds after its timestamp; see {@link ProvisionalWrites}
      */
-    public record Write(String key, long hlc, UUID node) {
+    public record Write(String key, long hlc, UUID node, boolean mayBeProvisional) {
         private boolean isReflectedBy(@Nullable Revision revision) {
             return revision != null
                     && (revision.hlc() > hlc
@@ -59,7 +60,10 @@ public final class AwaitedWrites implements RecordListener {
     private boolean hasArrived(Write write) {
         long staleness =
                 records.freshness().stalenessMillis(); // Read first, so that it bounds the age of the revision.
-        long asOfMillis = records.now() - staleness - records.incarnation().offsetMaxMillis();
+        long asOfMillis = records.now()
+                - staleness
+                - records.incarnation().offsetMaxMillis()
+                - (write.mayBeProvisional ? ProvisionalWrites.MAX_BACKDATING_MILLIS : 0);
         Revision revision = records.store().get(write.key);
         return revision == null ? staleness >= 0 && Hlc.millis(write.hlc) < asOfMillis : write.isReflectedBy(revision);
     }

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 final class ProvisionalWrites {
     static final int MAX_WRITES = RecordSettings.MAX_QUEUED_WRITES / 2;
     static final Duration MAX_WAIT = Duration.ofSeconds(2);
+    /** A write's timestamp is never older than this when it is applied. */
+    static final long MAX_BACKDATING_MILLIS = MAX_WAIT.plusSeconds(1).toMillis();
 
     private final Consumer<Records.QueuedWrite> writeQueue;
     /** The oldest first. */

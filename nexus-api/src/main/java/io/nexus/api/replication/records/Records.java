@@ -354,7 +354,8 @@ public final class Records implements AutoCloseable {
         byte[] value = write.value().apply(before);
         Revision written;
         if (value != null && backdatedTo != RecordWrite.NEW) {
-            written = replica.writeBackdated(write.key(), value, backdatedTo, time.millis());
+            long earliest = Hlc.ofMillis(now() - ProvisionalWrites.MAX_BACKDATING_MILLIS);
+            written = replica.writeBackdated(write.key(), value, backdatedTo, earliest, time.millis());
         } else if (value != null && write.timestamp() != RecordWrite.NEW) {
             written = replica.restore(write.key(), value, write.timestamp(), time.millis());
         } else {

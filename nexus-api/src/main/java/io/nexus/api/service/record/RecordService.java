@@ -336,7 +336,8 @@ public final class RecordService {
                     .exception();
         }
         long hlc = Long.parseUnsignedLong(parts.group(1), 16);
-        return new AwaitedWrites.Write(kind.key(RecordValidator.id(id)), hlc, UUID.fromString(parts.group(2)));
+        return new AwaitedWrites.Write(
+                kind.key(RecordValidator.id(id)), hlc, UUID.fromString(parts.group(2)), kind == RecordKind.SESSION);
     }
 
     /**

@@ -41,7 +41,34 @@ class AwaitedWritesTest {
     }
 
     private static Write of(Revision revision) {
-        return new Write(revision.key(), revision.hlc(), revision.dot().origin().node());
+        return new Write(revision.key(), revision.hlc(), revision.dot().origin().node(), false);
+    }
+
+    @Test
+    void provisionalWrite_isWaitedFor_althoughItsTimestampIsOld() {
+        CompletableFuture<Records.Written> login =
+                a.records.writeProvisional(new RecordWrite("k", before -> new byte[1]), Duration.ZERO);
+        long requestedMillis = a.records.now();
+        Awaitility.await("the other replica is newer than the request")
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> {
+                    long staleness = b.records.freshness().stalenessMillis();
+                    return staleness >= 0
+                            && b.records.now()
+                                            - staleness
+                                            - b.records.incarnation().offsetMaxMillis()
+                                    > requestedMillis + 10;
+                });
+        lab.cut(a, b);
+        Revision written = login.join().revision();
+
+        boolean arrived = atB.await(
+                        new Write("k", written.hlc(), written.dot().origin().node(), true), 1)
+                .join();
+
+        assertThat(!arrived || b.get("k") != null)
+                .as("a write that counts as arrived is readable")
+                .isTrue();
     }
 
     @Test

@@ -245,7 +245,6 @@ class RadiusCostTest {
     }
 
     private void stallDisk() {
-
         var unused = cluster.replica.betweenWrites(diskResumes::join);
     }
 
