@@ -108,11 +108,18 @@ final class ElasticClusterIntegrationTest {
                     .atMost(LONG)
                     .until(() ->
                             nodes.fatalities().stream().anyMatch(said -> said.contains("The join token is unknown")));
+            StatusResponse outsider = status(nodes, 3);
+            assertThat(outsider.getClusterId()).isEmpty();
+            assertThat(outsider.getNodesList()).extracting(NodeStatus::getName).containsExactly("node-3");
             nodes.stop(3);
 
             nodes.join(3, token(client), 2);
             await(nodes, 3, "seats move to the new node", status -> status.getMovesCount() > 0);
-            int leader = metaOwner(status(nodes, 0));
+            int leader = metaOwner(await(
+                    nodes,
+                    0,
+                    "the meta group has a leader",
+                    status -> !status.getSegments(0).getOwner().isEmpty()));
             int other = leader == 0 ? 1 : 0;
             nodes.stop(leader);
             await(
@@ -204,7 +211,7 @@ final class ElasticClusterIntegrationTest {
         return RemoveNodeRequest.newBuilder().setNode(node).build();
     }
 
-    private static void await(LocalNodes nodes, int via, String what, Predicate<StatusResponse> condition) {
+    private static StatusResponse await(LocalNodes nodes, int via, String what, Predicate<StatusResponse> condition) {
         StatusResponse[] last = new StatusResponse[1];
         try {
             Awaitility.await(what)
@@ -212,9 +219,10 @@ final class ElasticClusterIntegrationTest {
                     .pollInterval(Duration.ofMillis(200))
                     .until(() -> {
                         last[0] = status(nodes, via);
-                        // A node lists no nodes until it has joined.
-                        return last[0].getNodesCount() > 0 && condition.test(last[0]);
+                        // Until a node has joined, it has no cluster id and lists only itself.
+                        return !last[0].getClusterId().isEmpty() && condition.test(last[0]);
                     });
+            return last[0];
         } catch (org.awaitility.core.ConditionTimeoutException e) {
             throw new AssertionError(what + " but: " + last[0], e);
         }

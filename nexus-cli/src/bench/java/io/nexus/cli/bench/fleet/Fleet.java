@@ -58,11 +58,16 @@ public final class Fleet implements AutoCloseable {
         NexusClient admin =
                 new NexusClient(ClientSettings.only(servers, ADMIN_TIMEOUT).withSecurity(security));
         StatusResponse status = await(() -> admin.status().join());
+        if (status.getClusterId().isEmpty()) { // such a node lists only itself
+            admin.close();
+            throw new CommandException(
+                    ExitCode.UNAVAILABLE, "The node has not joined a cluster yet. Run `nexus status` for details.");
+        }
         List<FleetNode> nodes = new ArrayList<>();
         status.getNodesList()
                 .forEach(node -> nodes.add(
                         new FleetNode(node.getNodeId(), node.getName(), node.getGrpcAddr(), node.getHttpAddr())));
-        List<FleetNode> all = nodes.size() > 1 ? nodes : List.of(singleNode(nodes, status, servers.get(0)));
+        List<FleetNode> all = nodes.size() > 1 ? nodes : List.of(singleNode(nodes.get(0), servers.get(0)));
         List<FleetNode> listed =
                 all.stream().filter(node -> servers.contains(node.grpc())).toList();
         Fleet fleet = new Fleet(
@@ -88,14 +93,8 @@ public final class Fleet implements AutoCloseable {
     }
 
     /** Describes a single-node cluster, using the address at which the node was reached. */
-    private static FleetNode singleNode(List<FleetNode> nodes, StatusResponse status, String server) {
-        return nodes.isEmpty()
-                ? new FleetNode(status.getNodeId(), "n1", server, "")
-                : new FleetNode(
-                        nodes.get(0).id(),
-                        nodes.get(0).name(),
-                        server,
-                        nodes.get(0).http());
+    private static FleetNode singleNode(FleetNode node, String server) {
+        return new FleetNode(node.id(), node.name(), server, node.http());
     }
 
     /** Opens a separate plaintext connection whose callbacks run on the network thread. */

@@ -189,10 +189,11 @@ record Roster(Scene scene) {
         return statusBeside(null);
     }
 
-    /** What some other node says; null if the one that was asked does not answer. */
+    /** What some other node says; null if the one that was asked does not answer or has not joined yet. */
     private @Nullable StatusResponse statusBeside(@Nullable LabNode node) {
         try (NexusClient client = scene.lab().adminClient(List.of(beside(node).grpcAddress()), CALL)) {
-            return client.status().join();
+            StatusResponse status = client.status().join();
+            return status.getClusterId().isEmpty() ? null : status;
         } catch (CompletionException e) {
             return null;
         }
