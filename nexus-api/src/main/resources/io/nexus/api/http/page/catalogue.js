@@ -36,6 +36,7 @@ export const loadIsps = async (context) => (context.identity.permissions.include
  * @returns {Promise<any[]>}
  */
 export async function loadPools(context, ids) {
+  await context.firstPolls;
   const known = new Set(context.model()?.pools?.map((/** @type {any} */ pool) => pool.id));
   if (known.size === 0 || !ids.every((id) => known.has(id))) {
     await context.reloadPools();

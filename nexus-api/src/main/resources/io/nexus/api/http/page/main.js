@@ -113,7 +113,7 @@ const alertsHeard = poll("api/v1/alerts", ALERTS_SECONDS, (answer) => {
   alerts = answer;
   draw();
 }, ALERTS_SECONDS_MAX);
-poll("api/v1/pools", POOLS_SECONDS, (answer) => {
+const poolsHeard = poll("api/v1/pools", POOLS_SECONDS, (answer) => {
   poolList = answer.pools;
   draw();
 });
@@ -132,7 +132,8 @@ part("find").addEventListener("submit", (event) => {
   event.preventDefault();
   go({ find: event.target.elements.find.value.trim() });
 });
-startViews({ identity, model: () => model, reloadPools }, (name, params) => {
+const firstPolls = Promise.allSettled([heard.first, poolsHeard.first]);
+startViews({ identity, model: () => model, firstPolls, reloadPools }, (name, params) => {
   part("find").elements.find.value = params.get("find") ?? "";
   table.show(params.get("filter") ?? "");
 });

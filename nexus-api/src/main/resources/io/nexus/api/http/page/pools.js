@@ -9,7 +9,7 @@ import { poolLink } from "./ui.js";
 const FIRST_ROWS = 50;
 const MORE_ROWS = 200;
 
-const text = (a, b) => a.localeCompare(b, "en", { numeric: true });
+const text = new Intl.Collator("en", { numeric: true }).compare;
 
 /** `by` sorts ascending; `down`: the first click shows the greatest first. */
 const COLUMNS = [

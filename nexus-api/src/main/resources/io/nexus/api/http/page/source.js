@@ -48,7 +48,7 @@ export async function get(path) {
  * @param told is given each answer
  * @param secondsMax the longest pause after a slow response
  * @returns when the last answer came (`at`, 0: never) and since when there is none (`silentSince`, 0: there is),
- *   and the message of the refusal that stopped the polling (`refusal`)
+ *   the message of the refusal that stopped the polling (`refusal`), and a promise for the end of the first attempt (`first`)
  */
 export function poll(path, seconds, told, secondsMax = SECONDS_MAX) {
   const heard = { at: 0, silentSince: 0, refusal: "" };
@@ -86,6 +86,5 @@ export function poll(path, seconds, told, secondsMax = SECONDS_MAX) {
   }
 
   document.addEventListener("visibilitychange", ask);
-  ask();
-  return heard;
+  return Object.assign(heard, { first: ask() });
 }

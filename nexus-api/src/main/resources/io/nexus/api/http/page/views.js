@@ -19,6 +19,7 @@ import { note } from "./ui.js";
  * @typedef {object} Session what all views share
  * @property {import("./signin.js").Identity} identity
  * @property {() => any} model the cluster and its pools as model.js describes them, or null before the first response
+ * @property {Promise<unknown>} firstPolls resolves when the first requests for the model have succeeded or failed
  * @property {() => Promise<void>} reloadPools brings the model's pools up to date
  */
 
