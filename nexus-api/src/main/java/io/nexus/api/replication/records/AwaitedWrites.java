@@ -55,7 +55,7 @@ public final class AwaitedWrites implements RecordListener {
     /**
      * Returns true if the local replica reflects the write. A deleted record leaves no trace once its tombstone is
      * dropped. So if the record is absent, the write counts as applied when it is older than the replica's staleness
-     * plus the maximum clock offset.
+     * plus the maximum clock offset and, if it may be provisional, the maximum backdating.
      */
     private boolean hasArrived(Write write) {
         long staleness =

@@ -223,8 +223,9 @@ public final class Records implements AutoCloseable {
     }
 
     /**
-     * Like {@link #writeDeferred}, but first waits up to two seconds to be replaced; see {@link ProvisionalWrites}. The write keeps the
-     * timestamp of this call, so the wait does not let it win against later writes at other nodes.
+     * Like {@link #writeDeferred}, but first waits up to two seconds to be replaced; see {@link ProvisionalWrites}. The
+     * write keeps the timestamp of this call, so that later writes at other nodes win. If the writer thread stalls, the
+     * timestamp is at most {@link ProvisionalWrites#MAX_BACKDATING_MILLIS} before the commit.
      */
     public CompletableFuture<Written> writeProvisional(RecordWrite write, Duration maxDelay) {
         long timestamp = Math.max(Hlc.ofMillis(now()), state().clock() + 1);
