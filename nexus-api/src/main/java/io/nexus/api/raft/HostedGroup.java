@@ -16,7 +16,6 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
-import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
@@ -34,9 +33,6 @@ public final class HostedGroup {
     private final RaftServer.Division division;
     private final StateMachineFactory.Machine machine;
     private volatile @Nullable String stopReason;
-    private volatile @Nullable Members cachedMembers;
-
-    private record Members(RaftConfiguration configuration, List<String> nodeIds) {}
 
     public HostedGroup(int segment, RaftServer.Division division, StateMachineFactory.Machine machine) {
         this.segment = segment;
@@ -202,19 +198,10 @@ public final class HostedGroup {
      * Returns the node ids of the voting replicas. During a configuration change the list has both the old and the new
      * ones, because a leadership check needs them all.
      */
-    @SuppressWarnings("ReferenceEquality") // a configuration is immutable, and Ratis replaces it on a change
     public List<String> members() {
-        RaftConfiguration configuration = division.getRaftConf();
-        Members members = cachedMembers;
-        if (members == null || members.configuration() != configuration) {
-            members = new Members(
-                    configuration,
-                    configuration.getAllPeers().stream()
-                            .map(peer -> peer.getId().toString())
-                            .toList());
-            cachedMembers = members;
-        }
-        return members.nodeIds();
+        return division.getRaftConf().getAllPeers().stream()
+                .map(peer -> peer.getId().toString())
+                .toList();
     }
 
     private Condition condition() {

@@ -88,10 +88,7 @@ public final class RocksNodeStore implements NodeStore {
     @Override
     public RocksSegmentStore segment(int segment) {
         Invariant.check(segment >= 0 && segment <= LAST_SEGMENT, "segment %s is out of range", segment);
-        RocksSegmentStore store = segments.get(segment); // computeIfAbsent would allocate a lambda in every call
-        return store != null
-                ? store
-                : segments.computeIfAbsent(segment, number -> new RocksSegmentStore(number, this, null));
+        return segments.computeIfAbsent(segment, number -> new RocksSegmentStore(number, this, null));
     }
 
     @Override

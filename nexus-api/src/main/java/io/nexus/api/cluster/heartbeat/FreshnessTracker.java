@@ -114,9 +114,6 @@ public final class FreshnessTracker {
         }
 
         private void consumeReachedHeads(@Nullable Position position) {
-            if (pending.isEmpty()) {
-                return;
-            }
             pending.removeIf(head -> head.supersededBy(position));
             while (!pending.isEmpty() && pending.getFirst().reachedBy(position)) {
                 markFresh(pending.removeFirst().asOfNanos);
