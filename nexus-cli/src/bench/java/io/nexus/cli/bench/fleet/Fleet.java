@@ -14,10 +14,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.LockSupport;
 
 /** The nodes of the cluster under test and the connections to them. Thread-safe once {@link #open} has returned. */
 public final class Fleet implements AutoCloseable {
     private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final int RESPONSE_BYTES_MAX = 16 << 20;
 
     private final StatusResponse status;
@@ -57,12 +59,7 @@ public final class Fleet implements AutoCloseable {
             List<String> servers, ClientSecurity security, int connectionsEach, CallMode callMode, Duration timeout) {
         NexusClient admin =
                 new NexusClient(ClientSettings.only(servers, ADMIN_TIMEOUT).withSecurity(security));
-        StatusResponse status = await(() -> admin.status().join());
-        if (status.getClusterId().isEmpty()) { // such a node lists only itself
-            admin.close();
-            throw new CommandException(
-                    ExitCode.UNAVAILABLE, "The node has not joined a cluster yet. Run `nexus status` for details.");
-        }
+        StatusResponse status = awaitJoined(admin);
         List<FleetNode> nodes = new ArrayList<>();
         status.getNodesList()
                 .forEach(node -> nodes.add(
@@ -90,6 +87,21 @@ public final class Fleet implements AutoCloseable {
                             : new StreamedGrpcCalls(channels, timeout));
         }
         return fleet;
+    }
+
+    /** Returns the node's status once it has joined a cluster. Until then, it lists only itself. */
+    private static StatusResponse awaitJoined(NexusClient admin) {
+        long deadline = System.nanoTime() + ADMIN_TIMEOUT.toNanos();
+        do {
+            StatusResponse status = await(() -> admin.status().join());
+            if (!status.getClusterId().isEmpty()) {
+                return status;
+            }
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        } while (System.nanoTime() - deadline < 0);
+        admin.close();
+        throw new CommandException(
+                ExitCode.UNAVAILABLE, "The node has not joined a cluster yet. Run `nexus status` for details.");
     }
 
     /** Describes a single-node cluster, using the address at which the node was reached. */
