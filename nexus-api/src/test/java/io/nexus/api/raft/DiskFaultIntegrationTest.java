@@ -28,6 +28,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One Raft group of three on real Ratis, whose disks tear, stall, fail and forget. */
 @Timeout(180)
@@ -56,10 +58,13 @@ class DiskFaultIntegrationTest {
     @Test
     void tornAppendOnEveryNode_allStartWithEveryAcknowledgedCommand() throws Exception {
         List<Path> groups = cluster.nodes().stream().map(this::group).toList();
-        for (TestNode node : cluster.nodes()) {
+        // The leader stops last, or a successor could start a log file that is too short to tear.
+        for (TestNode node : cluster.others(leader)) {
             node.store().flush();
             node.kill();
         }
+        leader.store().flush();
+        leader.kill();
         for (Path group : groups) {
             tearAnAppend(group);
         }
@@ -189,8 +194,10 @@ class DiskFaultIntegrationTest {
         assertThat(damaged.groups().tornAppends().problems()).isEmpty();
     }
 
-    @Test
-    void followerWithATornAppend_votesAgainOnceItsLeaderHasRestoredTheLog() throws Exception {
+    /** A candidate raises its term before it asks for votes, so its log then has no entry of the current term. */
+    @ParameterizedTest(name = "starts the election: {0}")
+    @ValueSource(booleans = {false, true})
+    void followerWithATornAppend_votesAgainOnceItsLeaderHasRestoredTheLog(boolean startsElection) throws Exception {
         TestNode follower = cluster.others(leader).get(0);
         Path group = group(follower);
         follower.store().flush();
@@ -199,10 +206,17 @@ class DiskFaultIntegrationTest {
         leader.decide(0, 6, 6);
 
         follower.start();
-        awaitCommands(6);
+        // Frequent polls let the election start before the periodic check of the log.
+        await().pollInterval(Duration.ofMillis(1))
+                .atMost(TestCluster.PATIENCE)
+                .until(() -> follower.seen(0).size() == 6);
+        if (startsElection) {
+            follower.groups().hosted(0).startElection(leader.id());
+        }
         leader.kill();
 
         follower.decide(0, 7, 7);
+        await().atMost(TestCluster.PATIENCE).until(() -> !Files.exists(marker(follower)));
     }
 
     /** Commits command 6 on the leader and one follower, stops all nodes, and damages that follower's copy. */
@@ -250,6 +264,7 @@ class DiskFaultIntegrationTest {
             CompletableFuture<CommandResult> command = healthy.submit(0, 6, TestCluster.PATIENCE);
             await("the command").atMost(TestCluster.PATIENCE).until(command::isDone);
             assertThat(command).isCompleted();
+            await().atMost(TestCluster.PATIENCE).until(() -> leader.groups().diskStalled());
             assertThat(leader.scrape()).contains("nexus_disk_stalled 1");
             assertThat(healthy.scrape()).contains("nexus_disk_stalled 0");
         }
@@ -282,6 +297,7 @@ class DiskFaultIntegrationTest {
         awaitCommands(65);
         assertThat(leader.scrape()).doesNotContain("nexus_consensus_transfers_total{");
 
+        await().atMost(TestCluster.PATIENCE).until(() -> !slow.groups().diskStalled());
         AtomicLong later = new AtomicLong(60);
         await().atMost(TestCluster.PATIENCE).until(() -> {
             long now = TimeUnit.SECONDS.toNanos(later.addAndGet(10));

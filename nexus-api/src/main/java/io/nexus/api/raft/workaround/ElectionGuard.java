@@ -2,6 +2,7 @@ package io.nexus.api.raft.workaround;
 
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -60,6 +61,11 @@ public final class ElectionGuard {
         return applied != null && lastEntry.compareTo(applied) < 0
                 ? "The candidate's log lacks the committed entry " + applied
                 : tornAppends.objection(group, lastEntry);
+    }
+
+    /** Records an AppendEntries request to this node. Never blocks. */
+    void recordAppend(AppendEntriesRequestProto request) {
+        tornAppends.recordAppend(request);
     }
 
     /** Takes note of the reply to a vote request of this node. */

@@ -12,7 +12,7 @@ import org.apache.ratis.util.AwaitForSignal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replicates a Raft log to one follower. It differs from the appender of Ratis 3.3.0 in five ways.
+ * Replicates a Raft log to one follower. It differs from the appender of Ratis 3.3.0 in six ways.
  *
  * <ul>
  *   <li>Its thread is woken only if there is something to send. Ratis wakes it five times for each entry, which is a
@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>It resends entries that the follower has lost; see {@link LostEntryDetector}.
  *       {@code TruncatedFollowerLogIntegrationTest} covers this.
  *   <li>It sends nothing while the disk is stalled; see {@link ElectionGuard}.
+ *   <li>It omits the replicas' commit indexes while the follower has acknowledged an uncommitted entry. Ratis keeps
+ *       matchIndex when a follower restarts, so the leader may commit an entry that the follower has lost; see
+ *       {@link TornAppendTracker}. {@code RequiredEntryIntegrationTest} covers this.
  * </ul>
  *
  * <p>This class can go when the classes above have gone, and {@code RaftBench} shows no gain over Ratis' appender.
@@ -109,13 +112,16 @@ public final class PromptAppender extends GrpcLogAppender {
     @Override
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
             throws RaftLogIOException {
+        boolean acknowledgedUncommitted =
+                getFollower().getMatchIndex() > getRaftLog().getLastCommittedIndex();
         AppendEntriesRequestProto request =
                 guard.mustNotLead() ? null : super.newAppendEntriesRequest(callId, heartbeat);
-        if (request != null) {
-            // A follower advances its commit index only up to the last entry that the request matches.
-            long lastMatchedIndex = request.getPreviousLog().getIndex() + request.getEntriesCount();
-            sentCommitIndex = Math.max(sentCommitIndex, Math.min(request.getLeaderCommit(), lastMatchedIndex));
+        if (request == null) {
+            return null;
         }
-        return request;
+        // A follower advances its commit index only up to the last entry that the request matches.
+        long lastMatchedIndex = request.getPreviousLog().getIndex() + request.getEntriesCount();
+        sentCommitIndex = Math.max(sentCommitIndex, Math.min(request.getLeaderCommit(), lastMatchedIndex));
+        return acknowledgedUncommitted ? request.toBuilder().clearCommitInfos().build() : request;
     }
 }

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * Rejects Raft messages that are addressed to another node id. Ratis 3.3.0 checks the group id of a message but not its
  * recipient. A node that lost its disk returns at the same address with a new id. Without this check it would respond
  * as its former self, although it has lost that replica's votes and entries. The check also rejects the vote
- * requests that {@link ElectionGuard} objects to.
+ * requests that {@link ElectionGuard} objects to, and passes AppendEntries requests to that guard.
  *
  * <p>{@code WipedMemberTest} in the {@code ratislab} tests shows how Ratis treats such a node, but no test covers this
- * check alone. This class can be removed when Ratis compares the recipient with its own id.
+ * check alone. The comparison of ids can be removed when Ratis does it.
  */
 public final class RecipientCheck implements ServerInterceptor {
     private final ByteString self;
@@ -55,6 +55,9 @@ public final class RecipientCheck implements ServerInterceptor {
             }
             Status refusal = refusal(message);
             if (refusal == null) {
+                if (message instanceof AppendEntriesRequestProto append) {
+                    electionGuard.recordAppend(append);
+                }
                 super.onMessage(message);
                 return;
             }

@@ -1,6 +1,7 @@
 package io.nexus.api.raft.workaround;
 
 import io.nexus.api.raft.HostedGroup;
+import io.nexus.api.raft.log.RaftMeta;
 import io.nexus.statemachine.ratis.SyncedLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,11 +9,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,12 +25,19 @@ import org.slf4j.LoggerFactory;
  * Restricts the votes of a replica from whose log {@link RaftLogRepair} has cut a torn append. A disk that zeroes a synced
  * sector leaves the same pattern as a torn write, so the replica may have acknowledged the entries that it lost.
  *
- * <p>If such an entry is committed, another voter has it. The replica therefore votes only once it knows the last entry of
- * every other voter, and only for a candidate that is at least as up to date as all of them. For example, A and B commit an
- * entry without C, and B's copy is zeroed. B and C would elect a leader without the entry; under this rule they wait for A.
+ * <p>If such an entry is committed, another voter has it. The replica therefore votes only for a candidate whose log is at
+ * least as up to date as one of these:
  *
- * <p>The restriction ends when a leader has restored the log, or when the operator deletes the marker file that carries
- * it across restarts. Thread-safe.
+ * <ul>
+ *   <li>The <i>required entry</i>: a lower bound, made of the term and commit index that a current leader first reports
+ *       to this process. An entry of that term proves that a log has the committed entries of all earlier terms. For
+ *       example, with term 5 and commit index 10, a log must end at index 10 or later in term 5, or in a later term.
+ *   <li>The logs of all other voters. For example, A and B commit an entry without C, and B's copy is zeroed. B and C
+ *       would elect a leader without the entry; under this rule they wait for A.
+ * </ul>
+ *
+ * <p>The restriction ends when the log on disk reaches the required entry, when the replica leads, or when the operator
+ * deletes the marker file that carries it across restarts. Thread-safe.
  */
 public final class TornAppendTracker {
     private static final Logger LOG = LoggerFactory.getLogger(TornAppendTracker.class);
@@ -38,11 +49,19 @@ public final class TornAppendTracker {
         final Path marker;
         /** The last log entry of each other voter, by node id, as its vote requests and replies have stated it. */
         final Map<String, TermIndex> lastEntries = new ConcurrentHashMap<>();
-        /** The first commit index that a leader has sent to this process; -1 until then. */
-        volatile long leaderCommit = -1;
+        /** The replica's term at startup. A leader of an earlier term may not know the lost entries. */
+        final long initialTerm;
 
-        CutLog(Path marker) {
+        final AtomicReference<@Nullable TermIndex> requiredEntry = new AtomicReference<>();
+
+        CutLog(Path marker, long initialTerm) {
             this.marker = marker;
+            this.initialTerm = initialTerm;
+        }
+
+        boolean reachesRequiredEntry(TermIndex lastEntry) {
+            TermIndex required = requiredEntry.get();
+            return required != null && lastEntry.compareTo(required) >= 0;
         }
     }
 
@@ -52,14 +71,42 @@ public final class TornAppendTracker {
     }
 
     /** Reads the marker in a Raft group's directory. Call it after the repair and before Ratis starts the group. */
-    public void open(RaftGroupId id, Path directory) {
+    public void open(RaftGroupId id, Path directory) throws IOException {
         Path marker = RaftLogRepair.tornAppendMarker(directory);
         if (Files.exists(marker)) {
-            cutLogs.put(id, new CutLog(marker));
+            Path metaFile = RaftMeta.pathIn(directory);
+            RaftMeta meta = Files.exists(metaFile) ? RaftMeta.read(metaFile) : null;
+            cutLogs.put(id, new CutLog(marker, meta == null ? 0 : meta.term()));
             LOG.atWarn()
                     .addKeyValue("marker", marker)
                     .log(
-                            "A replica whose log was cut does not vote until it has heard from a leader or all other voters");
+                            "A replica whose log was cut does not vote until it knows which entries a candidate must have");
+        }
+    }
+
+    /**
+     * Sets the required entry. Later requests do not move it, because a replica of a busy group might never catch up.
+     * Never blocks.
+     *
+     * <p>Ratis caps {@code leaderCommit} at the last entry that the request names, so the index comes from
+     * {@code commitInfos}, which lists the commit index of each replica. {@link PromptAppender} omits that list while the
+     * leader could still commit an entry that this replica has acknowledged. A leader of an older release always sends
+     * the list, so the index is at least prevLogIndex.
+     */
+    void recordAppend(AppendEntriesRequestProto request) {
+        if (cutLogs.isEmpty()) {
+            return;
+        }
+        CutLog log =
+                cutLogs.get(ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()));
+        if (log != null && request.getLeaderTerm() >= log.initialTerm) {
+            request.getCommitInfosList().stream()
+                    .mapToLong(CommitInfoProto::getCommitIndex)
+                    .map(commitIndex ->
+                            Math.max(commitIndex, request.getPreviousLog().getIndex()))
+                    .max()
+                    .ifPresent(index ->
+                            log.requiredEntry.compareAndSet(null, TermIndex.valueOf(request.getLeaderTerm(), index)));
         }
     }
 
@@ -74,7 +121,7 @@ public final class TornAppendTracker {
     @Nullable
     String objection(RaftGroupId id, TermIndex candidateLastEntry) {
         CutLog log = cutLogs.get(id);
-        if (log == null || endIfRestored(id, log)) {
+        if (log == null || endIfRestored(id, log) || log.reachesRequiredEntry(candidateLastEntry)) {
             return null;
         }
         HostedGroup group = hosted.apply(id);
@@ -123,10 +170,7 @@ public final class TornAppendTracker {
         return true;
     }
 
-    /**
-     * Returns whether the log on disk has every committed entry that the replica may have lost. An entry of the current
-     * term proves that for all earlier terms, and the leader's commit index for the current one.
-     */
+    /** Returns whether the log on disk has every committed entry that the replica may have lost. */
     private static boolean isRestored(HostedGroup group, CutLog log) {
         RaftServer.Division division = group.division();
         if (group.isLeaderReady()) {
@@ -135,27 +179,11 @@ public final class TornAppendTracker {
         if (!division.getRaftLog().isOpened()) {
             return false;
         }
-        if (log.leaderCommit < 0) {
-            log.leaderCommit = commitIndexOfOthers(division);
-        }
         long synced = SyncedLog.end(division);
         TermIndex last = group.lastEntry();
         if (last.getIndex() > synced) {
             last = division.getRaftLog().getTermIndex(synced);
         }
-        return log.leaderCommit >= 0
-                && synced >= log.leaderCommit
-                && last != null
-                && last.getTerm() == division.getInfo().getCurrentTerm();
-    }
-
-    /** Ratis learns these indexes from AppendEntries alone and does not persist them. */
-    private static long commitIndexOfOthers(RaftServer.Division division) {
-        return division.getCommitInfos().stream()
-                .filter(info ->
-                        !info.getServer().getId().equals(division.getId().toByteString()))
-                .mapToLong(CommitInfoProto::getCommitIndex)
-                .max()
-                .orElse(-1);
+        return last != null && log.reachesRequiredEntry(last);
     }
 }
