@@ -36,6 +36,7 @@ import java.util.stream.Stream;
 
 /** Lookups by reading every row: slow and plainly right. Without a leader nothing can be said not to be there. */
 public final class ScanningLookups implements Lookups {
+    private volatile CompletableFuture<Map<Integer, Long>> barrier = CompletableFuture.completedFuture(Map.of());
     private static final Comparator<Allocation> ORDER = Comparator.comparing(
                     (Allocation allocation) -> allocation.prefix().family())
             .thenComparing(
@@ -133,7 +134,13 @@ public final class ScanningLookups implements Lookups {
     public CompletableFuture<Map<Integer, Long>> awaitConsistency(
             ReadConsistency demand, Supplier<Set<Integer>> segments, long deadlineNanos) {
         lastDemand = demand;
-        return CompletableFuture.completedFuture(Map.of());
+        return barrier;
+    }
+
+    /** Makes each later read barrier wait for the returned future. */
+    public CompletableFuture<Map<Integer, Long>> holdBarriers() {
+        barrier = new CompletableFuture<>();
+        return barrier;
     }
 
     @Override

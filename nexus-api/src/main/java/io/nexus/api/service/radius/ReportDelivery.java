@@ -12,6 +12,7 @@ import io.nexus.api.service.radius.packet.Subscriber;
 import io.nexus.api.service.radius.report.ReportObserver;
 import io.nexus.api.service.radius.session.RadiusLease;
 import io.nexus.api.service.radius.session.RadiusSessions;
+import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.read.StoredUnit;
 import io.nexus.statemachine.command.Outcome.Reported;
 import io.nexus.statemachine.command.SessionCommand.Report;
@@ -74,6 +75,9 @@ final class ReportDelivery {
     private final ReportObserver observer;
     private final CallContext context;
     private final Map<String, List<Prefix>> namedByPool = new LinkedHashMap<>();
+    /** The packet's addresses that no pool in the local catalogue contains. A link-local address needs no pool. */
+    private final List<ReportedAddresses.Entry> uncovered = new ArrayList<>();
+
     private final Map<Integer, Long> classUnitByInstance = new HashMap<>();
     private final Set<RadiusAttribute> classKinds = EnumSet.noneOf(RadiusAttribute.class);
     private final Map<String, CompletableFuture<Reported>> sent = new LinkedHashMap<>();
@@ -110,6 +114,48 @@ final class ReportDelivery {
     /** Fails if any pool could not be reached, after all the others have the report. */
     CompletableFuture<List<Reported>> deliver(Subscriber subscriber, String space) {
         List<String> classPoolIds = locate(subscriber, space);
+        CompletableFuture<?> caughtUp = awaitNewPools();
+        return caughtUp.exceptionally(thrown -> null)
+                .thenCompose(done -> {
+                    for (ReportedAddresses.Entry entry : uncovered) {
+                        if (!locate(entry, null, space)) {
+                            observer.uncovered(space, entry);
+                        }
+                    }
+                    return sendToPools(subscriber, classPoolIds);
+                })
+                .thenCompose(done -> {
+                    if (!sent.isEmpty()) {
+                        return Futures.all(List.copyOf(sent.values()));
+                    }
+                    // The address may be in a pool that only other nodes know.
+                    pools.replicaFreshness().requireRecentCatalogue();
+                    return caughtUp.thenApply(current -> List.<Reported>of());
+                })
+                .thenApply(outcomes -> {
+                    observer.delivered(outcomes);
+                    return outcomes;
+                });
+    }
+
+    /**
+     * Catches up the catalogue if a new session uses an address outside the known pools. A pool that was created just before
+     * the session could otherwise allocate that address. A stale catalogue is not awaited, because its leader is
+     * probably unreachable.
+     */
+    private CompletableFuture<?> awaitNewPools() {
+        ReplicaFreshness replicas = pools.replicaFreshness();
+        if (uncovered.isEmpty()
+                || packet.report.is(Flag.STOP)
+                || packet.sessionSeconds >= NEW_SESSION_SECONDS
+                || ReplicaFreshness.isCatalogueStale(replicas.cluster())) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return replicas.awaitCatalogue(
+                Requests.Freshness.LINEARIZABLE, Futures.partialDeadline(context.deadlineNanos(), 4));
+    }
+
+    private CompletableFuture<?> sendToPools(Subscriber subscriber, List<String> classPoolIds) {
         // A pool leases a free address that the packet names, because it is in use. A user of a foreign realm must not
         // hold it.
         SessionReport naming =
@@ -125,18 +171,7 @@ final class ReportDelivery {
                     sendToOtherLeases(holder, anchors);
                     return matches();
                 }))
-                .thenCompose(found -> sendToUnseenPools(subscriber, found))
-                .thenCompose(done -> {
-                    if (sent.isEmpty()) {
-                        pools.replicaFreshness()
-                                .requireRecentCatalogue(); // the address may be in a pool that only other nodes know
-                    }
-                    return Futures.all(List.copyOf(sent.values()));
-                })
-                .thenApply(outcomes -> {
-                    observer.delivered(outcomes);
-                    return outcomes;
-                });
+                .thenCompose(found -> sendToUnseenPools(subscriber, found));
     }
 
     /**
@@ -163,21 +198,26 @@ final class ReportDelivery {
                 .forEachOrdered(unit ->
                         known.putIfAbsent(unit.prefix(), unit.pool().spec().id()));
         for (ReportedAddresses.Entry entry : packet.addresses.entries()) {
-            List<PoolEntry> overlapped = Optional.ofNullable(known.get(entry.prefix()))
-                    .map(id -> context.directory().byId(id))
-                    .or(() -> pools.containing(space, entry.prefix(), context))
-                    .map(List::of)
-                    .orElseGet(() -> pools.overlapping(space, entry.prefix(), context));
-            if (overlapped.isEmpty()) {
-                observer.uncovered(space, entry);
-            }
-            for (PoolEntry pool : overlapped) {
-                if (!entry.isSubnetOf(pool.spec())) {
-                    name(pool.spec(), entry.prefix());
-                }
+            if (!locate(entry, known.get(entry.prefix()), space) && !entry.isLinkLocal()) {
+                uncovered.add(entry);
             }
         }
         return classPoolIds;
+    }
+
+    /** Names the address in its pools, and returns false if it has none. */
+    private boolean locate(ReportedAddresses.Entry entry, @Nullable String knownPoolId, String space) {
+        List<PoolEntry> overlapped = Optional.ofNullable(knownPoolId)
+                .map(id -> context.directory().byId(id))
+                .or(() -> pools.containing(space, entry.prefix(), context))
+                .map(List::of)
+                .orElseGet(() -> pools.overlapping(space, entry.prefix(), context));
+        for (PoolEntry pool : overlapped) {
+            if (!entry.isSubnetOf(pool.spec())) {
+                name(pool.spec(), entry.prefix());
+            }
+        }
+        return !overlapped.isEmpty();
     }
 
     /**

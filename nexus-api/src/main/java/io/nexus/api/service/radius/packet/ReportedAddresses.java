@@ -17,7 +17,13 @@ public record ReportedAddresses(List<Entry> entries) {
     /** RFC 2865, section 5.8: the BNG or the user selects the address. */
     private static final List<String> UNASSIGNED = List.of("255.255.255.254", "255.255.255.255");
 
+    private static final Prefix LINK_LOCAL = new Prefix(Family.IPV6, 0xfe80L << 48, 0, 10);
+
     public record Entry(RadiusAttribute attribute, Prefix prefix) {
+        public boolean isLinkLocal() {
+            return LINK_LOCAL.contains(prefix);
+        }
+
         /** True for the prefix of a link that has a whole pool of single addresses. All subscribers on the link share it. */
         public boolean isSubnetOf(PoolSpec pool) {
             return attribute == RadiusAttribute.FRAMED_IPV6_PREFIX

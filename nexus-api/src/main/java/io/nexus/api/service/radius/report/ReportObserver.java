@@ -6,7 +6,6 @@ import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.packet.ReportedAddresses;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.Bng;
-import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.LeaseMatch;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
@@ -15,8 +14,6 @@ import java.util.List;
 
 /** Tells the {@link RadiusCounters} what became of one Start, Interim-Update or Stop. Thread-safe; never blocks. */
 public final class ReportObserver {
-    private static final Prefix LINK_LOCAL = new Prefix(Family.IPV6, 0xfe80L << 48, 0, 10);
-
     private final RadiusCounters counters;
     private final Bng bng;
     private final boolean isStop;
@@ -33,11 +30,10 @@ public final class ReportObserver {
         counters.reported(bng, isInterimUpdate);
     }
 
-    /** Notes an address that none of the caller's pools contains. A link-local address needs no pool. */
+    /** Notes an address that none of the caller's pools contains. */
     public void uncovered(String space, ReportedAddresses.Entry entry) {
-        Prefix unit = entry.prefix();
-        if (!isStop && !LINK_LOCAL.contains(unit)) {
-            counters.uncovered(bng, RequestValidator.space(space), entry.attribute(), unit);
+        if (!isStop) {
+            counters.uncovered(bng, RequestValidator.space(space), entry.attribute(), entry.prefix());
         }
     }
 

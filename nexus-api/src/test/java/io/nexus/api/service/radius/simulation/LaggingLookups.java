@@ -9,6 +9,7 @@ import io.nexus.api.service.history.HistoryResult;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.lookup.Lookups;
 import io.nexus.api.service.read.LookupResult;
+import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
@@ -93,7 +94,12 @@ final class LaggingLookups implements Lookups {
     @Override
     public CompletableFuture<Map<Integer, Long>> awaitConsistency(
             ReadConsistency demand, Supplier<Set<Integer>> segments, long deadlineNanos) {
-        throw new UnsupportedOperationException("the simulated replica cannot catch up on demand");
+        if (!segments.get().equals(Set.of(ClusterPlan.META_SEGMENT))) {
+            throw new UnsupportedOperationException("only the simulated catalogue can catch up on demand");
+        }
+        // Every step reaches the replica within the run's longest lag.
+        return CompletableFuture.supplyAsync(
+                Map::of, task -> run.loop().after(run.faults().lagMillisMax(), task));
     }
 
     @Override
