@@ -86,7 +86,8 @@ export class Cluster {
 
   /**
    * Calls the first node as the admin, and resolves to the JSON response. Repeats a call that the node has rejected as
-   * retryable, as it does during an election.
+   * retryable, as it does during an election. After a write, waits until the node's replicas have it, because the page
+   * reads them without a consistency token.
    *
    * @param {string} method
    * @param {string} path below /api/v1/
@@ -97,6 +98,9 @@ export class Cluster {
     for (;;) {
       const response = await this.#send(this.nodes[0], method, `api/v1/${path}`, body);
       if (response.status < 300) {
+        if (method !== "GET") {
+          await this.api("GET", "pools?owner=true");
+        }
         return JSON.parse(response.text || "{}");
       }
       if (![503, 504].includes(response.status) || Date.now() > deadline) {
