@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes one accounting report to every pool in which its line has a lease, and to no other, so that an unavailable Raft
- * group holds up only its own subscribers.
+ * group holds up only its own subscribers. Only a new session with an address outside the known pools waits for the meta group.
  *
  * <p>The pools that the packet names, by address or Class, come first. The leases that they match, called anchors,
  * identify the holder and the line, even under a rewritten name. The local replica then shows the line's other pools.
@@ -61,7 +61,7 @@ import org.jspecify.annotations.Nullable;
 final class ReportDelivery {
     private static final Reported NOTHING = new Reported(List.of(), List.of(), false, null);
 
-    /** A session this new may have leases that the replica lacks, even if it names only a static address outside all pools. */
+    /** The local replicas may lack the leases and the pools of a session this new. */
     private static final long NEW_SESSION_SECONDS = 60;
 
     /** The most units of a pool that a report leases. A /48 in a pool of /56 prefixes has this many. */
@@ -75,7 +75,7 @@ final class ReportDelivery {
     private final ReportObserver observer;
     private final CallContext context;
     private final Map<String, List<Prefix>> namedByPool = new LinkedHashMap<>();
-    /** The packet's addresses that no pool in the local catalogue contains. A link-local address needs no pool. */
+    /** The packet's addresses that had no pool before the read barrier. A link-local address needs none. */
     private final List<ReportedAddresses.Entry> uncovered = new ArrayList<>();
 
     private final Map<Integer, Long> classUnitByInstance = new HashMap<>();
@@ -111,26 +111,28 @@ final class ReportDelivery {
         this.context = context;
     }
 
-    /** Fails if any pool could not be reached, after all the others have the report. */
+    /** Fails if the read barrier fails or a pool cannot be reached, after all the other pools have the report. */
     CompletableFuture<List<Reported>> deliver(Subscriber subscriber, String space) {
         List<String> classPoolIds = locate(subscriber, space);
-        CompletableFuture<?> caughtUp = awaitNewPools();
+        // A stale catalogue is not awaited, because its leader is probably unreachable.
+        boolean wasStale = !uncovered.isEmpty() && isCatalogueStale();
+        CompletableFuture<?> caughtUp = wasStale ? CompletableFuture.completedFuture(null) : awaitNewPools();
         return caughtUp.exceptionally(thrown -> null)
                 .thenCompose(done -> {
                     for (ReportedAddresses.Entry entry : uncovered) {
-                        if (!locate(entry, null, space)) {
+                        if (!addToPools(entry, null, space)) {
                             observer.uncovered(space, entry);
                         }
                     }
                     return sendToPools(subscriber, classPoolIds);
                 })
                 .thenCompose(done -> {
-                    if (!sent.isEmpty()) {
-                        return Futures.all(List.copyOf(sent.values()));
+                    if (sent.isEmpty() && (wasStale || isCatalogueStale())) {
+                        // The address may be in a pool that only other nodes know.
+                        throw ReplicaFreshness.staleCatalogue();
                     }
-                    // The address may be in a pool that only other nodes know.
-                    pools.replicaFreshness().requireRecentCatalogue();
-                    return caughtUp.thenApply(current -> List.<Reported>of());
+                    return Futures.all(List.copyOf(sent.values()))
+                            .thenCombine(caughtUp, (outcomes, current) -> outcomes);
                 })
                 .thenApply(outcomes -> {
                     observer.delivered(outcomes);
@@ -138,21 +140,20 @@ final class ReportDelivery {
                 });
     }
 
+    private boolean isCatalogueStale() {
+        return ReplicaFreshness.isCatalogueStale(pools.replicaFreshness().cluster());
+    }
+
     /**
-     * Catches up the catalogue if a new session uses an address outside the known pools. A pool that was created just before
-     * the session could otherwise allocate that address. A stale catalogue is not awaited, because its leader is
-     * probably unreachable.
+     * Runs a read barrier on the catalogue if a new session uses an address outside the known pools. A pool that was created
+     * just before the session could otherwise allocate that address.
      */
     private CompletableFuture<?> awaitNewPools() {
-        ReplicaFreshness replicas = pools.replicaFreshness();
-        if (uncovered.isEmpty()
-                || packet.report.is(Flag.STOP)
-                || packet.sessionSeconds >= NEW_SESSION_SECONDS
-                || ReplicaFreshness.isCatalogueStale(replicas.cluster())) {
+        if (uncovered.isEmpty() || packet.report.is(Flag.STOP) || packet.sessionSeconds >= NEW_SESSION_SECONDS) {
             return CompletableFuture.completedFuture(null);
         }
-        return replicas.awaitCatalogue(
-                Requests.Freshness.LINEARIZABLE, Futures.partialDeadline(context.deadlineNanos(), 4));
+        return pools.replicaFreshness()
+                .awaitCatalogue(Requests.Freshness.LINEARIZABLE, Futures.partialDeadline(context.deadlineNanos(), 4));
     }
 
     private CompletableFuture<?> sendToPools(Subscriber subscriber, List<String> classPoolIds) {
@@ -198,7 +199,7 @@ final class ReportDelivery {
                 .forEachOrdered(unit ->
                         known.putIfAbsent(unit.prefix(), unit.pool().spec().id()));
         for (ReportedAddresses.Entry entry : packet.addresses.entries()) {
-            if (!locate(entry, known.get(entry.prefix()), space) && !entry.isLinkLocal()) {
+            if (!addToPools(entry, known.get(entry.prefix()), space) && !entry.isLinkLocal()) {
                 uncovered.add(entry);
             }
         }
@@ -206,7 +207,7 @@ final class ReportDelivery {
     }
 
     /** Names the address in its pools, and returns false if it has none. */
-    private boolean locate(ReportedAddresses.Entry entry, @Nullable String knownPoolId, String space) {
+    private boolean addToPools(ReportedAddresses.Entry entry, @Nullable String knownPoolId, String space) {
         List<PoolEntry> overlapped = Optional.ofNullable(knownPoolId)
                 .map(id -> context.directory().byId(id))
                 .or(() -> pools.containing(space, entry.prefix(), context))

@@ -84,13 +84,18 @@ public record ReplicaFreshness(
     /** Throws STALE_READ if the local catalogue is stale. Call it before reporting that an entry does not exist. */
     public void requireRecentCatalogue() {
         if (isCatalogueStale(cluster)) {
-            throw Problem.retry(
-                            Reason.STALE_READ,
-                            Duration.ofSeconds(1),
-                            "This node has had no recent contact with the catalogue's leader, so it may not know every"
-                                    + " pool or ISP. Retry, or use another node.")
-                    .exception();
+            throw staleCatalogue();
         }
+    }
+
+    /** Returns the error of {@link #requireRecentCatalogue}. */
+    public static RuntimeException staleCatalogue() {
+        return Problem.retry(
+                        Reason.STALE_READ,
+                        Duration.ofSeconds(1),
+                        "This node has had no recent contact with the catalogue's leader, so it may not know every"
+                                + " pool or ISP. Retry, or use another node.")
+                .exception();
     }
 
     public String selfId() {

@@ -59,11 +59,21 @@ class ReportInANewPoolTest {
     }
 
     @Test
-    void unreachableCatalogue_failsOnlyAStartThatReachesNoPool() throws Exception {
+    void failedBarrier_failsTheStartAfterTheKnownPoolsHaveIt() {
         barrier.completeExceptionally(
                 Problem.of(Reason.OWNER_UNREACHABLE, "no leader").exception());
 
         assertThatThrownBy(() -> report(Map.of()).get()).hasMessageContaining("no leader");
+        assertThatThrownBy(() -> report(KNOWN_PREFIX).get()).hasMessageContaining("no leader");
+
+        assertThat(poolsWithALease()).containsExactly("known");
+    }
+
+    @Test
+    void staleCatalogue_failsOnlyAStartThatReachesNoPool() throws Exception {
+        node.cluster.ageMillis.set(10_000);
+
+        assertThatThrownBy(() -> report(Map.of()).get()).hasMessageContaining("no recent contact");
         report(KNOWN_PREFIX).get();
 
         assertThat(poolsWithALease()).containsExactly("known");
