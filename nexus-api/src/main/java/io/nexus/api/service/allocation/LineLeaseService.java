@@ -83,7 +83,7 @@ public final class LineLeaseService {
         return access.router().featureLevel() >= FeatureLevel.LEVEL_1;
     }
 
-    /** The feature level whose RADIUS rules apply: 1 or 2. */
+    /** The feature level whose RADIUS rules apply: 1 or 2. A cluster at level 3 uses the rules of level 2. */
     public int featureLevel() {
         return Math.max(FeatureLevel.LEVEL_1, Math.min(access.router().featureLevel(), FeatureLevel.LEVEL_2));
     }
