@@ -53,10 +53,6 @@ final class RandomSessionCommands {
         sessions.add(new Session(lease.instance(), lease.owner(), login.attempt(), lease.prefix(), lease.unit()));
     }
 
-    boolean hasLogin() {
-        return !sessions.isEmpty();
-    }
-
     /** Returns a new login to the pool, or a command for a recent login to any pool. */
     Command next(int instance, long nowMillis) {
         if (sessions.isEmpty() || random.nextInt(3) == 0) {
@@ -74,11 +70,6 @@ final class RandomSessionCommands {
                         session.instance, bng, oneIn(3), nowMillis - random.nextInt(3_000), random.nextInt(3));
             default -> report(session, oneIn(4) ? sessionId() : session.attempt.sessionId(), nowMillis);
         };
-    }
-
-    /** Returns a report for the first login under one of many session ids, so that its lease overflows. */
-    Command crowdingReport(long nowMillis) {
-        return report(sessions.get(0), "b" + random.nextInt(100), nowMillis);
     }
 
     /** Returns a lease that an import from a DHCP server creates, under an identity that no login would choose. */

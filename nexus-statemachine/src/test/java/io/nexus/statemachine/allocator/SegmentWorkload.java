@@ -6,6 +6,7 @@ import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.Envelope;
+import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.RestoreCommand;
 import io.nexus.statemachine.command.SeatCommand;
@@ -16,6 +17,7 @@ import io.nexus.statemachine.compat.Replica;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.Orphan;
@@ -28,7 +30,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
-/** Applies a seeded sequence of every segment command to a replica, for the command log fixture. */
+/** Applies a seeded sequence of the segment commands of feature levels 0 and 1 to a replica, for the command log fixture. */
 public final class SegmentWorkload {
     public static final int SEGMENT = TestSegment.SEGMENT;
 
@@ -58,12 +60,13 @@ public final class SegmentWorkload {
         retries = new RandomRetries(random.split());
     }
 
-    /** Runs random traffic, a recovery, a restore and the removal of the pools. */
+    /** Runs random traffic, the start of the expiry rules of feature level 2, a recovery, a restore and the removal of the pools. */
     public void runMixed() {
         List<Command> opening = commands.opening();
         apply(opening);
         apply(rangePools.opening());
         traffic();
+        apply(List.of(new ExpiryCommand.SetLimits(new ExpiryLimits(600_000, 60_000))));
         PoolEntry range = rangePools.ipv4Range();
         List<RowChange> earlier = rowsOf(1);
         List<RowChange> earlierOfRange = rowsOf(range.instance());
@@ -76,33 +79,6 @@ public final class SegmentWorkload {
         apply(List.of(new Command.EndPool(1), new Command.EndPool(2), new Command.SealPool(RESTORED_POOL)));
         nowMillis += 3_600_000;
         applyDue();
-    }
-
-    /** Releases more sessions of one gateway than one entry changes, so that FinishRelease has work to do. */
-    public void runLargeGatewayRelease() {
-        apply(List.of(new Command.OpenPool(TestSegment.entry(TestSegment.spec("10.8.0.0/19", 32, 600), 1))));
-        List<Command> logins = new ArrayList<>();
-        for (int i = 0; i < BngReleaseHandler.ROWS_PER_BATCH + 20; i++) {
-            logins.add(new Command.Allocate(
-                    1, Identity.of("s" + i), TestSegment.NO_MAC, null, null, 0, new Attachment("g0", "")));
-        }
-        apply(logins);
-        nowMillis += 1_000;
-        apply(List.of(new Command.ReleaseGateway(1, "g0")));
-        apply(List.of(logins.get(logins.size() - 1)));
-        applyDue();
-    }
-
-    /** Reports more RADIUS sessions for one lease than its row can list. */
-    public void runCrowdedLease() {
-        apply(List.of(new Command.OpenPool(TestSegment.entry(TestSegment.spec("10.8.0.0/24", 32, 600), 1))));
-        while (!sessions.hasLogin()) {
-            apply(List.of(sessions.next(1, nowMillis)));
-        }
-        for (int i = 0; i < 200; i++) {
-            nowMillis += 1_000;
-            apply(List.of(sessions.crowdingReport(nowMillis)));
-        }
     }
 
     private void traffic() {
@@ -177,7 +153,7 @@ public final class SegmentWorkload {
     }
 
     /** Returns an allocation in a pool of another segment. */
-    private static Allocation remote(Identity owner) {
+    public static Allocation remote(Identity owner) {
         long start = TestSegment.START;
         return new Allocation(
                 "remote",

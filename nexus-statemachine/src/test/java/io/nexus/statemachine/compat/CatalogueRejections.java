@@ -36,9 +36,6 @@ import java.util.stream.IntStream;
 
 /** Makes a newly bootstrapped meta group store each rejection of a command for a pool, a pool group or an ISP. */
 final class CatalogueRejections {
-    private static final int GROUPS_MAX = 10_000;
-    private static final int ISPS_MAX = 10_000;
-
     private final CommandScript script;
 
     CatalogueRejections(CommandScript script) {
@@ -53,14 +50,6 @@ final class CatalogueRejections {
         isps();
         ispFields();
         rebuiltCatalogue();
-    }
-
-    void runLimits() {
-        create(pool("a", "10.0.0.0/24"));
-        script.acceptMany(GROUPS_MAX, i -> new CatalogueCommand.CreateGroup("g" + i, List.of("a")));
-        script.reject(new CatalogueCommand.CreateGroup("surplus", List.of("a")));
-        script.acceptMany(ISPS_MAX, i -> new CatalogueCommand.PutIsp(isp("i" + i, "", List.of()), 0));
-        reject(isp("surplus", "", List.of()));
     }
 
     private void newPools() {

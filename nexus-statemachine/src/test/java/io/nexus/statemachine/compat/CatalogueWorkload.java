@@ -244,6 +244,7 @@ final class CatalogueWorkload {
             case 0 -> PoolSpecs.pool(spec.id(), network + random.nextInt(50) + "-" + network + "200");
             case 1 -> PoolSpecs.withAllAddresses(spec);
             case 2 -> PoolSpecs.withAttribute(spec, RadiusAttribute.of(spec));
+            case 3, 4 -> PoolSpecs.withBlocks(spec, spec.cidr().length() + random.nextInt(5));
             default -> spec;
         };
     }

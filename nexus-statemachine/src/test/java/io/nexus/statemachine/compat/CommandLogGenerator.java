@@ -11,43 +11,60 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Writes the command log fixture. {@code scripts/pin-release} runs it with the release's jars on the class path. */
+/**
+ * Writes the command log fixture. {@code scripts/pin-release} runs it with the release's jars on the class path. The logs
+ * of earlier releases stay in the repository, so the generator concentrates on the newest feature level.
+ */
 public final class CommandLogGenerator {
     static final String FILE = "commands.txt.gz";
-
-    private static final int SEGMENT_LOGS = 12;
-    private static final int CATALOGUE_LOGS = 4;
 
     private CommandLogGenerator() {}
 
     /** Takes one argument: the fixture directory. */
     public static void main(String[] args) throws IOException {
         List<CommandLog> logs = new ArrayList<>();
-        for (int i = 1; i <= SEGMENT_LOGS; i++) {
-            long seed = i;
+        WorkloadSeeds.sessions()
+                .forEach(seed ->
+                        logs.add(segmentScript("sessions-" + seed, script -> new SessionWorkload(script, seed).run())));
+        WorkloadSeeds.liveness()
+                .forEach(seed -> logs.add(
+                        segmentScript("liveness-" + seed, script -> new LivenessWorkload(script, seed).run())));
+        WorkloadSeeds.prefixes()
+                .forEach(seed ->
+                        logs.add(segmentScript("prefixes-" + seed, script -> new PrefixWorkload(script, seed).run())));
+        WorkloadSeeds.mixed().forEach(seed -> {
             logs.add(log("segment-" + seed, SEGMENT, replica -> new SegmentWorkload(replica, seed).runMixed()));
-        }
-        logs.add(log("gateway-release", SEGMENT, replica -> new SegmentWorkload(replica, 0).runLargeGatewayRelease()));
-        logs.add(log("crowded-lease", SEGMENT, replica -> new SegmentWorkload(replica, 0).runCrowdedLease()));
-        for (int i = 1; i <= CATALOGUE_LOGS; i++) {
-            long seed = i;
             logs.add(log("catalogue-" + seed, META_SEGMENT, replica -> new CatalogueWorkload(replica, seed).run()));
-        }
+        });
+        LoginScenarios.logs().forEach(logs::add);
+        ReportScenarios.logs().forEach(logs::add);
+        TimingScenarios.logs().forEach(logs::add);
+        logs.addAll(scriptedLogs());
         logs.addAll(rejectionLogs());
         CommandLog.write(Path.of(args[0], FILE), logs);
     }
 
-    /** Returns logs that store every rejection text that a replica can store. */
+    private static List<CommandLog> scriptedLogs() {
+        return List.of(
+                segmentScript("full-session-list", script -> new SessionLimitScript(script).runFullSessionList()),
+                segmentScript("relay-limit", script -> new SessionLimitScript(script).runRelayLimit()),
+                segmentScript("large-restart", script -> new SessionLimitScript(script).runLargeRestart()),
+                segmentScript("unfinished-release", script -> new SessionLimitScript(script).runUnfinishedRelease()),
+                segmentScript("line-limit", script -> new SessionLimitScript(script).runLineLimit()),
+                segmentScript("missing-pool", script -> new SessionLimitScript(script).runMissingPool()),
+                segmentScript("block-release-limit", script -> new BlockScript(script).runReleaseLimit()),
+                metaScript("block-pools", script -> new BlockScript(script).runCatalogue()));
+    }
+
+    /** Returns logs that store every rejection text, except those of size limits that a released log has reached. */
     static List<CommandLog> rejectionLogs() {
         return List.of(
                 segmentScript("segment-rejections", script -> new SegmentRejections(script).run()),
-                segmentScript("reservation-limit", script -> new SegmentRejections(script).runReservationLimit()),
                 blockLog(),
                 metaScript("membership-rejections", script -> new MembershipRejections(script).run()),
                 metaScript("catalogue-rejections", script -> new CatalogueRejections(script).run()),
-                metaScript("catalogue-limits", script -> new CatalogueRejections(script).runLimits()),
                 metaScript("credential-rejections", script -> new CredentialRejections(script).run()),
-                metaScript("credential-limits", script -> new CredentialRejections(script).runLimits()));
+                metaScript("grants", script -> new GrantScript(script).run()));
     }
 
     static CommandLog blockLog() {

@@ -21,8 +21,6 @@ import java.util.TreeMap;
 
 /** Makes a newly bootstrapped meta group store each rejection of a credential command. */
 final class CredentialRejections {
-    private static final int CREDENTIALS_MAX = 10_000;
-    private static final int SIGNING_KEYS_MAX = 100;
     private static final AdminGuard GUARD = new AdminGuard(false, List.of());
 
     /** One for each message of the address parser, which the rules for networks pass on. */
@@ -59,18 +57,6 @@ final class CredentialRejections {
         conflicts();
         expiryAndRevocation();
         restores();
-    }
-
-    void runLimits() {
-        script.acceptMany(SIGNING_KEYS_MAX, i -> create(credential("s" + i, Kind.SIGNING_KEY, hash(i))));
-        script.reject(create(credential("surplus", Kind.SIGNING_KEY, hash(-1))));
-        script.acceptMany(
-                CREDENTIALS_MAX - SIGNING_KEYS_MAX, i -> create(credential("c" + i, Kind.CERTIFICATE, "c" + i)));
-        script.reject(create(key("surplus", -1)));
-        script.reject(new RestoreCredential(key("surplus", -1)));
-        // A revoked row makes room.
-        script.accept(new RevokeCredential("c0", GUARD));
-        script.accept(create(key("surplus", -1)));
     }
 
     private void fields() {

@@ -13,7 +13,6 @@ import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Claimant;
-import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
@@ -33,7 +32,6 @@ final class SegmentRejections {
     private static final Identity JANE = Identity.of("jane");
     private static final Identity GHOST = Identity.of("ghost");
     private static final Attachment TOO_LONG = new Attachment("g".repeat(65), "");
-    private static final int RESERVATIONS_MAX = 65_536;
 
     private final CommandScript script;
     private int lastInstance;
@@ -47,15 +45,6 @@ final class SegmentRejections {
         reservations();
         bindings();
         returningSubscribers();
-    }
-
-    void runReservationLimit() {
-        int pool = open(pool("p", "10.0.0.0/15")).instance();
-        script.acceptMany(
-                RESERVATIONS_MAX,
-                i -> new Command.Reserve(
-                        pool, new Prefix(Family.IPV4, 0, 0x0a00_0100 + i, 32), Claimant.subscriber("s" + i)));
-        script.reject(new Command.Reserve(pool, prefix("10.0.0.9"), Claimant.subscriber("jane")));
     }
 
     private void renewals() {

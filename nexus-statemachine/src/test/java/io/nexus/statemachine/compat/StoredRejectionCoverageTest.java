@@ -16,15 +16,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that the generator of the command logs stores every rejection text of this tree, so that the fixture of the
- * next release holds them all. The test looks for each string literal of the classes that write such texts.
+ * Checks that a released command log or the generator stores every rejection text of this tree, so that the fixtures hold
+ * them all after the next release. The test looks for each string literal of the classes that write such texts.
  */
 class StoredRejectionCoverageTest {
     private static final Path SOURCES = Path.of("src/main/java/io/nexus/statemachine");
     private static final Pattern CLASSES = Pattern.compile("(catalogue/\\w+"
             + "|allocator/(Rejections|RenewHandler|ReserveHandler|RequestedLease|PoolGroupBindingHandler|BlockHandler)"
             + "|model/(IspRules|CredentialRules|Ids|Quoted|Claimant|AddressChangeValidator|AddressPlan|AddressText"
-            + "|BlockLayout|Ipv4Text|Ipv6Text))\\.java");
+            + "|AddressRange|BlockLayout|Grants|Ipv4Text|Ipv6Text))\\.java");
 
     private static final String LITERAL = "\"(?:\\\\.|[^\"\\\\\\n])*+\"";
     private static final Pattern TOKEN =
@@ -71,21 +71,27 @@ class StoredRejectionCoverageTest {
             "Subscriber %s has no such allocation",
             "The segment count is",
             // No command is rejected with these texts.
+            "A range needs two addresses",
+            "The range ends before",
             "The key does not belong",
             "Unit ",
             " is outside ",
             "%s has a prefix length",
             "%s is not a netmask",
             "netmask %s is not",
+            "=",
             "-_.:@/");
 
     @Test
-    void everyRejectionText_isStoredByTheGenerator_orListedAsNeverStored() throws IOException {
-        String stored = CommandLogGenerator.rejectionLogs().stream()
+    void everyRejectionText_isStoredInALog_orListedAsNeverStored() throws IOException {
+        Stream<CommandLog> released = ReleasedLogs.all().stream().flatMap(release -> release.logs().stream());
+        String stored = Stream.concat(released, CommandLogGenerator.rejectionLogs().stream())
                 .flatMap(log -> log.entries().stream())
                 .flatMap(entry -> entry.decodedOutcomes().stream())
                 .filter(Outcome.Replayed.class::isInstance)
-                .map(outcome -> (Outcome.Rejected) Outcome.Replayed.unwrap(outcome))
+                .map(Outcome.Replayed::unwrap)
+                .filter(Outcome.Rejected.class::isInstance)
+                .map(Outcome.Rejected.class::cast)
                 .map(rejected -> rejected.field() + " " + rejected.detail())
                 .collect(Collectors.joining("\n"));
 
