@@ -33,7 +33,7 @@ record ReleasedLogs(String commit, List<CommandLog> logs) {
 
     /** Returns the release's highest feature level, to which {@link CatalogueWorkload} raises its cluster. */
     int featureLevel() {
-        return acceptedCommands()
+        return acceptedCommands(logs.stream().filter(log -> log.segment() == 0))
                 .mapToInt(command ->
                         command instanceof Command.RaiseFeatureLevel raise ? raise.level() : FeatureLevel.BASE)
                 .max()
@@ -42,7 +42,11 @@ record ReleasedLogs(String commit, List<CommandLog> logs) {
 
     /** Returns the commands that the release did not reject. A command inside a wrapper is not listed by itself. */
     Stream<Command> acceptedCommands() {
-        return logs.stream().flatMap(log -> log.entries().stream()).flatMap(entry -> {
+        return acceptedCommands(logs.stream());
+    }
+
+    private static Stream<Command> acceptedCommands(Stream<CommandLog> logs) {
+        return logs.flatMap(log -> log.entries().stream()).flatMap(entry -> {
             List<Envelope> envelopes = entry.decodedBatch().commands();
             List<Outcome> outcomes = entry.decodedOutcomes();
             return IntStream.range(0, outcomes.size())
