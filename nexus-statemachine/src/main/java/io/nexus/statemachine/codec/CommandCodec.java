@@ -193,6 +193,8 @@ public final class CommandCodec {
                     SessionCommandCodec.FIND_BNGS,
                     SessionCommandCodec.END_BNG_SESSIONS,
                     SessionCommandCodec.LOGIN_2,
+                    SessionCommandCodec.LOGIN_3,
+                    SessionCommandCodec.REPORT_3,
                     SessionCommandCodec.REPORT_2,
                     SessionCommandCodec.END_BNG_SESSIONS_2 -> SessionCommandCodec.read(type, reader);
             case ExpiryCommandCodec.SET_LIMITS, ExpiryCommandCodec.RELAY_HEARTBEAT ->

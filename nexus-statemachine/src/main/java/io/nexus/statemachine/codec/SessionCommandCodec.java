@@ -13,6 +13,7 @@ import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 
 /** Encodes {@link SessionCommand}. */
@@ -29,6 +30,14 @@ final class SessionCommandCodec {
     static final int REPORT_2 = 106;
     static final int END_BNG_SESSIONS_2 = 107;
 
+    // The forms of feature level 3 have the fields of level 2, and select other rules.
+    static final int LOGIN_3 = 116;
+    static final int REPORT_3 = 117;
+
+    // The types by feature level, from level 1.
+    private static final List<Integer> LOGINS = List.of(LOGIN, LOGIN_2, LOGIN_3);
+    private static final List<Integer> REPORTS = List.of(REPORT, REPORT_2, REPORT_3);
+
     private static final Flag[] FLAGS = Flag.values();
 
     private SessionCommandCodec() {}
@@ -36,7 +45,7 @@ final class SessionCommandCodec {
     static void write(ByteWriter writer, SessionCommand command) {
         boolean isLevel1 = command.requiredFeatureLevel() == FeatureLevel.LEVEL_1;
         if (command instanceof Login login) {
-            writeAttempt(writer.u8(isLevel1 ? LOGIN : LOGIN_2), login.attempt());
+            writeAttempt(writer.u8(LOGINS.get(login.requiredFeatureLevel() - 1)), login.attempt());
             CommandCodec.write(writer, login.step());
         } else if (command instanceof RollBackLogin rollback) {
             writer.u8(ROLL_BACK_LOGIN)
@@ -45,7 +54,10 @@ final class SessionCommandCodec {
                     .u64(rollback.attempt());
         } else if (command instanceof Report report) {
             ReportTiming timing = report.report().timing();
-            writeReport(writer.u8(timing == null ? REPORT : REPORT_2).vint31(report.instance()), report.report());
+            writeReport(
+                    writer.u8(timing == null ? REPORT : REPORTS.get(timing.featureLevel() - 1))
+                            .vint31(report.instance()),
+                    report.report());
             if (timing != null) {
                 writer.vint(timing.ageMillis()).vint(timing.eventMillis()).bool(timing.isUpdate());
             }
@@ -69,13 +81,12 @@ final class SessionCommandCodec {
 
     static Command read(int type, ByteReader reader) {
         return switch (type) {
-            case LOGIN -> readLogin(reader, FeatureLevel.LEVEL_1);
-            case LOGIN_2 -> readLogin(reader, FeatureLevel.LEVEL_2);
+            case LOGIN, LOGIN_2, LOGIN_3 -> readLogin(reader, LOGINS.indexOf(type) + 1);
             case ROLL_BACK_LOGIN -> new RollBackLogin(reader.vint31(), reader.string(), reader.u64());
-            case REPORT, REPORT_2 ->
+            case REPORT, REPORT_2, REPORT_3 ->
                 new Report(
                         reader.vint31(),
-                        readReport(reader, type == REPORT_2),
+                        readReport(reader, REPORTS.indexOf(type) + 1),
                         ListCodec.read(reader, PrefixCodec.BYTES_MIN, PrefixCodec::read),
                         reader.svint(),
                         reader.bool(),
@@ -114,10 +125,7 @@ final class SessionCommandCodec {
                 reader.bool(),
                 featureLevel);
         int step = reader.u8();
-        if (step == LOGIN
-                || step == LOGIN_2
-                || step == DedupCodec.ONCE
-                || step == DedupCodec.RETRY) { // bounds the recursion
+        if (LOGINS.contains(step) || step == DedupCodec.ONCE || step == DedupCodec.RETRY) { // bounds the recursion
             throw reader.malformed("A login cannot wrap command type " + step);
         }
         return new Login(CommandCodec.read(step, reader), attempt);
@@ -140,7 +148,7 @@ final class SessionCommandCodec {
                 .u64(report.sessionKey());
     }
 
-    private static SessionReport readReport(ByteReader reader, boolean hasTiming) {
+    private static SessionReport readReport(ByteReader reader, int featureLevel) {
         int bits = reader.vint((1 << FLAGS.length) - 1);
         Set<Flag> flags = EnumSet.noneOf(Flag.class);
         for (Flag flag : FLAGS) {
@@ -160,6 +168,8 @@ final class SessionCommandCodec {
                 reader.vint31(),
                 reader.vint(),
                 reader.u64(),
-                hasTiming ? new ReportTiming(reader.vint(), reader.vint(), reader.bool()) : null);
+                featureLevel == FeatureLevel.LEVEL_1
+                        ? null
+                        : new ReportTiming(reader.vint(), reader.vint(), reader.bool(), featureLevel));
     }
 }

@@ -8,7 +8,7 @@ package io.nexus.statemachine.model;
  * @param attempt unique to this handling of the request
  * @param leaseSeconds how long the login counts as a session without a report
  * @param rejectsSecondLine the user name may have only one line
- * @param featureLevel selects the rules that compare lines: 1 or 2
+ * @param featureLevel selects the rules that compare lines: 1 to 3
  */
 public record LoginAttempt(
         LeaseUsage.Binding binding,
@@ -32,7 +32,7 @@ public record LoginAttempt(
     }
 
     public LoginAttempt {
-        if (featureLevel < binding.line().requiredFeatureLevel() || featureLevel > FeatureLevel.LEVEL_2) {
+        if (featureLevel < binding.line().requiredFeatureLevel() || featureLevel > FeatureLevel.LEVEL_3) {
             throw new IllegalArgumentException("The feature level does not fit the login: " + featureLevel);
         }
         TextLimit.require("session id", sessionId, AccountingSession.ID_BYTES_MAX);

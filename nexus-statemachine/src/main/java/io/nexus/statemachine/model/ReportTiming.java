@@ -9,16 +9,25 @@ import java.time.Duration;
  * @param ageMillis how long ago the event was at least, by Acct-Delay-Time and the time spent in the RADIUS server
  * @param eventMillis Event-Timestamp, by the BNG's clock; 0 if absent
  * @param isUpdate the packet is an Interim-Update
+ * @param featureLevel selects the rules that apply the report: 2 or 3
  */
 @Internal
-public record ReportTiming(long ageMillis, long eventMillis, boolean isUpdate) {
+public record ReportTiming(long ageMillis, long eventMillis, boolean isUpdate, int featureLevel) {
     /** An Event-Timestamp that is older than this comes from a clock that is not set, as is usual after a boot. */
     private static final long EVENT_AGE_MILLIS_MAX = Duration.ofDays(30).toMillis();
 
     /** RADIUS counts whole seconds. */
     private static final long ROUNDING_MILLIS = 1_000;
 
+    /** Creates the timing of a report of feature level 2. */
+    public ReportTiming(long ageMillis, long eventMillis, boolean isUpdate) {
+        this(ageMillis, eventMillis, isUpdate, FeatureLevel.LEVEL_2);
+    }
+
     public ReportTiming {
+        if (featureLevel < FeatureLevel.LEVEL_2 || featureLevel > FeatureLevel.LEVEL_3) {
+            throw new IllegalArgumentException("The feature level does not fit the report: " + featureLevel);
+        }
         if (ageMillis < 0 || ageMillis > Expiry.MILLIS_MAX || eventMillis < 0 || eventMillis > Expiry.MILLIS_MAX) {
             throw new IllegalArgumentException("A time of an accounting packet is out of range");
         }
@@ -36,5 +45,9 @@ public record ReportTiming(long ageMillis, long eventMillis, boolean isUpdate) {
         return eventMillis == 0 || nowMillis - byTimestamp > EVENT_AGE_MILLIS_MAX
                 ? byDelay
                 : Math.min(byDelay, byTimestamp);
+    }
+
+    public ReportTiming atLevel(int level) {
+        return new ReportTiming(ageMillis, eventMillis, isUpdate, level);
     }
 }

@@ -87,7 +87,10 @@ public record SessionReport(
     }
 
     public int requiredFeatureLevel() {
-        return timing == null && !is(Flag.HAS_TAGGED_LEASE) ? line.requiredFeatureLevel() : FeatureLevel.LEVEL_2;
+        if (timing != null) {
+            return timing.featureLevel();
+        }
+        return is(Flag.HAS_TAGGED_LEASE) ? FeatureLevel.LEVEL_2 : line.requiredFeatureLevel();
     }
 
     public boolean is(Flag flag) {

@@ -83,9 +83,9 @@ public final class LineLeaseService {
         return access.router().featureLevel() >= FeatureLevel.LEVEL_1;
     }
 
-    /** The feature level whose RADIUS rules apply: 1 or 2. A cluster at level 3 uses the rules of level 2. */
+    /** The feature level whose RADIUS rules apply: 1 to 3. */
     public int featureLevel() {
-        return Math.max(FeatureLevel.LEVEL_1, Math.min(access.router().featureLevel(), FeatureLevel.LEVEL_2));
+        return Math.max(FeatureLevel.LEVEL_1, Math.min(access.router().featureLevel(), FeatureLevel.LEVEL_3));
     }
 
     /** Throws UPGRADE_REQUIRED for a limited caller at feature level 0, where RADIUS relies on session records that all tenants share. */

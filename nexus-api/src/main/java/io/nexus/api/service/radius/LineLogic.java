@@ -100,7 +100,9 @@ final class LineLogic implements SessionLogic {
             CallContext context) {
         ReportedAddresses addresses = ReportedAddresses.of(packet);
         ClassAttribute classAttribute = ClassAttribute.in(packet);
-        ReportTiming timing = level < FeatureLevel.LEVEL_2 ? null : packet.timing(records.nowMillis());
+        ReportTiming timing = level < FeatureLevel.LEVEL_2
+                ? null
+                : packet.timing(records.nowMillis()).atLevel(level);
         String nameProblem = Ids.subscriberProblem(packet.subscriber());
         boolean isNamed = nameProblem == null;
         if (nameProblem != null
