@@ -13,6 +13,7 @@ import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.BngRow;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -66,8 +67,7 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
                 .toList();
         // The line's port names are those of the BNG of its latest login.
         boolean isSameBng = users.stream().anyMatch(this::isAtLoginBng)
-                && (users.stream().allMatch(this::isAtLoginBng)
-                        || login.bng().hasLabel(lease.attachment().gateway()));
+                && (users.stream().allMatch(this::isAtLoginBng) || isAttachedToLoginBng(lease, users));
         AccessLine line = binding.line();
         boolean hasTwin = users.stream().anyMatch(session -> session.timing().hasTwin());
         boolean isSame = isSameSession(line, users)
@@ -109,6 +109,23 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
     public boolean isOtherLineOnline(AllocationRow lease) {
         boolean isOverdue = lease.usage().binding() != null && !lease.usage().isInUse(liveness.nowMillis());
         return !isOverdue && occupancy(lease, true) == LineOccupancy.OTHER_LINE;
+    }
+
+    /**
+     * True if the lease's gateway id means the login's BNG. Several BNGs may have that id, such as the factory name
+     * "MikroTik". From feature level 3 on, it means the one with the latest login.
+     */
+    private boolean isAttachedToLoginBng(AllocationRow lease, List<AccountingSession> users) {
+        String gateway = lease.attachment().gateway();
+        return login.bng().hasLabel(gateway)
+                && (login.featureLevel() < FeatureLevel.LEVEL_3
+                        || users.stream()
+                                .filter(session ->
+                                        isAtLoginBng(session) || session.bng().hasLabel(gateway))
+                                .max(Comparator.comparingLong(AccountingSession::loginAtMillis)
+                                        .thenComparing(session -> !isAtLoginBng(session)))
+                                .filter(this::isAtLoginBng)
+                                .isPresent());
     }
 
     private boolean isAtLoginBng(AccountingSession session) {
