@@ -3,6 +3,7 @@ package io.nexus.statemachine.allocator;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
@@ -154,14 +155,18 @@ record ReportMatcher(SessionReport report) {
 
     /**
      * From feature level 2 on, a session that began after a login without any identity, and that names its address, is that
-     * login's session under any user name.
+     * login's session under any user name. From level 3 on, the login may have a number if the report has no Class to compare
+     * it with.
      */
     private boolean startsAnonymousLogin(AccessLine line, List<AccountingSession> own) {
+        boolean ignoresNumber = report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3 && report.login() == 0;
         return report.timing() != null
                 && line.isUnknown()
                 && !own.isEmpty()
                 && own.stream()
-                        .allMatch(session -> session.isPending() && session.id().isEmpty() && session.login() == 0)
+                        .allMatch(session -> session.isPending()
+                                && session.id().isEmpty()
+                                && (ignoresNumber || session.login() == 0))
                 && own.stream()
                         .anyMatch(session ->
                                 report.beganAtMillis() + SessionTracker.CLOCK_SLACK_MILLIS >= session.seenAtMillis());

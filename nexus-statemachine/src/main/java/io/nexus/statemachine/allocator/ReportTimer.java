@@ -3,6 +3,7 @@ package io.nexus.statemachine.allocator;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionTiming;
@@ -76,7 +77,14 @@ final class ReportTimer {
         boolean statesBeginning = !timing.isUpdate() || beganAtMillis < sentAt - SessionTracker.CLOCK_SLACK_MILLIS;
         long otherUpAt = Math.max(other.loginAtMillis(), other.timing().measuredAtMillis() - TRANSIT_MILLIS_MAX);
         return timing.latestMillis(nowMillis, session.timing().clockOffsetMillis()) < otherUpAt
-                || (statesBeginning && beganAtMillis + SessionTracker.CLOCK_SLACK_MILLIS >= other.seenAtMillis());
+                || (statesBeginning && beganAtMillis + SessionTracker.CLOCK_SLACK_MILLIS >= reportedAtMillis(other));
+    }
+
+    /** From feature level 3 on, a replayed report shows that its session was up when it was sent, not when it arrived. */
+    private long reportedAtMillis(AccountingSession session) {
+        return timing.featureLevel() < FeatureLevel.LEVEL_3
+                ? session.seenAtMillis()
+                : ReportInterval.measuredAtMillis(session);
     }
 
     private static long loginAtMillis(SessionTracker.Result result) {
