@@ -15,6 +15,7 @@ import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.BngRow;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Decides whether a login comes from the line that uses a lease of its user name. The engine decides by it, and a node uses
@@ -39,7 +40,7 @@ import java.util.List;
  *   <li>The line has this IMSI, or at the same BNG this NAS-Port, or both this NAS-Port-Id and this line label.
  *   <li>The lease has only logins that are equal to this one, as when a request comes again through another proxy.
  *   <li>The lease has only logins that have not started for {@value #START_MILLIS_MAX} ms, and their BNG is not known to
- *       have lost its accounting. A line with another circuit id stays refused.
+ *       have lost its accounting. A line with another circuit id stays refused. See {@link DisplacedSessions}.
  * </ol>
  *
  * @param isNameShared the user name has further leases in the pool
@@ -62,19 +63,38 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
         if (!liveness.isInUse(lease)) {
             return LineOccupancy.VACANT;
         }
-        List<AccountingSession> users = lease.usage().sessions().stream()
-                .filter(session -> session.state() != AccountingSession.State.FOREIGN && liveness.isLive(session))
-                .toList();
+        boolean isSame = isBoundLine(lease, binding.line(), acceptsLikely)
+                || (acceptsLikely && isAbandoned(lease, binding.line()));
+        return isSame ? LineOccupancy.SAME_LINE : LineOccupancy.OTHER_LINE;
+    }
+
+    /** True if a login of feature level 3 may get the lease only because its logins have not started. */
+    boolean takesOver(AllocationRow lease) {
+        LeaseUsage.Binding binding = lease.usage().binding();
+        return login.featureLevel() >= FeatureLevel.LEVEL_3
+                && binding != null
+                && isAbandoned(lease, binding.line())
+                && !isBoundLine(lease, binding.line(), true);
+    }
+
+    private Stream<AccountingSession> liveSessions(AllocationRow lease) {
+        return lease.usage().sessions().stream()
+                .filter(session -> session.state() != AccountingSession.State.FOREIGN && liveness.isLive(session));
+    }
+
+    private boolean isBoundLine(AllocationRow lease, AccessLine line, boolean acceptsLikely) {
+        List<AccountingSession> users =
+                liveSessions(lease).filter(session -> !session.isDisplaced()).toList();
+        if (users.isEmpty()) {
+            return false;
+        }
         // The line's port names are those of the BNG of its latest login.
         boolean isSameBng = users.stream().anyMatch(this::isAtLoginBng)
                 && (users.stream().allMatch(this::isAtLoginBng) || isAttachedToLoginBng(lease, users));
-        AccessLine line = binding.line();
         boolean hasTwin = users.stream().anyMatch(session -> session.timing().hasTwin());
-        boolean isSame = isSameSession(line, users)
+        return isSameSession(line, users)
                 || ((acceptsLikely || !hasTwin) && isProven(line, users, isSameBng))
-                || (acceptsLikely && isLikely(line, users, isSameBng))
-                || (acceptsLikely && isAbandoned(lease, line, users));
-        return isSame ? LineOccupancy.SAME_LINE : LineOccupancy.OTHER_LINE;
+                || (acceptsLikely && isLikely(line, users, isSameBng));
     }
 
     /**
@@ -282,9 +302,9 @@ public record LineMatcher(LoginAttempt login, Attachment attachment, boolean isN
     }
 
     /** A report under another name may be the Start of the login, so an address that any session reports is not abandoned. */
-    private boolean isAbandoned(AllocationRow lease, AccessLine line, List<AccountingSession> users) {
+    private boolean isAbandoned(AllocationRow lease, AccessLine line) {
         return !differ(line.agentCircuit(), login.line().agentCircuit())
-                && users.stream().allMatch(this::isAbandonedLogin)
+                && liveSessions(lease).allMatch(this::isAbandonedLogin)
                 && liveness.foreignSessions(lease).isEmpty();
     }
 

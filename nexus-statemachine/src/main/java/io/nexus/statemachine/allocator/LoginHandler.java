@@ -16,6 +16,7 @@ import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Invariant;
+import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.Prefix;
@@ -253,7 +254,7 @@ final class LoginHandler {
      */
     private void record(UnitState lease, @Nullable UnitRow before, LoginAttempt attempt) {
         long now = transaction.clockMillis();
-        SessionList sessions = new SessionList(lease, transaction);
+        SessionList sessions = new SessionList(lease, usageForLogin(lease, before, attempt), transaction);
         if (sessions.has(session -> session.isPending() && session.attempt() == attempt.attempt())) {
             return; // an earlier step of the same login in a pool group
         }
@@ -283,11 +284,26 @@ final class LoginHandler {
         writer.write(lease, sessions.toUsage(binding.at(lease.row().attachment().gateway())));
     }
 
+    /** Displaces the logins from which this one takes the lease over. In doubt, the user name counts as shared. */
+    private LeaseUsage usageForLogin(UnitState lease, @Nullable UnitRow before, LoginAttempt attempt) {
+        LeaseUsage usage = lease.row().usage();
+        boolean takesOver = usage.binding() != null
+                && before instanceof AllocationRow existing
+                && new LineMatcher(
+                                attempt,
+                                lease.row().attachment(),
+                                true,
+                                transaction.guard().liveness(lease.pool()))
+                        .takesOver(existing);
+        return takesOver ? DisplacedSessions.bind(usage, attempt.line(), attempt.bng()) : usage;
+    }
+
     /** From feature level 2 on, a login without a line may also take over another line's login that never started. */
     private static boolean continuesSession(LoginAttempt attempt, SessionList sessions) {
         return attempt.featureLevel() < FeatureLevel.LEVEL_2
                 || (!attempt.sessionId().isEmpty()
                         && sessions.has(session -> session.isUser()
+                                && !session.isDisplaced()
                                 && session.id().equals(attempt.sessionId())
                                 && session.isAt(attempt.bng())));
     }

@@ -184,7 +184,18 @@ final class ReportHandler {
     }
 
     private boolean isOfSession(UnitState unitState, Reference reference) {
-        return isLineLease(unitState) && matcher.matches(unitState.row(), reference);
+        return isLineLease(unitState) && matcher.matches(rowForReport(unitState, reference), reference);
+    }
+
+    /** Returns the lease's row, bound to the line of a displaced session if the report comes from that line. */
+    private AllocationRow rowForReport(UnitState lease, Reference reference) {
+        AllocationRow row = lease.row();
+        if (!row.usage().hasDisplacedSession()) {
+            return row;
+        }
+        AllocationRow rebound = row.withUsage(
+                DisplacedSessions.bindToReporter(row.usage(), report), transaction.incarnation(), transaction.seq());
+        return matcher.matches(rebound, reference) ? rebound : row;
     }
 
     private boolean listsSession(long unit) {
@@ -196,15 +207,17 @@ final class ReportHandler {
 
     private boolean fitsWithoutAddress(long unit) {
         UnitState lease = transaction.unit(pool, unit);
-        Binding binding =
-                isOfSession(lease, Reference.UNNAMED) ? lease.row().usage().binding() : null;
+        Binding binding = isOfSession(lease, Reference.UNNAMED)
+                ? rowForReport(lease, Reference.UNNAMED).usage().binding()
+                : null;
         return binding != null && matcher.singlesOut(binding.line(), Reference.UNNAMED, false);
     }
 
     private void apply(long commandId, UnitState unitState, Reference reference) {
         if (isOfSession(unitState, reference)) {
             if (reference != Reference.REPLACED || report.is(Flag.STOP)) {
-                track(unitState, new SessionList(unitState, transaction), reference);
+                AllocationRow row = rowForReport(unitState, reference);
+                track(unitState, row, new SessionList(unitState, row.usage(), transaction), reference);
             }
         } else if (reference != Reference.NAMED) {
             return;
@@ -218,8 +231,7 @@ final class ReportHandler {
 
     /* --------------- a lease of the session's line --------------- */
 
-    private void track(UnitState lease, SessionList sessions, Reference reference) {
-        AllocationRow row = lease.row();
+    private void track(UnitState lease, AllocationRow row, SessionList sessions, Reference reference) {
         long now = transaction.clockMillis();
         Binding binding = row.usage().binding();
         if (binding == null) {
@@ -227,12 +239,7 @@ final class ReportHandler {
             binding = new Binding(report.line(), 1, false, 0, 0)
                     .at(row.attachment().gateway());
         } else if (revealsLine(binding, sessions, reference)) {
-            binding = new Binding(
-                    report.line(),
-                    binding.leases(),
-                    binding.hasIpv4(),
-                    binding.leaseSecondsMin(),
-                    binding.gatewayHash());
+            binding = binding.withLine(report.line());
         }
         boolean wasInUse =
                 sessions.has(AccountingSession::isUser) || row.usage().isInUse(sessions::isLive);
@@ -387,7 +394,7 @@ final class ReportHandler {
                     transaction.clockMillis(),
                     lease.row().expiresAtMillis()));
         }
-        track(lease, sessions, Reference.NAMED);
+        track(lease, lease.row(), sessions, Reference.NAMED);
     }
 
     /**

@@ -142,7 +142,8 @@ final class ReportTimer {
                         namesAddress || before.namesAddress(),
                         timing.isUpdate() || before.hasUpdated(),
                         before.hasTwin(),
-                        before.spannedBits()));
+                        before.spannedBits(),
+                        null));
     }
 
     private void record(ReportInterval measured, AccountingSession previous) {

@@ -16,7 +16,11 @@ final class SessionList {
     private final SessionLiveness liveness;
 
     SessionList(UnitState lease, BatchTransaction transaction) {
-        this.sessions = new ArrayList<>(lease.row().usage().sessions());
+        this(lease, lease.row().usage(), transaction);
+    }
+
+    SessionList(UnitState lease, LeaseUsage usage, BatchTransaction transaction) {
+        this.sessions = new ArrayList<>(usage.sessions());
         this.liveness = transaction.guard().liveness(lease.pool());
     }
 
@@ -89,7 +93,7 @@ final class SessionList {
         while (sessions.size() > LeaseUsage.SESSIONS_MAX) {
             makeRoom();
         }
-        return new LeaseUsage(binding, sessions);
+        return DisplacedSessions.bindByPrecedence(new LeaseUsage(binding, sessions));
     }
 
     private static boolean countsForBundle(AccountingSession session, List<AccountingSession> live) {

@@ -172,9 +172,9 @@ final class SessionTracker {
         return report.login() != 0 && session.login() == report.login() && isAnonymousLogin(session);
     }
 
-    /** A login whose Access-Request had no session id. */
+    /** A login of the bound line whose Access-Request had no session id. */
     private boolean isAnonymousLogin(AccountingSession session) {
-        return session.isPending() && session.id().isEmpty() && session.isAt(report.bng());
+        return session.isPending() && !session.isDisplaced() && session.id().isEmpty() && session.isAt(report.bng());
     }
 
     private boolean isClaimable(AccountingSession session) {

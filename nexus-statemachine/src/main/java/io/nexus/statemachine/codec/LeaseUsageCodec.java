@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * line     | mask of known components: vint | each known component: u64 |
  * session  | flags: u8 | [bng] | id | related | [login: u64] | [attempt: u64] | links | seen at | expires - seen | [timing] |
  *          flags: bits 0-3 state, bit 4 same BNG as the previous session, bit 5 has login, bit 6 has attempt, bit 7 has timing
- * timing   | flags: u8 | login at | clock offset: svint | seen at - measured at: svint | interval | [spanned bits] |
- *          flags: bit 0 names the address, bit 1 has updated, bit 2 has a twin, bit 3 has spanned bits
+ * timing   | flags: u8 | login at | clock offset: svint | seen at - measured at: svint | interval | [spanned bits] | [line] |
+ *          flags: bit 0 names the address, bit 1 has updated, bit 2 has a twin, bit 3 has spanned bits, bit 4 is displaced
  * bng      | name | IPv4 | IPv6 | source |
  * </pre>
  */
@@ -36,6 +36,7 @@ public final class LeaseUsageCodec {
     private static final int HAS_UPDATED = 0x02;
     private static final int HAS_TWIN = 0x04;
     private static final int HAS_SPAN = 0x08;
+    private static final int IS_DISPLACED = 0x10;
     private static final int LINE_COMPONENTS = 9;
     private static final State[] STATES = State.values();
 
@@ -92,7 +93,8 @@ public final class LeaseUsageCodec {
             writer.u8((timing.namesAddress() ? NAMES_ADDRESS : 0)
                             | (timing.hasUpdated() ? HAS_UPDATED : 0)
                             | (timing.hasTwin() ? HAS_TWIN : 0)
-                            | (timing.spannedBits() != 0 ? HAS_SPAN : 0))
+                            | (timing.spannedBits() != 0 ? HAS_SPAN : 0)
+                            | (session.isDisplaced() ? IS_DISPLACED : 0))
                     .vint(timing.loginAtMillis())
                     .svint(timing.clockOffsetMillis())
                     .svint(session.seenAtMillis() - timing.measuredAtMillis())
@@ -100,11 +102,15 @@ public final class LeaseUsageCodec {
             if (timing.spannedBits() != 0) {
                 writer.vint31(timing.spannedBits());
             }
+            AccessLine displaced = timing.displacedLine();
+            if (displaced != null) {
+                writeLine(writer, displaced);
+            }
         }
     }
 
     private static SessionTiming readTiming(ByteReader reader, long seenAtMillis) {
-        int flags = reader.vint(NAMES_ADDRESS | HAS_UPDATED | HAS_TWIN | HAS_SPAN);
+        int flags = reader.vint(NAMES_ADDRESS | HAS_UPDATED | HAS_TWIN | HAS_SPAN | IS_DISPLACED);
         return new SessionTiming(
                 reader.vint(),
                 reader.svint(),
@@ -113,7 +119,8 @@ public final class LeaseUsageCodec {
                 (flags & NAMES_ADDRESS) != 0,
                 (flags & HAS_UPDATED) != 0,
                 (flags & HAS_TWIN) != 0,
-                (flags & HAS_SPAN) != 0 ? reader.vint(SessionTiming.SPANNED_BITS_MAX) : 0);
+                (flags & HAS_SPAN) != 0 ? reader.vint(SessionTiming.SPANNED_BITS_MAX) : 0,
+                (flags & IS_DISPLACED) != 0 ? readLine(reader) : null);
     }
 
     private static AccountingSession readSession(ByteReader reader, @Nullable Bng previous) {

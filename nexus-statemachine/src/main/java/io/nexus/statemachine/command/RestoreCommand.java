@@ -50,6 +50,7 @@ public sealed interface RestoreCommand extends Command.Further {
         private static final byte ALLOCATION_KEY_KIND = 0x03;
         private static final byte BLOCK_KEY_KIND = 0x19;
         private static final int ROW_VERSION_WITH_SESSIONS = 5;
+        private static final int ROW_VERSION_WITH_DISPLACED = 7;
 
         public RestoreRows {
             rows = List.copyOf(rows);
@@ -59,18 +60,20 @@ public sealed interface RestoreCommand extends Command.Further {
         @Override
         public int requiredFeatureLevel() {
             int version = 0;
+            boolean hasBlock = false;
             for (RowChange row : rows) {
                 byte[] key = row.key();
                 byte[] value = row.value();
-                if (key.length > 0 && key[0] == BLOCK_KEY_KIND) {
-                    return FeatureLevel.LEVEL_2;
-                }
+                hasBlock |= key.length > 0 && key[0] == BLOCK_KEY_KIND;
                 boolean isAllocation = key.length == ALLOCATION_KEY_BYTES && key[0] == ALLOCATION_KEY_KIND;
                 if (isAllocation && value != null && value.length > 0) {
                     version = Math.max(version, value[0]);
                 }
             }
-            if (version > ROW_VERSION_WITH_SESSIONS) {
+            if (version >= ROW_VERSION_WITH_DISPLACED) {
+                return FeatureLevel.LEVEL_3;
+            }
+            if (hasBlock || version > ROW_VERSION_WITH_SESSIONS) {
                 return FeatureLevel.LEVEL_2;
             }
             return version == ROW_VERSION_WITH_SESSIONS ? FeatureLevel.LEVEL_1 : FeatureLevel.BASE;

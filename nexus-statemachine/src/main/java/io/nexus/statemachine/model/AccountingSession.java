@@ -117,4 +117,10 @@ public record AccountingSession(
     public long loginAtMillis() {
         return isPending() ? seenAtMillis : timing.loginAtMillis();
     }
+
+    /** True if the lease has been bound to another line than this session's. */
+    @Internal
+    public boolean isDisplaced() {
+        return timing.displacedLine() != null;
+    }
 }

@@ -1,6 +1,8 @@
 package io.nexus.statemachine.model;
 
+import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccountingSession.State;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,11 @@ public record LeaseUsage(@Nullable Binding binding, List<AccountingSession> sess
             return new Binding(line, leases, hasIpv4, leaseSecondsMin, gateway.hashCode());
         }
 
+        @Internal
+        public Binding withLine(AccessLine other) {
+            return new Binding(other, leases, hasIpv4, leaseSecondsMin, gatewayHash);
+        }
+
         public boolean isAt(String gateway) {
             return gatewayHash == gateway.hashCode();
         }
@@ -53,8 +60,36 @@ public record LeaseUsage(@Nullable Binding binding, List<AccountingSession> sess
         return binding == null && sessions.isEmpty();
     }
 
+    /** True if the lease lists a session of a line to which it was bound earlier. */
+    @Internal
+    public boolean hasDisplacedSession() {
+        for (AccountingSession session : sessions) {
+            if (session.isDisplaced()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the bound line, which may be unknown, and then the lines of the displaced sessions. */
+    @Internal
+    public List<AccessLine> lines() {
+        List<AccessLine> lines = new ArrayList<>(1);
+        lines.add(binding == null ? AccessLine.UNKNOWN : binding.line());
+        for (AccountingSession session : sessions) {
+            AccessLine displaced = session.timing().displacedLine();
+            if (displaced != null) {
+                lines.add(displaced);
+            }
+        }
+        return lines;
+    }
+
     /** The lowest feature level at which a row may store this. */
     public int requiredFeatureLevel() {
+        if (hasDisplacedSession()) {
+            return FeatureLevel.LEVEL_3;
+        }
         if (sessions.stream().anyMatch(session -> !session.timing().equals(SessionTiming.NONE))) {
             return FeatureLevel.LEVEL_2;
         }

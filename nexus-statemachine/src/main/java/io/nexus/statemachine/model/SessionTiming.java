@@ -1,6 +1,7 @@
 package io.nexus.statemachine.model;
 
 import io.nexus.crdt.Internal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the reports of an open session have shown about its timing. A session has it from feature level 2 on.
@@ -14,6 +15,8 @@ import io.nexus.crdt.Internal;
  * @param hasTwin the session of another login has reported the same address in turns with this one
  * @param spannedBits the session reports a prefix of 2 to this power units around the lease, as 16 for a /40 in a pool of /56
  *     prefixes; 0 if it reports only the lease's own
+ * @param displacedLine the session's line, if the lease has been bound to another line since; otherwise null. A pending login
+ *     may have it too. It needs feature level 3.
  */
 @Internal
 public record SessionTiming(
@@ -24,9 +27,10 @@ public record SessionTiming(
         boolean namesAddress,
         boolean hasUpdated,
         boolean hasTwin,
-        int spannedBits) {
+        int spannedBits,
+        @Nullable AccessLine displacedLine) {
     public static final int SPANNED_BITS_MAX = 32;
-    public static final SessionTiming NONE = new SessionTiming(0, 0, 0, 0, false, false, false, 0);
+    public static final SessionTiming NONE = new SessionTiming(0, 0, 0, 0, false, false, false, 0, null);
 
     public SessionTiming {
         if (loginAtMillis < 0 || measuredAtMillis < 0 || intervalMillis < 0) {
@@ -43,7 +47,8 @@ public record SessionTiming(
                 namesAddress,
                 hasUpdated,
                 true,
-                spannedBits);
+                spannedBits,
+                displacedLine);
     }
 
     public SessionTiming spanning(int bits) {
@@ -55,6 +60,20 @@ public record SessionTiming(
                 namesAddress,
                 hasUpdated,
                 hasTwin,
-                Math.max(bits, spannedBits));
+                Math.max(bits, spannedBits),
+                displacedLine);
+    }
+
+    public SessionTiming withDisplacedLine(@Nullable AccessLine line) {
+        return new SessionTiming(
+                loginAtMillis,
+                clockOffsetMillis,
+                measuredAtMillis,
+                intervalMillis,
+                namesAddress,
+                hasUpdated,
+                hasTwin,
+                spannedBits,
+                line);
     }
 }

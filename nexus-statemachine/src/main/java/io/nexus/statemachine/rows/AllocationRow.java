@@ -288,7 +288,11 @@ public record AllocationRow(
     /** Returns the lowest format version that can represent this row. */
     private int version() {
         if (!usage.isNone()) {
-            return usage.requiredFeatureLevel() == FeatureLevel.LEVEL_1 ? VERSION_SESSIONS : VERSION_TIMING;
+            return switch (usage.requiredFeatureLevel()) {
+                case FeatureLevel.LEVEL_1 -> VERSION_SESSIONS;
+                case FeatureLevel.LEVEL_2 -> VERSION_TIMING;
+                default -> VERSION_DISPLACED;
+            };
         }
         if (leaseMillis != remainingMillis(renewedAtMillis, expiresAtMillis)) {
             return VERSION_KEPT;
@@ -342,7 +346,7 @@ public record AllocationRow(
 
     private static int version(ByteReader in) {
         int version = in.u8();
-        if (version < VERSION || version > VERSION_TIMING) {
+        if (version < VERSION || version > VERSION_DISPLACED) {
             throw in.malformed("allocation row has unknown version " + version);
         }
         return version;

@@ -48,7 +48,7 @@ public final class LineKeys {
         if (row instanceof AllocationRow lease) {
             LeaseUsage.Binding binding = lease.usage().binding();
             if (binding != null) {
-                keys.line(binding.line());
+                lease.usage().lines().forEach(keys::line);
             } else if (lease.mac().length > 0) {
                 keys.add(Kind.MAC, HexFormat.fromHexDigitsToLong(HexFormat.of().formatHex(lease.mac())));
             } else {

@@ -29,6 +29,9 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
     /** The format version of a lease whose line or sessions need feature level 2. */
     int VERSION_TIMING = 6;
 
+    /** An allocation in which a session stores its own access line. Needs feature level 3. */
+    int VERSION_DISPLACED = 7;
+
     int TYPE_MASK = 0x03;
     int HAS_ATTACHMENT = 0x80;
 
@@ -62,7 +65,7 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
     static byte[] subscriberBytes(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
-        if (version < VERSION || version > VERSION_TIMING) {
+        if (version < VERSION || version > VERSION_DISPLACED) {
             throw in.malformed("unit row has unknown version " + version);
         }
         in.u8();

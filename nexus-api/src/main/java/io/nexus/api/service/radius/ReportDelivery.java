@@ -22,7 +22,6 @@ import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.LeaseMatch;
-import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
@@ -301,14 +300,15 @@ final class ReportDelivery {
         Set<String> poolsOfLine = new HashSet<>();
         AccessLine reported = packet.report.line();
         for (StoredUnit unit : holder.leases()) {
-            LeaseUsage.Binding binding =
-                    Objects.requireNonNull(unit.lineLease()).usage().binding();
-            AccessLine line = binding == null ? AccessLine.UNKNOWN : binding.line();
-            SessionReport report = reportFor(line, anchors);
-            if (report != null) {
-                reportsByPool.putIfAbsent(unit.pool().spec().id(), report);
-                if (line.hasSameDevice(reported) || AccessLine.agree(line.agentCircuit(), reported.agentCircuit())) {
-                    poolsOfLine.add(unit.pool().spec().id());
+            for (AccessLine line :
+                    Objects.requireNonNull(unit.lineLease()).usage().lines()) {
+                SessionReport report = reportFor(line, anchors);
+                if (report != null) {
+                    reportsByPool.putIfAbsent(unit.pool().spec().id(), report);
+                    if (line.hasSameDevice(reported)
+                            || AccessLine.agree(line.agentCircuit(), reported.agentCircuit())) {
+                        poolsOfLine.add(unit.pool().spec().id());
+                    }
                 }
             }
         }

@@ -1,0 +1,81 @@
+package io.nexus.statemachine.allocator;
+
+import io.nexus.statemachine.model.AccessLine;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.AccountingSession.State;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.LeaseUsage.Binding;
+import io.nexus.statemachine.model.SessionReport;
+import java.util.Comparator;
+import java.util.Objects;
+
+/**
+ * Decides which line a lease is bound to after a takeover. Pure.
+ *
+ * <p>A login <em>takes over</em> a static address if another line's login has had no Start; see {@link LineMatcher}. That
+ * Start may only have been lost, so the earlier login stays in the lease as a <em>displaced</em> session, which stores its
+ * own line. The lease is bound to a line that reports, or else to the line of the latest login.
+ *
+ * <p>For example, line A logs in and its Start is lost. Line B takes over, but does not come online. A's Interim-Update, or
+ * the rollback of B's login, binds the lease to A again.
+ *
+ * <p>Only a login of feature level 3 displaces a session, so the rules need no check of the level.
+ */
+final class DisplacedSessions {
+    private static final Comparator<AccountingSession> PRECEDENCE = Comparator.comparing(
+                    (AccountingSession session) -> session.state() == State.OPEN)
+            .thenComparingLong(AccountingSession::loginAtMillis)
+            .thenComparing(session -> !session.isDisplaced());
+
+    private DisplacedSessions() {}
+
+    /** Binds the lease to this line at this BNG, and displaces the sessions of all other lines. */
+    static LeaseUsage bind(LeaseUsage usage, AccessLine line, Bng bng) {
+        Binding binding = Objects.requireNonNull(usage.binding());
+        return new LeaseUsage(
+                binding.withLine(line),
+                usage.sessions().stream()
+                        .map(session -> {
+                            AccessLine own = lineOf(session, usage);
+                            boolean isDisplaced = session.isUser() && !(own.equals(line) && session.isAt(bng));
+                            return session.withTiming(session.timing().withDisplacedLine(isDisplaced ? own : null));
+                        })
+                        .toList());
+    }
+
+    /** Binds the lease to a line that reports, or else to the line of the latest login. */
+    static LeaseUsage bindByPrecedence(LeaseUsage usage) {
+        return usage.hasDisplacedSession() ? bindToBest(usage, PRECEDENCE) : usage;
+    }
+
+    /** Binds the lease to the line that fits the report best. A tie changes nothing. */
+    static LeaseUsage bindToReporter(LeaseUsage usage, SessionReport report) {
+        AccessLine reported = report.line();
+        return bindToBest(
+                usage,
+                Comparator.comparing(
+                                (AccountingSession session) -> report.login() != 0 && session.login() == report.login())
+                        .thenComparing(session -> session.isAt(report.bng()))
+                        .thenComparing(session -> !lineOf(session, usage).hasOtherDevice(reported))
+                        .thenComparing(new ReportMatcher(report)::isSameSession)
+                        .thenComparing(session -> !lineOf(session, usage).isContradictedBy(reported))
+                        .thenComparing(session -> lineOf(session, usage).isConfirmedBy(reported))
+                        .thenComparing(session -> lineOf(session, usage).nasPort() == reported.nasPort())
+                        .thenComparing(session -> !session.isDisplaced()));
+    }
+
+    private static LeaseUsage bindToBest(LeaseUsage usage, Comparator<AccountingSession> order) {
+        return usage.sessions().stream()
+                .filter(AccountingSession::isUser)
+                .max(order)
+                .filter(AccountingSession::isDisplaced)
+                .map(best -> bind(usage, lineOf(best, usage), best.bng()))
+                .orElse(usage);
+    }
+
+    private static AccessLine lineOf(AccountingSession session, LeaseUsage usage) {
+        AccessLine displaced = session.timing().displacedLine();
+        return displaced == null ? Objects.requireNonNull(usage.binding()).line() : displaced;
+    }
+}
