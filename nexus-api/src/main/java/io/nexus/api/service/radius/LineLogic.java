@@ -126,7 +126,7 @@ final class LineLogic implements SessionLogic {
             SessionReport report = report(packet, identity, flags, subscriber, classAttribute, timing);
             ReportDelivery.Packet delivered = new ReportDelivery.Packet(
                     report,
-                    holder -> identity.sessionId().isEmpty() ? 0 : LineLogin.loginNumber(packet, identity, holder),
+                    match -> LineLogin.hadSessionId(match, identity),
                     addresses,
                     classAttribute,
                     seconds(packet, "Acct-Delay-Time"),

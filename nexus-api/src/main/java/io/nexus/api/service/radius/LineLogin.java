@@ -29,6 +29,7 @@ import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.IspSpec;
+import io.nexus.statemachine.model.LeaseMatch;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.PoolEntry;
@@ -44,6 +45,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -350,10 +352,18 @@ final class LineLogin implements LoginTransaction {
     }
 
     /** Equal for retransmissions on every node, so that the BNG may use the Class of any of their answers. */
-    static long loginNumber(RadiusPacket packet, PacketIdentity identity, String subscriber) {
+    private static long loginNumber(RadiusPacket packet, PacketIdentity identity, String subscriber) {
         String request =
                 identity.sessionId().isEmpty() ? packet.text("Packet-Authentication-Vector") : identity.sessionId();
         return request.isEmpty() ? 0 : identity.hashAtBng(subscriber, request, hashedText(identity.line()));
+    }
+
+    /** True if the matched login had the report's session id. The login may have shown other line attributes than the report. */
+    static boolean hadSessionId(LeaseMatch match, PacketIdentity report) {
+        return !report.sessionId().isEmpty()
+                && Stream.of(report.line(), match.binding().line())
+                        .anyMatch(line -> match.login()
+                                == report.hashAtBng(match.subscriber(), report.sessionId(), hashedText(line)));
     }
 
     /** This text never changes, because nodes of different releases must derive the same login number. */

@@ -26,6 +26,7 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;
+import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -44,7 +45,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -84,10 +84,10 @@ final class ReportDelivery {
     /** A pool that the packet names remembers the Stop of its session, or did not respond. */
     private boolean mayBeLate;
 
-    /** @param ownLogin for a holder's name, the number of a login that had the report's session id; 0 without an id */
+    /** @param isOwnLogin tests whether the login that the report has matched had the report's session id */
     record Packet(
             SessionReport report,
-            ToLongFunction<String> ownLogin,
+            Predicate<LeaseMatch> isOwnLogin,
             ReportedAddresses addresses,
             ClassAttribute classAttribute,
             long delaySeconds,
@@ -163,14 +163,16 @@ final class ReportDelivery {
         namedByPool.keySet().forEach(poolId -> send(poolId, naming));
         classPoolIds.forEach(poolId -> send(poolId, packet.report));
         return matches()
-                .thenCompose(anchors -> holder(subscriber, anchors).thenCompose(holder -> {
-                    mayBeLate = sent.values().stream()
-                            .anyMatch(result -> result.isCompletedExceptionally()
-                                    || result.join().isLate());
-                    tagLeasesOfLogin(holder, anchors);
-                    sendToOtherLeases(holder, anchors);
-                    return matches();
-                }))
+                .thenCompose(anchors -> holder(subscriber, anchors)
+                        .thenCompose(holder -> awaitLeasesOfLogin(holder, anchors))
+                        .thenCompose(holder -> {
+                            mayBeLate = sent.values().stream()
+                                    .anyMatch(result -> result.isCompletedExceptionally()
+                                            || result.join().isLate());
+                            tagLeasesOfLogin(holder, anchors);
+                            sendToOtherLeases(holder, anchors);
+                            return matches();
+                        }))
                 .thenCompose(found -> sendToUnseenPools(subscriber, found));
     }
 
@@ -262,7 +264,47 @@ final class ReportDelivery {
         if (anchors.isEmpty() || (anchors.get(0).subscriber().equals(reported.id()) && !reported.isCrowded())) {
             return CompletableFuture.completedFuture(reported);
         }
-        return Subscriber.read(leases, anchors.get(0).subscriber(), LineKeys.of(resolved(anchors.get(0))), context);
+        return readHolder(anchors.get(0));
+    }
+
+    private CompletableFuture<Subscriber> readHolder(LeaseMatch anchor) {
+        return Subscriber.read(leases, anchor.subscriber(), LineKeys.of(resolved(anchor)), context);
+    }
+
+    /**
+     * Runs a read barrier if the replica lacks a lease of a Start's login, and no MAC address or circuit id tells that lease
+     * from those of the name's other lines. A failed barrier is ignored, because the Start then only keeps them all.
+     */
+    private CompletableFuture<Subscriber> awaitLeasesOfLogin(Subscriber holder, List<LeaseMatch> anchors) {
+        ReportTiming timing = packet.report.timing();
+        boolean isStart = timing != null && !timing.isUpdate() && !packet.report.is(Flag.STOP);
+        if (!isStart || anchors.isEmpty() || !lacksAmbiguousLease(holder, anchors)) {
+            return CompletableFuture.completedFuture(holder);
+        }
+        return pools.replicaFreshness()
+                .await(
+                        Requests.Freshness.LINEARIZABLE,
+                        true,
+                        () -> ReplicaFreshness.segmentsOf(context.directory().all().stream()),
+                        Futures.partialDeadline(context.deadlineNanos(), 4))
+                .handle((caughtUp, thrown) -> anchors.get(0))
+                .thenCompose(this::readHolder);
+    }
+
+    private boolean lacksAmbiguousLease(Subscriber holder, List<LeaseMatch> anchors) {
+        LeaseMatch anchor = anchors.get(0);
+        AccessLine line = anchor.binding().line();
+        int unreached = anchor.binding().leases() - anchors.size();
+        return unreached > 0
+                && line.mac() == 0
+                && line.agentCircuit() == 0
+                && packet.isOwnLogin.test(anchor)
+                && holder.leases().stream()
+                                .filter(unit ->
+                                        !sent.containsKey(unit.pool().spec().id())
+                                                && hasLogin(unit.lineLease(), anchor.login()))
+                                .count()
+                        < unreached;
     }
 
     /**
@@ -272,7 +314,7 @@ final class ReportDelivery {
      */
     private void tagLeasesOfLogin(Subscriber holder, List<LeaseMatch> anchors) {
         long login = anchors.isEmpty() ? 0 : anchors.get(0).login();
-        if (login == 0 || packet.report.timing() == null || login != packet.ownLogin.applyAsLong(holder.id())) {
+        if (login == 0 || packet.report.timing() == null || !packet.isOwnLogin.test(anchors.get(0))) {
             return;
         }
         Map<RadiusAttribute, List<StoredUnit>> byKind = holder.leases().stream()

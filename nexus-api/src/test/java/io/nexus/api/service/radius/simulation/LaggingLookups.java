@@ -50,8 +50,7 @@ final class LaggingLookups implements Lookups {
         }
         EventLoop loop = run.loop();
         if (IntStream.rangeClosed(1, LocalCluster.SEGMENTS).anyMatch(segment -> outages.stops(segment, loop.cause()))) {
-            return CompletableFuture.failedFuture(
-                    Problem.of(Reason.OWNER_UNREACHABLE, "injected outage").exception());
+            return unreachable();
         }
         Executor network = task -> loop.after(loop.between(1, 10), task);
         return CompletableFuture.supplyAsync(() -> lookup.apply(leaders).join(), network)
@@ -94,8 +93,10 @@ final class LaggingLookups implements Lookups {
     @Override
     public CompletableFuture<Map<Integer, Long>> awaitConsistency(
             ReadConsistency demand, Supplier<Set<Integer>> segments, long deadlineNanos) {
-        if (!segments.get().equals(Set.of(ClusterPlan.META_SEGMENT))) {
-            throw new UnsupportedOperationException("only the simulated catalogue can catch up on demand");
+        if (segments.get().stream()
+                .anyMatch(segment -> segment != ClusterPlan.META_SEGMENT
+                        && outages.stops(segment, run.loop().cause()))) {
+            return unreachable();
         }
         // Every step reaches the replica within the run's longest lag.
         return CompletableFuture.supplyAsync(
@@ -120,5 +121,10 @@ final class LaggingLookups implements Lookups {
     @Override
     public void runBatch(Runnable lookups) {
         lookups.run();
+    }
+
+    private static <T> CompletableFuture<T> unreachable() {
+        return CompletableFuture.failedFuture(
+                Problem.of(Reason.OWNER_UNREACHABLE, "injected outage").exception());
     }
 }
