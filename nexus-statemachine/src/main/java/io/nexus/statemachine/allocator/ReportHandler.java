@@ -12,6 +12,7 @@ import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.EndReason;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LeaseMatch;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
@@ -79,6 +80,9 @@ final class ReportHandler {
     /** From feature level 2 on: a lease of the pool lists the session as open. */
     private boolean isSessionOpen;
 
+    /** From feature level 3 on: the report has kept a lease although it may be late, so it must claim no login in any pool. */
+    private boolean mayBeLate;
+
     /** The parts of the batch that a report uses. */
     record Context(
             BatchTransaction transaction,
@@ -144,7 +148,7 @@ final class ReportHandler {
         return new Outcome.Reported(
                 matches,
                 conflicts,
-                hasStopped && matches.isEmpty(),
+                mayBeLate || (hasStopped && matches.isEmpty()),
                 rejection,
                 timer == null ? null : timer.finish(conflicts.size()));
     }
@@ -254,6 +258,7 @@ final class ReportHandler {
         if (isStoppedId && (isStop || !(beganAfterStop || tracker.hasAnonymousLogin()))) {
             return;
         }
+        mayBeLate |= isStoppedId && report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3;
         // A session has one login in a pool, so a login that waits in another lease is the line's next one.
         boolean hasOtherLease = isSessionOpen && reference == Reference.UNNAMED && !tracker.isListed();
         SessionTracker.Result result = tracker.open(!isStoppedId

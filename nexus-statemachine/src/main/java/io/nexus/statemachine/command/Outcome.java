@@ -80,7 +80,7 @@ public sealed interface Outcome {
     /**
      * The result of {@link SessionCommand.Report}.
      *
-     * @param isLate the session had stopped before this report
+     * @param isLate the session had stopped before this report; with matches, a new session may have reused its id
      * @param refusal why an address in the report is not the session's; the rest of the report was applied all the same
      * @param heartbeat what the report shows to the BNG's other pools; null if it was no Interim-Update on time
      */

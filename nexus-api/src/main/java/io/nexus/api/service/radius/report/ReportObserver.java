@@ -55,7 +55,7 @@ public final class ReportObserver {
      */
     public void applied(PoolSpec pool, List<Prefix> named, boolean isOutdated, Outcome.Reported outcome) {
         outcome.conflicts().forEach(conflict -> counters.conflict(pool.id(), conflict));
-        if (isStop || outcome.isLate()) {
+        if (isStop || (outcome.isLate() && outcome.matches().isEmpty())) {
             return;
         }
         long units = named.stream()
