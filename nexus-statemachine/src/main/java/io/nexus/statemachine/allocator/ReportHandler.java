@@ -282,7 +282,7 @@ final class ReportHandler {
                 session = spanning(lease, timer.time(result, reference == Reference.NAMED, tracker.requestedMillis()));
                 sessions.replace(result.session(), session);
             }
-            if (!detectSecondBng(lease, sessions, result.previous())) {
+            if (!detectDisplacedLine(lease, sessions) && !detectSecondBng(lease, sessions, result.previous())) {
                 detectTwin(lease, sessions, session, result.previous());
             }
             extend(lease, sessions, binding, session.expiresAtMillis());
@@ -319,6 +319,19 @@ final class ReportHandler {
         context.renewHandler.extend(lease, requestedLease, Stage.ACTIVE, moves ? report.attachment() : Attachment.NONE);
         Binding next = isOwnAttachment ? binding.at(lease.row().attachment().gateway()) : binding;
         context.writer.write(lease, sessions.toUsage(next));
+    }
+
+    /** Both lines of a takeover have come online; see {@link DisplacedSessions}. */
+    private boolean detectDisplacedLine(UnitState lease, SessionList sessions) {
+        if (!sessions.has(AccountingSession::isDisplaced)) {
+            return false;
+        }
+        List<AccountingSession> online = sessions.matching(other ->
+                other.isDisplaced() && other.state() == State.OPEN && !other.hasLapsed(transaction.clockMillis()));
+        if (!online.isEmpty()) {
+            conflicts.add(conflict(lease, online.get(0)));
+        }
+        return !online.isEmpty();
     }
 
     /** Two BNGs take turns reporting the address: the device is online at both, or two devices look alike. */

@@ -1,0 +1,86 @@
+package io.nexus.api.transport.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.api.metrics.MetricNames;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.SessionCommand;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests a displaced login: its Start was lost, so another line of the user name was granted its static address. */
+class RadiusDisplacedLoginHttpTest extends RadiusHttpTestBase {
+    private static final String ADDRESS = "10.0.0.3";
+
+    private RadiusLine staticLine(int number) {
+        return line("cpe", number).with("reply:Framed-IP-Address", ADDRESS);
+    }
+
+    private RadiusLine loginWithoutStart() {
+        RadiusLine line = staticLine(1).login();
+        http.cluster.passSeconds(40);
+        return line;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Class", "Framed-IP-Address", "neither"})
+    void report_returnsTheAddressToItsLine(String reference) {
+        RadiusLine first = loginWithoutStart();
+        RadiusLine second = staticLine(2).login();
+        http.cluster.router.reload();
+
+        first.report(
+                "Interim-Update",
+                "Class",
+                reference.equals("Class") ? first.classValue() : "",
+                "Framed-IP-Address",
+                reference.equals("Framed-IP-Address") ? ADDRESS : "");
+
+        assertThat(second.access().status()).as("retransmitted").isEqualTo(409);
+        assertThat(second.access(ID, "R2").status()).as("redialled").isEqualTo(409);
+        assertThat(first.access().status()).isEqualTo(200);
+    }
+
+    @Test
+    void rollback_returnsTheAddressToItsLine() {
+        RadiusLine first = loginWithoutStart();
+        int prefixes = http.cluster.directory.byId("pd").instance();
+        http.cluster.router.fail(command -> SessionCommand.Login.unwrap(command) instanceof Command.Allocate allocate
+                && allocate.instance() == prefixes);
+
+        assertThat(staticLine(2).query("pool_id=v4,pd").access().status()).isEqualTo(503);
+
+        first.report("Interim-Update", "Framed-IP-Address", ADDRESS);
+        assertThat(staticLine(2).access().status()).isEqualTo(409);
+    }
+
+    @Test
+    void lateReports_leaveTheAddressToTheLineThatHasStarted() {
+        RadiusLine first = loginWithoutStart().with("Framed-IP-Address", ADDRESS);
+        RadiusLine second = staticLine(2).with("Framed-IP-Address", ADDRESS).up();
+
+        first.accounting("Start", "Acct-Delay-Time", "40");
+
+        assertThat(first.access(ID, "R1").status()).isEqualTo(409);
+        first.report("Stop");
+        assertThat(RadiusLine.holder(http, ADDRESS)).isEqualTo("cpe");
+        assertThat(second.access().status()).isEqualTo(200);
+    }
+
+    @Test
+    void twoLinesThatReport_areAConflict() {
+        RadiusLine first = loginWithoutStart().with("Framed-IP-Address", ADDRESS);
+        RadiusLine second = staticLine(2).with("Framed-IP-Address", ADDRESS).up();
+
+        first.accounting("Interim-Update");
+
+        assertThat(http.cluster
+                        .meters
+                        .counter(MetricNames.ADDRESS_CONFLICTS, "pool", "v4")
+                        .getCount())
+                .isOne();
+        second.report("Stop");
+        assertThat(second.access(ID, "R2").status()).isEqualTo(409);
+    }
+}
