@@ -23,8 +23,10 @@ import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.Restoration;
 import io.nexus.statemachine.model.SessionReport;
+import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.RowKeys;
 import java.nio.ByteBuffer;
@@ -129,6 +131,33 @@ final class SessionCodecTest {
     void restoringARowWithSessions_needsFeatureLevelOne() {
         assertThat(restore(PLAIN).requiredFeatureLevel()).isEqualTo(FeatureLevel.BASE);
         assertThat(restore(PLAIN.withUsage(USAGE, 0, 0)).requiredFeatureLevel()).isEqualTo(FeatureLevel.LEVEL_1);
+    }
+
+    @Test
+    void loginAndReportOfLevelThree() {
+        Command step = new Command.Allocate(1, Identity.of("u"), new byte[0], null, null, 9);
+        assertBytes(
+                new SessionCommand.Login(
+                        step, new LoginAttempt(BINDING, BNG, "i", 5, 6, 9, true, FeatureLevel.LEVEL_3)),
+                "74" + BINDING_BYTES + BNG_BYTES + "0169" + "0000000000000005" + "0000000000000006" + "0901"
+                        + HEX.formatHex(CommandCodec.encode(step)).substring(2));
+        ReportTiming timing = new ReportTiming(3, 4, true, FeatureLevel.LEVEL_3);
+        SessionReport report =
+                new SessionReport(Set.of(), "u", BNG, LINE, new Attachment("g", "c"), "i", "p", 5, 2, 7, 8, timing);
+        assertBytes(
+                new SessionCommand.Report(1, report, List.of(), -1, true, false, 9),
+                "7501" + "00" + "0175" + BNG_BYTES + LINE_BYTES + "01670163" + "01690170" + "0000000000000005" + "0207"
+                        + "0000000000000008" + "030401" + "00" + "01" + "0100" + "09");
+    }
+
+    @Test
+    void rowWithADisplacedSession_needsFeatureLevelThree() {
+        AccountingSession displaced = USAGE.sessions().get(1).withTiming(SessionTiming.NONE.withDisplacedLine(LINE));
+        AllocationRow row = PLAIN.withUsage(new LeaseUsage(BINDING, List.of(displaced)), 0, 0);
+
+        assertThat(HEX.formatHex(row.encode())).startsWith("07").endsWith("10" + "00000400" + LINE_BYTES);
+        assertThat(AllocationRow.decode(row.encode()).usage()).isEqualTo(row.usage());
+        assertThat(restore(row).requiredFeatureLevel()).isEqualTo(FeatureLevel.LEVEL_3);
     }
 
     private static Command restore(AllocationRow row) {

@@ -68,7 +68,7 @@ final class RadiusNode implements AutoCloseable {
 
     /** Gives one attribute of the reply. */
     String login(RadiusPacket packet, String pool, String attribute) {
-        return access.accept(packet, options(List.of(pool)), LocalCluster.deadline())
+        return access.accept(packet, options(List.of(pool.split(",", -1))), LocalCluster.deadline())
                 .join()
                 .get(attribute)
                 .get(0);

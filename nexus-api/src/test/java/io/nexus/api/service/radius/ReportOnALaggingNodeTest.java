@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.api.local.LocalCluster;
+import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.Requests;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import java.util.HashMap;
 import java.util.List;
@@ -13,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests reports without an address or Class, whose logins the node's replica does not show yet. */
+/** Tests reports that omit an address and the Class, and whose logins the node's replica does not show yet. */
 class ReportOnALaggingNodeTest {
     private static final String ID = "Acct-Session-Id";
     private static final String TYPE = "Acct-Status-Type";
@@ -56,6 +58,26 @@ class ReportOnALaggingNodeTest {
                     node.login(packet("NAS-Port", "7", "Packet-Authentication-Vector", "0x02"), "b");
                 },
                 packet(TYPE, "Stop", "NAS-Port", "7", ID, "1"));
+
+        assertThat(node.held("cpe")).hasSize(2);
+    }
+
+    @Test
+    void start_keepsNoPrefixOfALineThatLooksTheSame() {
+        Requests.NewPool prefixes =
+                new Requests.NewPool("pd", "2001:db8::/48", 56, "", List.of(), List.of(), "", 3_600, Map.of());
+        node.cluster
+                .pools
+                .create(prefixes, "", Idempotency.NONE, LocalCluster.deadline())
+                .join();
+        String first = node.login(packet(ID, "1"), "a,pd");
+
+        reportBefore(
+                () -> node.login(packet(ID, "2", "reply:Framed-IP-Address", "10.1.0.6"), "a,pd", "Class"),
+                packet(TYPE, "Start", ID, "2", "Framed-IP-Address", "10.1.0.6"));
+        node.accounting()
+                .report(packet(TYPE, "Stop", ID, "1", "Framed-IP-Address", first), "", LocalCluster.deadline())
+                .join();
 
         assertThat(node.held("cpe")).hasSize(2);
     }

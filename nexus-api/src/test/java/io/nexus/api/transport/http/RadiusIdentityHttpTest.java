@@ -517,4 +517,66 @@ class RadiusIdentityHttpTest extends RadiusSessionTestBase {
 
         assertThat(line.report("Stop", "Delegated-IPv6-Prefix", "").leased()).containsExactly(false, false);
     }
+
+    @Test
+    void cloneAtTheFormerBngOfOneName_doesNotGetTheAddressOfAReportingSession() {
+        RadiusLine former = line("cpe", 1).query("pool_id=witness");
+        witness(180);
+        former.up();
+        http.cluster.passSeconds(600);
+        RadiusLine moved = line("cpe", 1)
+                .query("pool_id=witness")
+                .with("NAS-IP-Address", "192.0.2.2", ID, "M1")
+                .up();
+        assertThat(moved.ip()).isEqualTo(former.ip());
+        pass(1, 60, moved);
+
+        assertThat(former.login(ID, "R1").ip()).isNotEqualTo(moved.ip());
+    }
+
+    /** The live session reports first, so it claims the oldest login. */
+    @Test
+    void replayedReportsInTurnsWithTheNextSession_areNoConflict() {
+        RadiusLine ended = line("jane", 1).login(ID, "", VECTOR, "0x01");
+        http.cluster.passSeconds(2);
+        ended.login(ID, "", VECTOR, "0x02");
+        http.cluster.passSeconds(100);
+        RadiusLine live =
+                line("jane", 1).with(ID, "S2").login(ID, "", VECTOR, "0x03").report("Start");
+        http.cluster.passSeconds(60);
+
+        ended.report("Interim-Update", "Acct-Session-Time", "60", "Acct-Delay-Time", "100");
+        live.report("Interim-Update", "Acct-Session-Time", "60");
+
+        assertThat(conflicts()).isZero();
+        assertThat(live.login(ID, "", VECTOR, "0x04").ip()).isEqualTo(ended.ip());
+    }
+
+    @Test
+    void reportUnderAnotherName_belongsToALoginThatOnlyItsAuthenticatorIdentifies() {
+        RadiusLine line = bare(1).login(ID, "", VECTOR, "0x01").with("User-Name", "wholesale");
+
+        assertThat(line.report("Start").report("Stop").leased()).containsExactly(false);
+    }
+
+    @Test
+    void startWithMoreLineAttributesThanItsLogin_keepsNoPrefixOfAnotherLine() {
+        RadiusLine first = bare(1).query("pool_id=v4,pd").up();
+
+        bare(2).query("pool_id=v4,pd")
+                .login()
+                .report("Start", "3GPP-IMSI", "001010000000002", "Delegated-IPv6-Prefix", "");
+
+        assertThat(first.report("Stop").leased()).containsExactly(false, false);
+    }
+
+    @Test
+    void lateStart_claimsNoLoginInAPoolThatMissedItsStop() {
+        RadiusLine ended = line("jane", 1).login(ID, "", VECTOR, "0x01").report("Stop");
+        RadiusLine next = line("jane", 1).query("pool_id=v4,pd").login(ID, "", VECTOR, "0x02");
+
+        ended.report("Start").report("Stop");
+
+        assertThat(next.leased()).containsExactly(true, true);
+    }
 }
