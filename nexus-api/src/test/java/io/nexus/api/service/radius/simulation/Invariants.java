@@ -59,6 +59,9 @@ final class Invariants implements SimulatedCluster.LeaseListener {
     /** The leases of each line's latest connection, by attribute. */
     private final Map<AccessLine, Map<String, Lease>> previous = new HashMap<>();
 
+    /** The connections whose static address another line was granted. */
+    private final Set<Connection> displaced = new HashSet<>();
+
     private final boolean isExtended;
     private final HeardBngs heard;
     private final Lookalikes lookalikes;
@@ -166,9 +169,22 @@ final class Invariants implements SimulatedCluster.LeaseListener {
         answer.addresses().values().stream()
                 .filter(this::isLeased)
                 .forEach(address -> leases.get(address).bngs.add(packet.bng()));
+        noteTakeover(packet, answer);
         heard.answered(packet, answer);
         refusals.answered(packet, answer);
         abandoned.answered(packet, answer);
+    }
+
+    /** Notes that Nexus has granted a connection's static address to another line, whose BNG may never learn of it. */
+    private void noteTakeover(Packet packet, Answer answer) {
+        String address = answer.addresses().getOrDefault(Answer.IPV4, "");
+        AccessLine user = users.get(address);
+        if (user != null
+                && !user.equals(packet.line())
+                && user.user().equals(packet.line().user())
+                && address.equals(packet.line().staticAddress())) {
+            displaced.add(user.connection());
+        }
     }
 
     /** The line's BNG has received an Access-Accept, and the line uses the addresses from now on. */
@@ -230,6 +246,8 @@ final class Invariants implements SimulatedCluster.LeaseListener {
         if (answer.isTransient()
                 || login.bng().profile.looksLikeTwins()
                 || used.size() < isp.families()
+                || (displaced.contains(line.connection())
+                        && !line.connection().wasAcknowledgedBefore(login.sentMillis()))
                 || used.values().stream().anyMatch(this::isDisputed)) {
             line.disturb();
             return;

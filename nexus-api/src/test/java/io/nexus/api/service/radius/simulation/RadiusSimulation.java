@@ -65,6 +65,8 @@ import java.util.stream.Stream;
  *       the lease has seen a second BNG or proxy, if two of its sessions report one address, or if it gets another lease
  *       of its own. After a Stop, it may also get another one if its user name is shared, a fault hit the line, or the
  *       release has not reached every replica.
+ *   <li>A session may lose its address at a re-authentication if none of its reports has arrived, and another line of its
+ *       user name has been granted that address as a static one. That line may be online.
  *   <li>A line's leases may outlast its last Stop after a doubt: a fault hit the line, a Stop was missing or overtook a
  *       report, a login had no Start, the bundle had more links than a lease lists, the BNG's clock jumped, the first
  *       session named only IPv6 or may have reused an id, or nothing tied a lease to its reports or
