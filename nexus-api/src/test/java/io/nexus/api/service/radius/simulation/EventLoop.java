@@ -60,6 +60,11 @@ final class EventLoop {
         cause = null;
     }
 
+    /** Returns the number of tasks scheduled so far. */
+    long tasks() {
+        return order;
+    }
+
     boolean chance(double probability) {
         return random.nextDouble() < probability;
     }

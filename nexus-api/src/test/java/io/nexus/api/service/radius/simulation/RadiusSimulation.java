@@ -100,8 +100,13 @@ final class RadiusSimulation {
     private Invariants invariants;
     private boolean sharedIdentifier;
 
-    /** @param setup the faults, the ISP and the BNGs of the run */
-    record Result(String setup, List<Violation> violations, Set<Scenario> scenarios) {}
+    /**
+     * The outcome of a run.
+     *
+     * @param setup the faults, the ISP and the BNGs of the run
+     * @param tasks the number of scheduled tasks, which shows whether two runs have diverged
+     */
+    record Result(String setup, List<Violation> violations, Set<Scenario> scenarios, long tasks) {}
 
     private RadiusSimulation(
             long seed, int featureLevel, Function<EventLoop, Model> model, Function<EventLoop, Faults> faults) {
@@ -152,7 +157,7 @@ final class RadiusSimulation {
         String setup = Stream.concat(Stream.of(run.model(), run.faults(), isp), bngs.stream())
                 .map(Object::toString)
                 .collect(Collectors.joining("\n"));
-        return new Result(setup, run.trace().violations(), run.trace().scenarios());
+        return new Result(setup, run.trace().violations(), run.trace().scenarios(), loop.tasks());
     }
 
     private static Map<String, Long> capacities(SimulatedCluster cluster) {

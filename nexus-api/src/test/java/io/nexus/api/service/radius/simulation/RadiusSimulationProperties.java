@@ -1,11 +1,13 @@
 package io.nexus.api.service.radius.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.fail;
 
+import io.nexus.crdt.BaseSeed;
 import io.nexus.statemachine.model.FeatureLevel;
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -15,10 +17,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the {@link RadiusSimulation}. {@code -Dseed=N} repeats one run; {@code -Dnexus.seeds=N} sets the number of runs.
- * With both, the runs begin at that seed.
+ * With both, the runs begin at that seed, and otherwise at the {@link BaseSeed}.
  */
 class RadiusSimulationProperties {
-    /** About the fewest runs that reach every {@link Scenario}. */
+    /** About the fewest runs from seed 1 that reach every {@link Scenario}. */
     private static final int BASIC_SEEDS = 17;
 
     private static final int EXTENDED_SEEDS = 11;
@@ -38,7 +40,8 @@ class RadiusSimulationProperties {
     @ValueSource(
             longs = {
                 41, 313, 10059, 10293, 10361, 10412, 10507, 10590, 10598, 10634, 10888, 10970, 11040, 11097, 11125,
-                11493, 11654, 11803, 12039, 12184, 12573, 12708, 13192, 13346
+                11493, 11654, 11803, 12039, 12184, 12573, 12708, 13192, 13346, 13483, 20429, 20446, 20653, 20681, 20799,
+                20841, 21133
             })
     void extendedModel_holdsInRareRuns(long seed) {
         assertThat(RadiusSimulation.run(seed, FeatureLevel.HIGHEST, Model::random, Faults::random)
@@ -46,23 +49,45 @@ class RadiusSimulationProperties {
                 .isEmpty();
     }
 
+    @Test
+    void seed_givesTheSameRunEveryTime() {
+        assertThat(RadiusSimulation.run(BaseSeed.get(), FeatureLevel.HIGHEST, Model::random, Faults::random))
+                .isEqualTo(RadiusSimulation.run(BaseSeed.get(), FeatureLevel.HIGHEST, Model::random, Faults::random));
+    }
+
     private static void check(int featureLevel, Function<EventLoop, Model> model, Set<Scenario> expected, int seeds) {
         Long given = Long.getLong("seed");
-        long first = given == null ? 1 : given;
+        long first = given == null ? BaseSeed.get() : given;
         int runs = Integer.getInteger("nexus.seeds", given == null ? seeds : 1);
         Set<Scenario> missed = EnumSet.copyOf(expected);
+        Map<Long, String> failures = new TreeMap<>();
+        Throwable firstCrash = null;
         for (long seed = first; seed < first + runs; seed++) {
-            RadiusSimulation.Result result = RadiusSimulation.run(seed, featureLevel, model, Faults::random);
-            if (!result.violations().isEmpty()) {
-                fail(
-                        "-Dseed=%d%n%s%n%s",
-                        seed, result.setup(), result.violations().get(0).description());
+            try {
+                RadiusSimulation.Result result = RadiusSimulation.run(seed, featureLevel, model, Faults::random);
+                if (!result.violations().isEmpty()) {
+                    failures.put(seed, result.violations().get(0).description() + "\n" + result.setup());
+                }
+                missed.removeAll(result.scenarios());
+            } catch (AssertionError crash) {
+                failures.put(seed, crash + ", caused by " + crash.getCause());
+                firstCrash = firstCrash == null ? crash : firstCrash;
             }
-            missed.removeAll(result.scenarios());
         }
-        if (given == null && runs >= seeds) {
+        if (!failures.isEmpty()) {
+            throw new AssertionError(describe(failures), firstCrash);
+        }
+        if (first == 1 && runs >= seeds) {
             assertThat(missed).as("scenarios that no run reached").isEmpty();
         }
+    }
+
+    /** Lists every failing seed with its violation, and then the trace of the first. */
+    private static String describe(Map<Long, String> failures) {
+        StringBuilder text = new StringBuilder("Failing seeds: " + failures.keySet() + "\n");
+        failures.forEach((seed, failure) ->
+                text.append("-Dseed=" + seed + " " + failure.lines().findFirst().orElse("") + "\n"));
+        return text + "\n" + failures.values().iterator().next();
     }
 
     /** Feature level 1 keeps the session logic of release 1d9f2702. Each of these hazards defeats it without other faults. */
