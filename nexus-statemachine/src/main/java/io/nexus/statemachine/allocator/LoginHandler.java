@@ -7,6 +7,7 @@ import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.command.SessionCommand.Login;
 import io.nexus.statemachine.command.SessionCommand.RollBackLogin;
+import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
 import io.nexus.statemachine.model.AllocType;
@@ -266,6 +267,7 @@ final class LoginHandler {
                 sessions.inherit(existing);
                 state = State.PENDING_ADOPTER;
             } else if (attempt.line().isUnknown()
+                    && !mayBeOnPortZero(attempt, existingBinding.line())
                     && existing.usage().isInUse(sessions::isLive)
                     && continuesSession(attempt, sessions)) {
                 binding = existingBinding;
@@ -296,6 +298,15 @@ final class LoginHandler {
                                 transaction.guard().liveness(lease.pool()))
                         .takesOver(existing);
         return takesOver ? DisplacedSessions.bind(usage, attempt.line(), attempt.bng()) : usage;
+    }
+
+    /**
+     * At a gateway that sends only NAS-Port, a login on port 0 has no line, and may reuse the id of a session on another port.
+     * From feature level 3 on, the lease forgets that port, whose next user would otherwise count as a likely redial.
+     */
+    private static boolean mayBeOnPortZero(LoginAttempt attempt, AccessLine bound) {
+        return attempt.featureLevel() >= FeatureLevel.LEVEL_3
+                && bound.equals(new AccessLine(0, 0, 0, 0, 0, bound.nasPort()));
     }
 
     /** From feature level 2 on, a login without a line may also take over another line's login that never started. */

@@ -579,4 +579,13 @@ class RadiusIdentityHttpTest extends RadiusSessionTestBase {
 
         assertThat(next.leased()).containsExactly(true, true);
     }
+
+    @Test
+    void sessionIdThatPortZeroReuses_doesNotLeaveTheAddressToTheFormerPort() {
+        bare(1, "NAS-Port", "1").with(STATIC).up();
+        http.cluster.passSeconds(100);
+        bare(1, "NAS-Port", "0").with(STATIC).up();
+
+        assertThat(bare(2, "NAS-Port", "1").with(STATIC).access().status()).isEqualTo(409);
+    }
 }
