@@ -347,7 +347,8 @@ final class ReportDelivery {
                 SessionReport report = reportFor(line, anchors);
                 if (report != null) {
                     reportsByPool.putIfAbsent(unit.pool().spec().id(), report);
-                    if (line.hasSameDevice(reported)
+                    // A cloned MAC address on another port does not make the lease the line's.
+                    if ((line.hasSameDevice(reported) && line.isConfirmedBy(report.line()))
                             || AccessLine.agree(line.agentCircuit(), reported.agentCircuit())) {
                         poolsOfLine.add(unit.pool().spec().id());
                     }

@@ -588,4 +588,31 @@ class RadiusIdentityHttpTest extends RadiusSessionTestBase {
 
         assertThat(bare(2, "NAS-Port", "1").with(STATIC).access().status()).isEqualTo(409);
     }
+
+    @Test
+    void cloneOnAnotherPortInAnotherPool_doesNotKeepAStopFromReleasing() {
+        http.pool("other", "10.1.0.0/29", "\"ttl\":3600");
+        RadiusLine clone = line("cpe", 2)
+                .with(CALLER, "02-AA-00-00-00-01")
+                .query("pool_id=other")
+                .up();
+        RadiusLine line = line("cpe", 1).login(ID, "", VECTOR, "0x01");
+
+        line.report("Start", "Framed-IP-Address", "").report("Stop", "Framed-IP-Address", "");
+
+        assertThat(line.leased()).containsExactly(false);
+        assertThat(clone.leased()).containsExactly(true);
+    }
+
+    /** Pins a limit that the FreeRADIUS guide states: nothing leads these reports to the pool that remembers their Stop. */
+    @Test
+    void lateStartAndStopWithoutAddressOrDate_endTheNextLoginInAnotherPool() {
+        http.pool("other", "10.1.0.0/29", "\"ttl\":3600");
+        RadiusLine ended = line("jane", 1).login(ID, "", VECTOR, "0x01").report("Stop", "Framed-IP-Address", "");
+        RadiusLine next = line("jane", 1).query("pool_id=other").login(ID, "", VECTOR, "0x02");
+
+        ended.report("Start", "Framed-IP-Address", "").report("Stop", "Framed-IP-Address", "");
+
+        assertThat(next.leased()).containsExactly(false);
+    }
 }
