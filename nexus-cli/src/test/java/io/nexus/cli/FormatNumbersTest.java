@@ -23,6 +23,7 @@ class FormatNumbersTest {
         "statemachine.codec.BatchCodec, VERSION, 2",
         "statemachine.codec.CommandCodec, VERSION, 2",
         "statemachine.codec.OutcomeCodec, VERSION, 2",
+        "statemachine.storage.BlockTables, FORMAT_VERSION, 7",
         "statemachine.storage.RocksColumns, FORMAT, nexus-store 2",
         "statemachine.storage.RocksRecordStore, FORMAT, nexus-records 1"
     })
@@ -40,5 +41,6 @@ class FormatNumbersTest {
     void clusterFormatOfAReleasedLevel_isThatOfItsRelease() {
         assertThat(FeatureLevel.formatVersion(FeatureLevel.BASE)).isEqualTo(2);
         assertThat(FeatureLevel.formatVersion(FeatureLevel.LEVEL_1)).isEqualTo(3);
+        assertThat(FeatureLevel.formatVersion(FeatureLevel.LEVEL_2)).isEqualTo(4);
     }
 }

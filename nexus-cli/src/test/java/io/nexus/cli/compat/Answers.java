@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -48,6 +50,9 @@ final class Answers {
             }
             ObjectNode answer = ask(caller, request);
             mask(answer.get("body"), masked);
+            if (request.equals("nexus export")) {
+                answer.get("body").forEach(Answers::maskNearExpiry);
+            }
             lines.add(answer.toString());
         }
         Files.write(file, lines);
@@ -89,6 +94,14 @@ final class Answers {
             fields.stream().filter(object::has).forEach(field -> object.put(field, ANY));
         }
         node.forEach(child -> mask(child, fields));
+    }
+
+    /** An export gives the overdue lease of a silent BNG one more lease time, counted from the moment of the request. */
+    private static void maskNearExpiry(JsonNode line) {
+        String expiry = line.at("/allocation/expires_at").asText(ANY);
+        if (!expiry.equals(ANY) && Instant.parse(expiry).isBefore(Instant.now().plus(Duration.ofDays(1)))) {
+            mask(line, Set.of("expires_at"));
+        }
     }
 
     private static List<JsonNode> elements(JsonNode array, boolean sortByPool) {

@@ -1,5 +1,7 @@
 package io.nexus.cli.compat;
 
+import static org.awaitility.Awaitility.await;
+
 import io.nexus.cli.NexusCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -38,6 +40,12 @@ final class Caller {
     /** Sends a request that must succeed, and returns the body. */
     String require(String request) throws IOException, InterruptedException {
         return succeeded(request, send(request));
+    }
+
+    /** Waits for every leader, because a ready node may still be replaying the log of a single-replica pool. */
+    void awaitLeaders() {
+        await().atMost(TIMEOUT.multipliedBy(2))
+                .until(() -> send("GET /lookup?subscriber_id=nobody&owner=true").status() == 200);
     }
 
     /** Runs a command that must succeed. The operands, such as paths, may contain spaces. */

@@ -42,12 +42,7 @@ final class EmbeddedNode implements AutoCloseable {
         EmbeddedNode node = new EmbeddedNode(null, ports.environment(data), ports);
         try {
             node.awaitReady();
-            // A ready node may still be replaying the log of a single-replica pool. This read waits for every leader.
-            await().atMost(TIMEOUT)
-                    .until(() -> node.caller
-                                    .send("GET /lookup?subscriber_id=nobody&owner=true")
-                                    .status()
-                            == 200);
+            node.caller.awaitLeaders();
         } catch (RuntimeException e) {
             node.close();
             throw e;

@@ -1,8 +1,17 @@
 package io.nexus.cli.compat;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.awaitility.Awaitility.await;
+
+import io.nexus.api.service.usage.UsageFiles;
+import io.nexus.api.v1.UsageSample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -10,8 +19,9 @@ import java.util.stream.Stream;
 
 /** Writes the fixtures of a release. {@code scripts/pin-release} runs it with the release's jars on the class path. */
 public final class FixtureGenerator {
-    /** A restore or an import goes into a new cluster, whose node has a new id. */
-    private static final Set<String> SET_BY_A_RESTORE = Set.of("node_id", "answered_by", "version");
+    /** A restore or an import goes into a new cluster, whose node has a new id. It also pauses the blocks. */
+    private static final Set<String> SET_BY_A_RESTORE =
+            Set.of("node_id", "answered_by", "version", "until", "blocks_paused_until");
 
     /** An import allocates each address again, so all times are new. */
     private static final Set<String> SET_BY_AN_IMPORT = Set.of(
@@ -26,8 +36,22 @@ public final class FixtureGenerator {
             "reserved_from",
             "since_ms",
             "until_ms",
+            "until",
+            "blocks_paused_until",
             "csv");
 
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final int POOLS_MAX = 100;
+
+    /**
+     * The node writes the data ten days in the past. Every short period, up to the seven days of a silent BNG, is then over
+     * when the answers are recorded, as it is in every later test run. The full hour keeps the recent answers in the hour
+     * of the last usage sample.
+     */
+    private final Instant firstPartTime =
+            Instant.now().minus(Duration.ofDays(10)).truncatedTo(ChronoUnit.HOURS);
+
+    private final Instant secondPartTime = firstPartTime.plus(Duration.ofHours(1));
     private final Fixtures fixtures;
     private final Path launcher;
     private final Path work;
@@ -42,10 +66,11 @@ public final class FixtureGenerator {
     public static void main(String[] args) throws Exception {
         FixtureGenerator generator =
                 new FixtureGenerator(new Fixtures(Path.of(args[0])), Path.of(args[1]), Path.of(args[2]));
+        generator.writeFiles();
         List<String> tokenRequests = generator.writeData();
         generator.recordAnswers(tokenRequests);
+        generator.recordRecentAnswers();
         generator.recordSurface();
-        Files.copy(generator.launcher.resolveSibling("../systemd/nexus.service"), generator.fixtures.unit());
     }
 
     /**
@@ -60,33 +85,72 @@ public final class FixtureGenerator {
         Caller caller = new Caller(ports);
         SecurityFiles security = new SecurityFiles(work.resolve("security"));
         List<String> tokenRequests;
-        Process node = serve(ports, data);
-        try {
-            caller.require("nexus status --wait 60");
+        try (ShiftedNode node = new ShiftedNode(launcher, data, ports, firstPartTime)) {
             Workload.writeFirstPart(caller);
             security.create(caller);
+            awaitUsageSample(data, firstPartTime);
             caller.requireCommand("nexus backup", fixtures.backup("full"));
-            node.destroy();
-            node.waitFor();
-
-            node = serve(ports, data);
-            caller.require("nexus status --wait 60");
+            node.stop();
+        }
+        try (ShiftedNode node = new ShiftedNode(launcher, data, ports, secondPartTime)) {
             Workload.writeSecondPart(caller);
+            awaitUsageSample(data, secondPartTime);
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            Files.readString(data.resolve("events"), ISO_8859_1).contains("ADDRESS_CONFLICT"));
             tokenRequests = TokenRequests.issue(caller, ports);
             caller.requireCommand("nexus backup --since", fixtures.backup("full"), fixtures.backup("incremental"));
-            caller.requireCommand("nexus export --to", fixtures.export());
-        } finally {
-            node.destroyForcibly().waitFor();
+            export(node, ports);
         }
         Archive.pack(data, fixtures.dataArchive());
         Archive.pack(security.directory(), fixtures.securityArchive());
         return tokenRequests;
     }
 
-    private Process serve(NodePorts ports, Path data) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(launcher.toString(), "serve").inheritIO();
-        builder.environment().putAll(ports.environment(data));
-        return builder.start();
+    /** The command needs the node's clock, because it extends the overdue leases of silent BNGs from its own time. */
+    private void export(ShiftedNode node, NodePorts ports) throws IOException, InterruptedException {
+        ProcessBuilder command = new ProcessBuilder(
+                launcher.toString(), "export", "--server=" + ports.grpc(), "--timeout=60", "--to=" + fixtures.export());
+        command.environment().putAll(node.clock().environment());
+        if (command.inheritIO().start().waitFor() != 0) {
+            throw new IOException("nexus export failed");
+        }
+    }
+
+    /** Waits until {@code usage/} has the hour's sample of the pool whose history the recent answers show. */
+    private static void awaitUsageSample(Path data, Instant hour) {
+        UsageFiles files = new UsageFiles(data.resolve("usage"));
+        await().atMost(TIMEOUT).pollInterval(Duration.ofSeconds(1)).until(() -> {
+            List<UsageSample> samples = new ArrayList<>();
+            for (int instance = 1; instance <= POOLS_MAX; instance++) {
+                samples.addAll(files.read("quiet", instance, hour));
+            }
+            return samples.stream()
+                    .anyMatch(sample -> sample.getTime() == hour.getEpochSecond() && sample.getAllocated() > 0);
+        });
+    }
+
+    private void writeFiles() throws IOException, ReflectiveOperationException {
+        Files.copy(launcher.resolveSibling("../systemd/nexus.service"), fixtures.unit());
+        Files.copy(launcher.resolveSibling("../conf/routing/nexus-blocks"), fixtures.routingScript());
+
+        RadiusSettingsFiles radius = new RadiusSettingsFiles(work.resolve("radius"));
+        radius.create();
+        radius.describe().write(fixtures.radiusSettings());
+        Archive.pack(radius.directory(), fixtures.radiusArchive());
+
+        MarkerFiles markers = new MarkerFiles(work.resolve("markers"));
+        markers.create();
+        Archive.pack(markers.directory(), fixtures.markerArchive());
+    }
+
+    private void recordRecentAnswers() throws IOException, InterruptedException {
+        Instant time = secondPartTime.plus(Duration.ofMinutes(10));
+        Files.writeString(fixtures.recentTime(), time + "\n");
+        Archive.unpack(fixtures.dataArchive(), work.resolve("recent"));
+        try (ShiftedNode node = new ShiftedNode(launcher, work.resolve("recent"), NodePorts.free(), time)) {
+            Answers.record(node.caller(), Workload.RECENT_QUESTIONS, Set.of(), fixtures.answers("recent"));
+        }
     }
 
     private void recordAnswers(List<String> tokenRequests) throws IOException, InterruptedException {

@@ -9,8 +9,18 @@ import java.util.stream.Stream;
 
 /** The files that pin one release. */
 record Fixtures(Path directory) {
+    /** The argument of {@code @MethodSource} for the files that only releases from feature level 2 on have. */
+    static final String FROM_LEVEL_2 = "io.nexus.cli.compat.Fixtures#fromLevel2";
+
     static List<Fixtures> all() {
         return Release.all().stream().map(Fixtures::of).toList();
+    }
+
+    static List<Fixtures> fromLevel2() {
+        return Release.all().stream()
+                .filter(release -> release.featureLevel() >= 2)
+                .map(Fixtures::of)
+                .toList();
     }
 
     static Fixtures of(Release release) {
@@ -31,6 +41,30 @@ record Fixtures(Path directory) {
         return directory.resolve("security.zip");
     }
 
+    /** Returns the packed {@link RadiusSettingsFiles}. */
+    Path radiusArchive() {
+        return directory.resolve("radius.zip");
+    }
+
+    /** Returns the settings that the release read from {@link #radiusArchive}. */
+    Path radiusSettings() {
+        return directory.resolve("radius-settings.txt");
+    }
+
+    /** Returns the packed {@link MarkerFiles}. */
+    Path markerArchive() {
+        return directory.resolve("markers.zip");
+    }
+
+    Path routingScript() {
+        return directory.resolve("nexus-blocks");
+    }
+
+    /** Returns the file with the time at which the release opened its data directory for the answers {@code recent}. */
+    Path recentTime() {
+        return directory.resolve("recent-time.txt");
+    }
+
     Path unit() {
         return directory.resolve("nexus.service");
     }
@@ -39,7 +73,7 @@ record Fixtures(Path directory) {
         return directory.resolve("export.jsonl");
     }
 
-    /** Returns the release's answers after it opened {@code data}, {@code full}, {@code incremental} or {@code export}. */
+    /** Returns the release's answers for {@code data}, {@code recent}, {@code full}, {@code incremental} or {@code export}. */
     Path answers(String source) {
         return directory.resolve("answers").resolve(source + ".jsonl");
     }

@@ -8,6 +8,9 @@ import io.nexus.api.service.radius.packet.PacketIdentity;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.transport.http.json.RadiusJson;
 import io.nexus.statemachine.model.AccessLine;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.FeatureLevel;
+import java.net.ProtocolException;
 import java.util.List;
 import java.util.Locale;
 
@@ -29,6 +32,12 @@ final class RadiusSurface {
             {"Huawei-User-Mac":"02ab-0000-0007","Calling-Station-Id":"unknown"}
             {"Calling-Station-Id":"eth1.200:02:ab:00:00:00:08","NAS-Port-Id":"ppp0"}
             {"NAS-Identifier":"LONG","ADSL-Agent-Circuit-Id":"LONG","Acct-Session-Id":"LONG"}
+            {"NAS-Identifier":"gateway","NAS-Port":0}
+            {"3GPP-IMSI":"001010123456789","Called-Station-Id":"internet.example"}
+            {"3GPP-IMSI":"001010123456789","3GPP-NSAPI":"5","Called-Station-Id":"internet.example"}
+            {"Calling-Station-Id":"198.51.100.7:4500","Tunnel-Client-Endpoint":"198.51.100.8"}
+            {"Calling-Station-Id":"[2001:DB8::7]:4500"}
+            {"Tunnel-Client-Endpoint":"198.51.100.8"}
             """;
 
     private static final List<ClassAttribute> CLASSES = List.of(
@@ -38,9 +47,13 @@ final class RadiusSurface {
 
     private RadiusSurface() {}
 
-    static Surface describe() {
+    static Surface describe() throws ProtocolException {
         Surface surface = new Surface();
-        PACKETS.lines().forEach(json -> addPacket(surface, json));
+        PACKETS.lines()
+                .forEach(json -> addPacket(surface, json, packet(json.replace("LONG", "0123456789".repeat(25)))));
+        for (String sample : UdpSamples.ALL) {
+            addPacket(surface, "UDP " + sample, new RadiusPacket(UdpSamples.decode(sample), "ann", "", 0));
+        }
         for (ClassAttribute attribute : CLASSES) {
             String value = attribute.value();
             surface.add("Class of " + text(attribute) + " is " + value);
@@ -50,23 +63,36 @@ final class RadiusSurface {
         return surface;
     }
 
-    private static void addPacket(Surface surface, String json) {
-        PacketIdentity identity = PacketIdentity.of(packet(json.replace("LONG", "0123456789".repeat(25))));
+    private static void addPacket(Surface surface, String sample, RadiusPacket packet) {
+        addIdentity(surface, sample, PacketIdentity.of(packet, FeatureLevel.LEVEL_1));
+        addIdentity(surface, sample + " at level 2", PacketIdentity.of(packet, FeatureLevel.LEVEL_2));
+    }
+
+    private static void addIdentity(Surface surface, String sample, PacketIdentity identity) {
         AccessLine line = identity.line();
         surface.add(String.format(
                 Locale.ROOT,
                 "%s has mac %x circuit %x remote %x caller %x port-id %x nas-port %x",
-                json,
+                sample,
                 line.mac(),
                 line.agentCircuit(),
                 line.agentRemote(),
                 line.caller(),
                 line.portId(),
                 line.nasPort()));
+        surface.add(String.format(
+                Locale.ROOT,
+                "%s has imsi %x bearer %x endpoint %x",
+                sample,
+                line.imsi(),
+                line.bearer(),
+                line.endpoint()));
+        Bng bng = identity.bng();
+        surface.add(sample + " has BNG " + List.of(bng.name(), bng.ipv4(), bng.ipv6()));
         surface.add(
-                json + " has IAID " + line.identity("ann", identity.bng(), 0).iaid());
-        surface.add(json + " has session [" + identity.sessionId() + "]");
-        surface.add(json + " has hash at its BNG " + Long.toHexString(identity.hashAtBng("ann", "S1")));
+                sample + " has IAID " + line.identity("ann", identity.bng(), 0).iaid());
+        surface.add(sample + " has session [" + identity.sessionId() + "]");
+        surface.add(sample + " has hash at its BNG " + Long.toHexString(identity.hashAtBng("ann", "S1")));
     }
 
     private static RadiusPacket packet(String json) {

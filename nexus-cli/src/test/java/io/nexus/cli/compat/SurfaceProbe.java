@@ -1,6 +1,9 @@
 package io.nexus.cli.compat;
 
+import static org.awaitility.Awaitility.await;
+
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 
 /** Describes the stable interface of the build on the class path. */
@@ -17,6 +20,9 @@ final class SurfaceProbe {
             Workload.writeSecondPart(caller);
             caller.send("POST /allocate {\"subscriber_id\":\"ann\",\"pool_id\":\"unknown\"}");
             caller.requireCommand("nexus backup", backup);
+            // The gauges of the BNGs appear with the node's next periodic check.
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> caller.require("GET /metrics").contains("\nnexus_bng_leases{"));
             return Map.ofEntries(
                     Map.entry("protobuf", ProtobufSurface.publicApi()),
                     Map.entry("peer-protocol", ProtobufSurface.peerProtocol()),

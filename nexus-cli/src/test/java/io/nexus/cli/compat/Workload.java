@@ -1,6 +1,10 @@
 package io.nexus.cli.compat;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -43,6 +47,17 @@ final class Workload {
             POST /allocate {"subscriber_id":"kim","pool_id":"low","request_id":"first-kim"}
             nexus key create signer --role bng --signing --isp dial --rate-limit 100
             nexus key create office --role monitor --network 192.0.2.0/24 --expires 2099-01-01
+            nexus key create tenant --role provisioner --space lab --range lab=100.80.0.0/16 \
+            --allow-attribute Filter-Id --allow-single-replica
+            nexus pool create shared --cidr 100.70.0.0/26 --all-addresses --block-length 28 --ttl LIFETIME TERMS
+            nexus pool create shared6 --cidr 2001:db8:2::/48 --prefix-length 56 --block-length 52 TERMS
+            nexus pool create paused --cidr 100.71.0.0/26 --all-addresses --block-length 28 TERMS
+            nexus block bind 100.70.0.32/28 --pool shared --gateway bng-4
+            nexus block bind 100.70.0.0/28 --pool shared --gateway bng-4
+            POST /allocate {"subscriber_id":"pam","pool_id":"shared6","gateway_id":"bng-4"}
+            nexus isp set block --realm block.example --pool shared
+            nexus pool create quiet --cidr 100.72.0.0/28 --all-addresses --ttl 1800 TERMS
+            nexus isp set quiet --realm quiet.example --pool quiet
             """;
 
     private static final String LATER_WRITES = """
@@ -69,6 +84,8 @@ final class Workload {
             nexus isp set solo --name Solo
             nexus key expire signer --at 2098-01-01
             nexus key revoke office
+            POST /allocate {"subscriber_id":"pam","pool_id":"shared","gateway_id":"bng-6"}
+            nexus block release 100.70.0.32/28 --pool shared
             """;
 
     private static final String LISTINGS = """
@@ -83,6 +100,8 @@ final class Workload {
             GET /api/v1/subscribers/bob
             GET /api/v1/sessions
             GET /api/v1/devices
+            GET /api/v1/blocks
+            GET /api/v1/blocks?gateway=bng-4&format=text
             GET /api/v1/keys?prefix=/nexus/allocations/by-pool
             GET /api/v1/keys?key=/nexus/pools/homes/bitmap
             nexus pool list -o json
@@ -102,39 +121,42 @@ final class Workload {
             POST /allocate {"subscriber_id":"bob","pool_id":"all"}
             POST /allocate {"subscriber_id":"late","pool_id":"homes","ip":"100.64.0.2"}
             POST /allocate {"subscriber_id":"new","pool_id":"low"}
+            POST /allocate {"subscriber_id":"new","pool_id":"shared","gateway_id":"bng-4"}
             """;
 
-    private static final Line MAX = new Line("max@dial.example", 1);
-    private static final Line MAX_SECOND = new Line("max@dial.example", 2);
-    private static final Line NED = new Line("ned@solo.example", 3);
-    private static final Line OLA = new Line("ola@dial.example", 4);
+    /** The answers to these requests hold only for some minutes after the last write. */
+    static final List<String> RECENT_QUESTIONS = """
+            GET /api/v1/blocks
+            GET /api/v1/blocks?gateway=bng-4&format=text
+            GET /api/v1/pools/paused
+            GET /api/v1/bngs
+            GET /api/v1/allocations?pool_id=quiet
+            GET /api/v1/events?kind=address_conflict&since=1d
+            GET /api/v1/pools/quiet/usage
+            POST /allocate {"subscriber_id":"new","pool_id":"shared","gateway_id":"bng-7"}
+            POST /allocate {"subscriber_id":"new","pool_id":"quiet","ip":"100.72.0.0"}
+            """.lines().toList();
 
-    /** An access line that sends RADIUS packets. */
-    private record Line(String user, int number) {
-        String login(String session) {
-            return "POST /api/v1/radius/access {" + attributes(session) + "}";
-        }
+    private static final BngLine MAX = new BngLine("max@dial.example", 3, 1);
+    private static final BngLine MAX_SECOND = new BngLine("max@dial.example", 3, 2);
+    private static final BngLine NED = new BngLine("ned@solo.example", 3, 3);
+    private static final BngLine OLA = new BngLine("ola@dial.example", 3, 4);
+    private static final BngLine HOLDER = new BngLine("rex@block.example", 4, 7);
+    private static final BngLine CONFLICTING = new BngLine("sue@block.example", 4, 8);
 
-        String report(String type, String session) {
-            return "POST /api/v1/radius/accounting {\"Acct-Status-Type\":\"" + type + "\"," + attributes(session) + "}";
-        }
-
-        private String attributes(String session) {
-            return """
-                    "User-Name":"%1$s","Acct-Session-Id":"%2$s","NAS-Identifier":"bng-3","NAS-IP-Address":"192.0.2.3",\
-                    "Calling-Station-Id":"02:00:00:00:01:0%3$d","NAS-Port":%3$d,"NAS-Port-Id":"1/1/%3$d",\
-                    "ADSL-Agent-Circuit-Id":"olt-1/%3$d","ADSL-Agent-Remote-Id":"home-%3$d\"""".formatted(user, session, number);
-        }
-    }
+    /** The only line of its BNG, which sends nothing after the first part. */
+    private static final BngLine SILENT = new BngLine("tom@quiet.example", 5, 9);
 
     private Workload() {}
 
     static void writeFirstPart(Caller caller) throws IOException, InterruptedException {
         write(caller, FIRST_WRITES);
-        for (Line line : List.of(MAX, MAX_SECOND, OLA)) {
-            caller.require(line.login("A" + line.number));
-            caller.require(line.report("Start", "A" + line.number));
+        for (BngLine line : List.of(MAX, MAX_SECOND, OLA, HOLDER, SILENT)) {
+            caller.require(line.login("A" + line.number()));
+            caller.require(line.report("Start", "A" + line.number()));
         }
+        // A node would delete this expired record in the background, while it answers the questions.
+        caller.require("nexus session delete " + SILENT.user());
     }
 
     static void writeSecondPart(Caller caller) throws IOException, InterruptedException {
@@ -143,21 +165,38 @@ final class Workload {
         caller.require(NED.report("Start", "A3"));
         caller.require(OLA.report("Stop", "A4"));
         // The record of a stopped session would disappear some minutes after the fixture was generated.
-        caller.require("nexus session delete " + OLA.user);
+        caller.require("nexus session delete " + OLA.user());
+        assertThat(caller.send(CONFLICTING.report("Start", "A8", "100.70.0.0")).body())
+                .contains("ADDRESS_TAKEN");
         write(caller, LATER_WRITES);
+        importPausedBlock(caller);
+    }
+
+    /** An import that binds a block pauses the blocks of its pool. */
+    private static void importPausedBlock(Caller caller) throws IOException {
+        Path file = Files.createTempFile("block", ".jsonl");
+        try {
+            Files.writeString(file, """
+                    {"block":{"pool_id":"paused","prefix":"100.71.0.0/28","gateway_id":"bng-4"}}
+                    """);
+            caller.requireCommand("nexus import --apply", file);
+        } finally {
+            Files.delete(file);
+        }
     }
 
     static List<String> questions() {
         List<String> questions = new ArrayList<>(LISTINGS.lines().toList());
         String subscribers = "once ann bob cy dee eve fay gus hal ida jon vip kim lee"
-                + " max@dial.example ned@solo.example ola@dial.example";
+                + " max@dial.example ned@solo.example ola@dial.example pam rex@block.example tom@quiet.example";
         for (String subscriber : subscribers.split(" ", -1)) {
             questions.add("GET /lookup?subscriber_id=" + subscriber);
             questions.add("GET /api/v1/explain?subscriber_id=" + subscriber);
         }
         String addresses = "100.63.0.2 100.64.0.2 100.64.0.3 100.64.0.4 100.64.0.5 100.64.0.6 100.64.0.7 100.65.0.3"
                 + " 100.65.0.4 100.66.0.2 100.66.0.3 100.67.0.2 100.67.0.3 2001:db8::1 2001:db8:0:100::1"
-                + " 100.68.0.0 100.68.0.1 100.68.0.2 100.68.0.3 100.69.0.10 100.69.0.20 2001:db8:1:1::1";
+                + " 100.68.0.0 100.68.0.1 100.68.0.2 100.68.0.3 100.69.0.10 100.69.0.20 2001:db8:1:1::1"
+                + " 100.70.0.0 100.70.0.16";
         for (String ip : addresses.split(" ", -1)) {
             questions.add("GET /api/v1/allocations/by-ip/" + ip);
             questions.add("GET /api/v1/explain?ip=" + ip);
@@ -166,9 +205,9 @@ final class Workload {
         questions.addAll(NEXT_WRITES.lines().toList());
         // A redial keeps its address, a policy rejects a second line, and a Stop frees the addresses for another line.
         questions.add(MAX_SECOND.login("B2"));
-        questions.add(new Line(NED.user, 5).login("B5"));
+        questions.add(new BngLine(NED.user(), 3, 5).login("B5"));
         questions.add(MAX.report("Stop", "A1"));
-        questions.add(new Line(MAX.user, 6).login("B6"));
+        questions.add(new BngLine(MAX.user(), 3, 6).login("B6"));
         return questions;
     }
 

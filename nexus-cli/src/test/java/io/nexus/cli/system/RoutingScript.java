@@ -9,28 +9,32 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** Runs {@code conf/routing/nexus-blocks} for one BNG. */
-final class RoutingScript {
+public final class RoutingScript {
     static final Path SHIPPED = Path.of("../conf/routing");
 
     private final Path state;
     private final Map<String, String> environment = new HashMap<>();
 
-    record Result(int exitCode, String output) {}
+    public record Result(int exitCode, String output) {}
 
-    RoutingScript(Path state, String gateway) {
+    public RoutingScript(Path state, String gateway) {
         this.state = state;
         set("PATH", System.getenv("PATH") + ":/usr/sbin");
         set("NEXUS_STATE_DIR", state);
         set("NEXUS_GATEWAY", gateway);
     }
 
-    void set(String variable, Object value) {
+    public void set(String variable, Object value) {
         environment.put(variable, value.toString());
     }
 
     Result run() throws IOException {
-        ProcessBuilder builder =
-                new ProcessBuilder(SHIPPED.resolve("nexus-blocks").toString()).redirectErrorStream(true);
+        return run(SHIPPED.resolve("nexus-blocks"));
+    }
+
+    /** Runs the given copy of the script, such as that of a release. */
+    public Result run(Path script) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(script.toString()).redirectErrorStream(true);
         builder.environment().clear();
         builder.environment().putAll(environment);
         Process process = builder.start();
