@@ -44,6 +44,7 @@ final class LedgerLoad implements AutoCloseable {
     private final List<Thread> callers = new ArrayList<>();
     private volatile ClientSecurity security;
     private volatile boolean stopped;
+    private volatile boolean throttled;
 
     /** Starts one caller in plaintext for each pool or pool group. */
     LedgerLoad(List<String> servers, List<String> pools) {
@@ -79,7 +80,7 @@ final class LedgerLoad implements AutoCloseable {
                 } finally {
                     pause.readLock().unlock();
                 }
-                LockSupport.parkNanos(THINK_NANOS);
+                LockSupport.parkNanos(THINK_NANOS * (throttled ? 15 : 1));
             }
         } finally {
             client.close();
@@ -151,6 +152,11 @@ final class LedgerLoad implements AutoCloseable {
         long target = sessions.get() + count;
         await().atMost(Duration.ofMinutes(2)).until(() -> sessions.get() >= target || !failures.isEmpty());
         assertThat(failures).as("failed calls").isEmpty();
+    }
+
+    /** A throttled load waits longer between its sessions, which leaves the CPU to a node that is starting. */
+    void setThrottled(boolean throttled) {
+        this.throttled = throttled;
     }
 
     /** Runs the check with no call in flight. */

@@ -3,17 +3,10 @@ package io.nexus.cli.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.nexus.api.client.ClientSecurity;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.ReadAt;
 import io.nexus.api.v1.Allocation;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,42 +22,36 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Sends the logins and reports of a BNG to the RADIUS routes over HTTPS. Every user name has two lines. Sessions stay open
+ * Sends the logins and reports of a BNG. Every user name has two lines. Sessions stay open
  * for many rounds and the nodes take turns, so in a rolling upgrade each build continues sessions that the other opened.
  */
 final class RadiusLoad implements AutoCloseable {
-    private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration THINK_TIME = Duration.ofMillis(100);
     private static final int ROUNDS_MAX = 10_000;
+
+    /** No session stops in the first rounds, so that a slow node's copy of a login does not arrive after the Stop. */
+    private static final int LOGIN_ROUNDS = 12;
 
     /** A session on a line. Its number counts the line's logins. */
     private record Session(int line, int number, String address, String classValue) {}
 
-    private final List<String> nodes;
-    private final String pool;
-    private final String key;
-    private final HttpClient client;
+    private final String name;
+    private final RadiusTransport transport;
     private final Thread thread = new Thread(this::run, "radius-load");
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
     private final AtomicLong rounds = new AtomicLong();
     private final Lock pause = new ReentrantLock(true);
     private volatile boolean stopped;
+    private volatile boolean throttled;
 
-    // Only the thread uses these until it has ended.
+    // Only the thread uses these until it has ended or is paused.
     private final Deque<Session> online = new ArrayDeque<>();
     private int lines;
-    private int requests;
 
-    /** Starts the load. The nodes are HTTP addresses, and the settings have TLS and an API key. */
-    RadiusLoad(List<String> nodes, String pool, ClientSecurity security) {
-        this.nodes = nodes;
-        this.pool = pool;
-        this.key = security.apiKey().orElseThrow();
-        this.client = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .sslContext(security.newSslContext().orElseThrow())
-                .build();
+    /** Starts the load. Its name is that of the BNG, and the prefix of the user names. */
+    RadiusLoad(String name, RadiusTransport transport) {
+        this.name = name;
+        this.transport = transport;
         thread.start();
     }
 
@@ -74,12 +61,14 @@ final class RadiusLoad implements AutoCloseable {
                 pause.lock();
                 try {
                     online.add(logIn(lines++, 0));
-                    continueSession(online.remove(), round);
+                    if (round >= LOGIN_ROUNDS) {
+                        continueSession(online.remove(), round);
+                    }
                 } finally {
                     pause.unlock();
                 }
                 rounds.incrementAndGet();
-                LockSupport.parkNanos(THINK_TIME.toNanos());
+                LockSupport.parkNanos(THINK_TIME.toNanos() * (throttled ? 15 : 1));
             }
         } catch (IOException | InterruptedException | RuntimeException | AssertionError e) {
             failures.add(e.toString());
@@ -103,12 +92,11 @@ final class RadiusLoad implements AutoCloseable {
     }
 
     private Session logIn(int line, int number) throws IOException, InterruptedException {
-        JsonNode reply = JSON.readTree(post("access?pool_id=" + pool, attributes(line, number)));
-        Session session = new Session(
-                line,
-                number,
-                reply.requiredAt("/reply:Framed-IP-Address/value/0").asText(),
-                reply.requiredAt("/reply:Class/value/0").asText());
+        RadiusTransport.Accept accept = transport.logIn(attributes(line, number));
+        Session session = new Session(line, number, accept.address(), accept.classValue());
+        assertThat(online)
+                .as("other sessions on the address of %s", session)
+                .noneMatch(other -> other.address.equals(session.address));
         report("Start", session);
         return session;
     }
@@ -118,15 +106,15 @@ final class RadiusLoad implements AutoCloseable {
         attributes.put("Acct-Status-Type", type);
         attributes.put("Framed-IP-Address", session.address);
         attributes.put("Class", session.classValue);
-        post("accounting", attributes);
+        transport.report(attributes);
     }
 
-    private static Map<String, String> attributes(int line, int number) {
+    private Map<String, String> attributes(int line, int number) {
         return new HashMap<>(Map.of(
                 "User-Name",
                 user(line),
                 "NAS-Identifier",
-                "radius-bng",
+                name,
                 "NAS-IP-Address",
                 "192.0.2.1",
                 "NAS-Port-Id",
@@ -137,45 +125,20 @@ final class RadiusLoad implements AutoCloseable {
                 line + "-" + number));
     }
 
-    private static String user(int line) {
-        return "radius-" + line / 2;
-    }
-
-    /** Like FreeRADIUS, it asks the next node after a connection error or a 5xx status. Like a BNG, it retransmits. */
-    private String post(String route, Map<String, String> attributes) throws IOException, InterruptedException {
-        String body = JSON.writeValueAsString(attributes);
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        String error = "";
-        while (System.nanoTime() < deadline) {
-            String node = nodes.get(requests++ % nodes.size());
-            HttpRequest request = HttpRequest.newBuilder(URI.create("https://" + node + "/api/v1/radius/" + route))
-                    .header("Authorization", "Bearer " + key)
-                    .header("Content-Type", "application/json")
-                    .timeout(TIMEOUT)
-                    .POST(HttpRequest.BodyPublishers.ofString(body))
-                    .build();
-            try {
-                HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
-                if (response.statusCode() < 500) {
-                    assertThat(response.statusCode())
-                            .as("%s answers %s with %s", node, body, response.body())
-                            .isLessThan(300);
-                    return response.body();
-                }
-                error = response.body();
-            } catch (IOException e) {
-                error = e.toString();
-            }
-            LockSupport.parkNanos(THINK_TIME.toNanos() / 10);
-        }
-        throw new AssertionError("No node served " + body + ": " + error);
+    private String user(int line) {
+        return name + "-" + line / 2;
     }
 
     /** Waits for this many more rounds; fails if any packet has failed so far. */
     void awaitRounds(int count) {
-        long target = rounds.get() + count;
+        long target = Math.max(rounds.get(), LOGIN_ROUNDS) + count;
         await().atMost(Duration.ofMinutes(2)).until(() -> rounds.get() >= target || !failures.isEmpty());
         assertThat(failures).as("failed RADIUS packets").isEmpty();
+    }
+
+    /** A throttled load waits longer between its rounds, which leaves the CPU to a node that is starting. */
+    void setThrottled(boolean throttled) {
+        this.throttled = throttled;
     }
 
     /** Runs the check with no packet in flight. */
@@ -188,7 +151,7 @@ final class RadiusLoad implements AutoCloseable {
         }
     }
 
-    /** Checks, after {@link #close}, that a node's replica has a lease for every open session and for no other. */
+    /** Checks, in a pause or after {@link #close}, that a node's replica has a lease for every open session and for no other. */
     void verifyOn(NexusClient node) {
         assertThat(failures).as("failed RADIUS packets").isEmpty();
         assertThat(online).extracting(Session::address).isNotEmpty().doesNotHaveDuplicates();
@@ -208,6 +171,6 @@ final class RadiusLoad implements AutoCloseable {
     @Override
     public void close() {
         stopped = true;
-        await().atMost(TIMEOUT.multipliedBy(5)).until(() -> !thread.isAlive());
+        await().atMost(RadiusTransport.TIMEOUT.multipliedBy(5)).until(() -> !thread.isAlive());
     }
 }

@@ -17,6 +17,12 @@ public record Release(String commit, int featureLevel) {
     /** The argument of {@code @MethodSource} that runs a test for every release. */
     public static final String ALL = "io.nexus.cli.system.Release#all";
 
+    /** Like {@link #ALL}, for the newest release alone. */
+    public static final String NEWEST = "io.nexus.cli.system.Release#newest";
+
+    /** Like {@link #ALL}, for every release but the newest. */
+    public static final String OLDER = "io.nexus.cli.system.Release#older";
+
     private static final Path REPOSITORY = Path.of("..").toAbsolutePath().normalize();
 
     /** Returns the releases, oldest first. */
@@ -32,6 +38,16 @@ public record Release(String commit, int featureLevel) {
         }
     }
 
+    static List<Release> newest() {
+        List<Release> all = all();
+        return all.subList(all.size() - 1, all.size());
+    }
+
+    static List<Release> older() {
+        List<Release> all = all();
+        return all.subList(0, all.size() - 1);
+    }
+
     /** Returns the first release, which supports only feature level 0 and has no write-ahead log. */
     public static Release first() {
         return all().get(0);
@@ -40,6 +56,11 @@ public record Release(String commit, int featureLevel) {
     /** The first release has neither TLS nor API keys. */
     public boolean hasTls() {
         return featureLevel > 0;
+    }
+
+    /** The first two releases do not serve RADIUS over UDP. */
+    public boolean hasRadiusEndpoint() {
+        return featureLevel > 1;
     }
 
     public Path launcher() {

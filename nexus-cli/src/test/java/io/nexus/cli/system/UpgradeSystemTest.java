@@ -2,6 +2,7 @@ package io.nexus.cli.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nexus.api.client.ClientSecurity;
 import io.nexus.api.client.ClientSettings;
 import io.nexus.api.client.NexusClient;
@@ -24,51 +25,39 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Upgrades real nodes from each release to this build. A release that has TLS runs with certificates and keys that it
- * created itself, and also serves RADIUS.
+ * created itself, and also serves RADIUS over HTTPS. One that has the RADIUS endpoint serves a BNG over UDP too.
  */
-@ParameterizedClass
-@MethodSource(Release.ALL)
 class UpgradeSystemTest {
     private static final Duration READY = Duration.ofMinutes(2);
     private static final int SESSIONS_PER_STEP = 30;
     private static final int RADIUS_ROUNDS_PER_STEP = 9;
-    private static final Map<String, String> SETTINGS = Map.of("NEXUS_SEGMENTS", "4");
-
-    @Parameter
-    Release release;
+    private static final String SEGMENTS = "2";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path dir;
 
     private final Path currentLauncher = Path.of(System.getProperty("nexus.launcher"));
+    private Release release;
     private int basePort;
 
-    // The same three nodes, with the same ports, directories and pid files, started by either build.
+    // The same nodes, with the same ports, directories and pid files, started by either build.
     private LocalCluster released;
     private LocalCluster current;
 
     private LedgerLoad load;
+    private final List<RadiusLoad> radiusLoads = new ArrayList<>();
 
-    // Both are null for a release without TLS.
+    // Each is null for a release that lacks the feature.
     private LocalSecurity security;
-    private RadiusLoad radius;
-
-    @BeforeEach
-    void prepare() throws IOException {
-        basePort = FreePorts.base();
-        released = new LocalCluster(3, dir, basePort, release.launcher(), SETTINGS);
-        current = new LocalCluster(3, dir, basePort, currentLauncher, SETTINGS);
-    }
+    private UdpRadiusTransport udp;
 
     @AfterEach
     void stop() {
@@ -78,11 +67,57 @@ class UpgradeSystemTest {
             if (current != null) {
                 current.nodes().forEach(NodeProcess::kill);
             }
+            if (udp != null) {
+                udp.close();
+            }
         }
     }
 
-    @Test
-    void rollingUpgrade_withOneRollback_failsNoCallAndLosesNothing() throws IOException {
+    @ParameterizedTest
+    @MethodSource(Release.NEWEST)
+    void rollingUpgrade_withOneRollback_failsNoCallAndLosesNothing(Release from) throws IOException {
+        assertRollingUpgrade(from);
+    }
+
+    @Tag("release")
+    @ParameterizedTest
+    @MethodSource(Release.OLDER)
+    void rollingUpgrade_fromAnOlderRelease_failsNoCallAndLosesNothing(Release from) throws IOException {
+        assertRollingUpgrade(from);
+    }
+
+    @ParameterizedTest
+    @MethodSource(Release.NEWEST)
+    void bootstrap_withOneReleasedNode_startsAtTheLevelOfTheRelease(Release from) throws IOException {
+        assertMixedBootstrap(from);
+    }
+
+    @Tag("release")
+    @ParameterizedTest
+    @MethodSource(Release.OLDER)
+    void bootstrap_withANodeOfAnOlderRelease_startsAtItsLevel(Release from) throws IOException {
+        assertMixedBootstrap(from);
+    }
+
+    private void configure(Release from, int nodes) throws IOException {
+        release = from;
+        basePort = FreePorts.base();
+        released = new LocalCluster(nodes, dir, basePort, release.launcher(), this::settings);
+        current = new LocalCluster(nodes, dir, basePort, currentLauncher, this::settings);
+    }
+
+    private Map<String, String> settings(int node) {
+        Map<String, String> settings = new HashMap<>(udp == null ? Map.of() : udp.environment(node));
+        settings.put("NEXUS_SEGMENTS", SEGMENTS);
+        settings.put("NEXUS_COMPILER", "quick"); // No node lives long enough to gain from the C2 compiler.
+        return settings;
+    }
+
+    private void assertRollingUpgrade(Release from) throws IOException {
+        if (from.hasRadiusEndpoint()) {
+            udp = new UdpRadiusTransport(dir, 3, "udp");
+        }
+        configure(from, 3);
         if (release.hasTls()) {
             secureWithTheRelease();
         }
@@ -118,7 +153,8 @@ class UpgradeSystemTest {
 
         assertThat(current.awaitConvergence(READY)).as("equal digests").isTrue();
         for (NodeProcess node : current.nodes()) {
-            assertNothingLost(node);
+            load.verifyOn(node.grpcAddress());
+            assertRadiusLeases(node);
             assertThat(LocalCluster.status(node).getWarningsList()).noneMatch(warning -> warning.contains("upgrade"));
             // Repair would make the digests equal after a divergence, so the logs must show none.
             assertThat(Files.readString(node.log()))
@@ -131,16 +167,15 @@ class UpgradeSystemTest {
         System.out.printf("[upgrade from %s] %d sessions, no failed call%n", release, load.sessions());
     }
 
-    @Test
-    void bootstrap_withOneReleasedNode_startsAtTheLevelOfTheRelease() {
+    private void assertMixedBootstrap(Release from) throws IOException {
+        configure(from, 2);
         current.node("n1").start();
-        current.node("n2").start();
-        released.node("n3").start();
+        released.node("n2").start();
         current.awaitReady(READY, text -> {});
 
         // The released node cannot tell that the upgrade is incomplete, so the command must ask another one.
-        assertThat(succeed("n3", "upgrade", "status"))
-                .contains("at feature level " + release.featureLevel(), "Node " + tooOld("n3"));
+        assertThat(succeed("n2", "upgrade", "status"))
+                .contains("at feature level " + release.featureLevel(), "Node " + tooOld("n2"));
     }
 
     private void secureWithTheRelease() {
@@ -158,7 +193,7 @@ class UpgradeSystemTest {
     }
 
     private void startLoad(Operator oldCli) {
-        oldCli.succeed("pool", "create", "v4", "--cidr", "10.0.0.0/16");
+        succeed("n1", "pool", "create", "v4", "--cidr", "10.0.0.0/16");
         succeed("n1", "pool", "create", "v6", "--cidr", "2001:db8::/32", "--prefix-length", "56");
         succeed("n1", "pool", "create", "a", "--cidr", "10.1.0.0/29");
         succeed("n1", "pool", "create", "b", "--cidr", "10.2.0.0/16");
@@ -171,10 +206,19 @@ class UpgradeSystemTest {
                     .findFirst()
                     .orElseThrow();
             assertThat(current.awaitConvergence(READY)).as("equal digests").isTrue();
-            radius = new RadiusLoad(
-                    current.nodes().stream().map(NodeProcess::httpAddress).toList(),
-                    "ppp",
-                    ClientSecurity.tls(security.caFile()).withApiKey(key));
+            radiusLoads.add(new RadiusLoad(
+                    "https",
+                    new HttpsRadiusTransport(
+                            current.nodes().stream()
+                                    .map(NodeProcess::httpAddress)
+                                    .toList(),
+                            "ppp",
+                            ClientSecurity.tls(security.caFile()).withApiKey(key))));
+        }
+        if (udp != null) {
+            // This pool gives a freed address to the next login, so a lost lease soon doubles an address.
+            succeed("n1", "pool", "create", "udp", "--cidr", "10.4.0.0/16", "--policy", "lowest", "--hold", "0");
+            radiusLoads.add(new RadiusLoad("udp", udp));
         }
         load = new LedgerLoad(
                 current.servers(),
@@ -185,15 +229,16 @@ class UpgradeSystemTest {
 
     private void awaitLoad() {
         load.awaitSessions(SESSIONS_PER_STEP);
-        if (radius != null) {
-            radius.awaitRounds(RADIUS_ROUNDS_PER_STEP);
-        }
+        radiusLoads.forEach(radius -> radius.awaitRounds(RADIUS_ROUNDS_PER_STEP));
+    }
+
+    private void throttleLoad(boolean throttled) {
+        load.setThrottled(throttled);
+        radiusLoads.forEach(radius -> radius.setThrottled(throttled));
     }
 
     private void stopLoad() {
-        if (radius != null) {
-            radius.close();
-        }
+        radiusLoads.forEach(RadiusLoad::close);
         if (load != null) {
             load.close();
         }
@@ -205,8 +250,10 @@ class UpgradeSystemTest {
     }
 
     private void start(LocalCluster build, String name) {
+        throttleLoad(true);
         build.node(name).start();
         build.awaitReady(build.node(name), READY);
+        throttleLoad(false);
         awaitLoad();
     }
 
@@ -231,36 +278,44 @@ class UpgradeSystemTest {
         succeed(name, "isp", "set", "isp-" + name, "--realm", name + ".example", "--pool", "both");
     }
 
+    /** Also checks the RADIUS leases, because a session's next report would restore one that was lost. */
     private void assertEqualDigests() {
-        Runnable check = () ->
-                assertThat(current.awaitConvergence(READY)).as("equal digests").isTrue();
-        load.whilePaused(radius == null ? check : () -> radius.whilePaused(check));
+        Runnable check = () -> {
+            assertThat(current.awaitConvergence(READY)).as("equal digests").isTrue();
+            assertRadiusLeases(current.node("n1"));
+        };
+        for (RadiusLoad radius : radiusLoads) {
+            Runnable inner = check;
+            check = () -> radius.whilePaused(inner);
+        }
+        load.whilePaused(check);
     }
 
-    private void assertNothingLost(NodeProcess node) {
-        load.verifyOn(node.grpcAddress());
-        if (radius != null) {
-            try (NexusClient client = new NexusClient(
-                    ClientSettings.only(List.of(node.grpcAddress()), READY).withSecurity(node.clientSecurity()))) {
-                radius.verifyOn(client);
-            }
+    private void assertRadiusLeases(NodeProcess node) {
+        try (NexusClient client = new NexusClient(
+                ClientSettings.only(List.of(node.grpcAddress()), READY).withSecurity(node.clientSecurity()))) {
+            radiusLoads.forEach(radius -> radius.verifyOn(client));
         }
     }
 
     private void assertReleasedBuildRefuses(String name) {
         assertThat(current.node(name).stop()).isTrue();
         NodeProcess rolledBack = released.node(name);
+        throttleLoad(true);
         rolledBack.start();
         assertThat(rolledBack.awaitExit(READY.toSeconds())).isTrue();
         assertThat(rolledBack.exitCode()).hasValue(ExitCode.USAGE.code());
         start(current, name);
     }
 
-    private void assertReleasedBuildCannotJoin() {
+    private void assertReleasedBuildCannotJoin() throws IOException {
         String server = current.node("n1").grpcAddress();
-        String token = releasedCli("n1").token(server);
+        String token = new ObjectMapper()
+                .readTree(succeed("n1", "token", "create", "-o", "json"))
+                .required("token")
+                .asText();
         Map<String, String> environment = new HashMap<>(Map.of(
-                "NEXUS_SEGMENTS", "4",
+                "NEXUS_SEGMENTS", SEGMENTS,
                 "NEXUS_PEER_ID", "n4",
                 "NEXUS_DATA_DIR", dir.resolve("n4").toString(),
                 "NEXUS_GRPC_ADDR", "127.0.0.1:" + (basePort + 30),

@@ -3,7 +3,6 @@ package io.nexus.cli.system.nemesis;
 import io.nexus.api.transport.radius.codec.Attribute;
 import io.nexus.api.transport.radius.codec.PacketSigner;
 import io.nexus.api.transport.radius.codec.RadiusMessage;
-import io.nexus.cli.system.lab.LabNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramPacket;
@@ -13,26 +12,33 @@ import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.util.List;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sends one RADIUS request at a time. It sends each twice to one node, and then under a new identifier to the next. It
  * also discards some responses, so that requests that have taken effect are repeated without any fault.
  */
-final class FailoverRadiusClient implements AutoCloseable {
+public final class FailoverRadiusClient implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 400;
     private static final int FAILOVERS_MAX = 8;
 
-    private final ProxyLoad load;
-    private final List<LabNode> hosts;
+    private final Consumer<String> events;
+    private final List<Server> hosts;
     private final Random random;
     private final DatagramSocket socket;
     private final PacketSigner signer = MockAaaServer.newSigner();
     private int host;
     private int identifier;
 
-    FailoverRadiusClient(ProxyLoad load, List<LabNode> hosts, InetAddress source, Random random) throws IOException {
-        this.load = load;
+    /** The RADIUS ports of a node. The client skips a node that is not in the cluster at the moment. */
+    public record Server(InetSocketAddress auth, InetSocketAddress accounting, BooleanSupplier isPresent) {}
+
+    /** Opens a socket. The client names each retransmission, failover and unanswered request to {@code events}. */
+    public FailoverRadiusClient(List<Server> hosts, InetAddress source, Random random, Consumer<String> events)
+            throws IOException {
+        this.events = events;
         this.hosts = hosts;
         this.random = random;
         this.socket = new DatagramSocket(new InetSocketAddress(source, 0));
@@ -40,37 +46,36 @@ final class FailoverRadiusClient implements AutoCloseable {
     }
 
     /** Returns the response, or null if no node has sent one. The request may then still take effect. */
-    @Nullable
-    RadiusMessage exchange(int code, List<Attribute> attributes) {
+    public @Nullable RadiusMessage exchange(int code, List<Attribute> attributes) {
         if (random.nextInt(5) == 0) {
             host = random.nextInt(hosts.size());
         }
         for (int failovers = 0; failovers <= FAILOVERS_MAX; failovers++) {
-            LabNode node = hosts.get(host);
-            if (load.isPresent(node)) {
+            Server node = hosts.get(host);
+            if (node.isPresent.getAsBoolean()) {
                 byte[] authenticator = new byte[RadiusMessage.AUTHENTICATOR_BYTES];
                 random.nextBytes(authenticator);
                 RadiusMessage response = ask(node, new RadiusMessage(code, ++identifier, authenticator, attributes));
                 if (response != null) {
                     return response;
                 }
-                load.count("failovers");
+                events.accept("failovers");
             }
             host = (host + 1) % hosts.size();
         }
-        load.count("requests without a response");
+        events.accept("requests without a response");
         return null;
     }
 
-    private @Nullable RadiusMessage ask(LabNode node, RadiusMessage request) {
+    private @Nullable RadiusMessage ask(Server node, RadiusMessage request) {
         byte[] datagram = signer.signRequest(request);
         DatagramPacket packet = new DatagramPacket(
                 datagram,
                 datagram.length,
-                request.code() == RadiusMessage.ACCESS_REQUEST ? node.radiusAuthAddress() : node.radiusAcctAddress());
+                request.code() == RadiusMessage.ACCESS_REQUEST ? node.auth : node.accounting);
         RadiusMessage response = send(packet);
         if (response == null || random.nextInt(20) == 0) {
-            load.count("retransmissions");
+            events.accept("retransmissions");
             response = send(packet);
             return random.nextBoolean() ? response : null;
         }

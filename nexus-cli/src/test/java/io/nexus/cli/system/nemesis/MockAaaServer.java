@@ -10,6 +10,9 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -19,16 +22,16 @@ import java.util.concurrent.ConcurrentHashMap;
  * The AAA server behind the nodes' RADIUS proxy. It accepts every user but {@link #UNKNOWN_USER}, remembers the accounting
  * that it acknowledges, and loses one request in fifty. One port serves both kinds of requests. Thread-safe.
  */
-final class MockAaaServer implements AutoCloseable {
+public final class MockAaaServer implements AutoCloseable {
     static final String UNKNOWN_USER = "unknown-user";
-    static final String SECRET = "the secret of the nemesis";
+    private static final String SECRET = "the secret of the nemesis";
 
     private final DatagramSocket socket;
     private final Random random;
     private final PacketSigner signer = newSigner();
     private final Set<List<Attribute>> reports = ConcurrentHashMap.newKeySet();
 
-    MockAaaServer(InetAddress address, long seed) throws IOException {
+    public MockAaaServer(InetAddress address, long seed) throws IOException {
         this.socket = new DatagramSocket(new InetSocketAddress(address, 0));
         this.random = new Random(seed);
     }
@@ -37,12 +40,23 @@ final class MockAaaServer implements AutoCloseable {
         return new PacketSigner(SECRET.getBytes(StandardCharsets.US_ASCII));
     }
 
-    int port() {
-        return socket.getLocalPort();
+    /** Writes a clients file and its secret, for BNGs that have this server's address. */
+    public void writeClientsFile(Path clientsFile, String pool) throws IOException {
+        Path secret = Files.writeString(clientsFile.resolveSibling("bngs.secret"), SECRET);
+        Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-------"));
+        Files.writeString(
+                clientsFile, """
+                - name: bngs
+                  networks: [%1$s/32]
+                  secret_file: bngs.secret
+                  mode: proxy
+                  upstreams: ["%1$s:%2$s:%2$s"]
+                  pools: [%3$s]
+                """.formatted(socket.getLocalAddress().getHostAddress(), socket.getLocalPort(), pool));
     }
 
     /** Tells whether a report with this one's session id and status type has arrived. */
-    boolean hasReceived(RadiusMessage report) {
+    public boolean hasReceived(RadiusMessage report) {
         return reports.contains(key(report));
     }
 
@@ -53,7 +67,7 @@ final class MockAaaServer implements AutoCloseable {
     }
 
     /** Serves requests until the server is closed. */
-    void serve() {
+    public void serve() {
         try {
             while (!socket.isClosed()) {
                 DatagramPacket packet = new DatagramPacket(new byte[RadiusMessage.BYTES_MAX], RadiusMessage.BYTES_MAX);

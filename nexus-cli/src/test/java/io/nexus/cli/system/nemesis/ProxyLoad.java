@@ -3,12 +3,11 @@ package io.nexus.cli.system.nemesis;
 import io.nexus.api.transport.radius.codec.RadiusMessage;
 import io.nexus.cli.system.lab.Lab;
 import io.nexus.cli.system.lab.LabNode;
+import io.nexus.cli.system.nemesis.FailoverRadiusClient.Server;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +27,6 @@ final class ProxyLoad {
     private static final String ACKNOWLEDGED = "reports acknowledged";
     private static final int BNGS = 3;
 
-    private final Workload load;
     private final MockAaaServer aaa;
     private final List<Thread> bngs = new ArrayList<>();
     private final Map<String, List<Op>> historyBySession = new ConcurrentHashMap<>();
@@ -37,23 +35,17 @@ final class ProxyLoad {
 
     /** Starts the AAA server, and writes the clients file that the lab's nodes will read. */
     ProxyLoad(Lab lab, Workload load, Path clientsFile, long seed) throws IOException {
-        this.load = load;
         InetAddress address = ownAddress(lab.node(0));
         this.aaa = new MockAaaServer(address, seed);
         thread("aaa", aaa::serve).start();
-        Path secret = Files.writeString(clientsFile.resolveSibling("bngs.secret"), MockAaaServer.SECRET);
-        Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-------"));
-        Files.writeString(clientsFile, """
-                - name: bngs
-                  networks: [%1$s/32]
-                  secret_file: bngs.secret
-                  mode: proxy
-                  upstreams: ["%1$s:%2$s:%2$s"]
-                  pools: [%3$s]
-                """.formatted(address.getHostAddress(), aaa.port(), POOL));
+        aaa.writeClientsFile(clientsFile, POOL);
+        List<Server> servers = lab.hosts().stream()
+                .map(host -> new Server(
+                        host.radiusAuthAddress(), host.radiusAcctAddress(), () -> load.isPresent(host.grpcAddress())))
+                .toList();
         for (int i = 0; i < BNGS; i++) {
             Random random = new Random(seed + 1 + i);
-            FailoverRadiusClient client = new FailoverRadiusClient(this, lab.hosts(), address, random);
+            FailoverRadiusClient client = new FailoverRadiusClient(servers, address, random, this::count);
             bngs.add(thread("bng-" + i, new SimulatedBng(this, load, i, client, random)::run));
         }
     }
@@ -75,10 +67,6 @@ final class ProxyLoad {
 
     void start() {
         bngs.forEach(Thread::start);
-    }
-
-    boolean isPresent(LabNode host) {
-        return load.isPresent(host.grpcAddress());
     }
 
     void record(Op op) {
