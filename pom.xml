@@ -244,6 +244,7 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <compilerArgs combine.children="append">
+                <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
@@ -258,7 +259,8 @@
                 <id>default-compile</id>
                 <configuration>
                   <compilerArgs combine.children="append">
-                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.nexus -XepOpt:NullAway:UnannotatedSubPackages=io.nexus.api.v1,io.nexus.api.peer.v1</arg>
+                    <!-- The codecs store ordinals on purpose, and StableSurfaceTest pins them. -->
+                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -XepDisableWarningsInGeneratedCode -Xep:EnumOrdinal:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.nexus -XepOpt:NullAway:UnannotatedSubPackages=io.nexus.api.v1,io.nexus.api.peer.v1</arg>
                   </compilerArgs>
                 </configuration>
               </execution>

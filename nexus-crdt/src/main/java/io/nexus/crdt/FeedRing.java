@@ -173,7 +173,7 @@ public final class FeedRing {
                 ? 0
                 : Math.max(0, bytes + size - bytesMax) + SLOT_OVERHEAD_BYTES * Math.max(0, count + steps - stepsMax);
         boolean oldestIsPinned = head != null && pinnedSeqs.contains(head.seq() - count);
-        if (excessBytes > 0 && !oldestIsPinned || !spare.tryResize(borrowedBytes, excessBytes)) {
+        if ((excessBytes > 0 && !oldestIsPinned) || !spare.tryResize(borrowedBytes, excessBytes)) {
             return false;
         }
         borrowedBytes = excessBytes;

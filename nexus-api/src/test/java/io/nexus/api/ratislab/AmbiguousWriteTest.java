@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A write without an answer may have happened or not. Nexus proposes the same command ids again, to whoever leads, and
  * the state machine gives the first answer and has no second effect; Ratis' own retry cache is not relied on.
  */
+@SuppressWarnings("try")
 class AmbiguousWriteTest {
     private static final long COMMAND = 77;
 

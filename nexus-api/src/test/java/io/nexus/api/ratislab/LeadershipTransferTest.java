@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Leadership moves on request: Nexus hands it over before a stop and to balance; writers try again meanwhile. */
+@SuppressWarnings("try")
 class LeadershipTransferTest {
     @TempDir
     Path directory;

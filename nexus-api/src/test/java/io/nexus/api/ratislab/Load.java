@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** One writer for each group, which keeps the answers that it got; the history check at the end. */
+@SuppressWarnings("try")
 final class Load implements AutoCloseable {
     private final Lab lab;
     private final Map<Integer, Map<Long, Long>> acknowledged = new ConcurrentHashMap<>();

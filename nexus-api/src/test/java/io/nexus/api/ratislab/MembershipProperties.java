@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * every member with the answer that was given. Run again with {@code -Dseed=}.
  */
 @Tag("slow")
+@SuppressWarnings("try")
 class MembershipProperties {
     private static final int OPERATIONS = 30;
     private static final int GROUPS = 2;

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
  * One seat moves by one compare-and-set: the newcomer first has an empty group without peers, then the leader swaps the
  * seats, then the old member's group is removed.
  */
+@SuppressWarnings("try")
 class MembershipTest {
     private static final List<String> OLD = List.of("n1", "n2", "n3");
     private static final List<String> NEW = List.of("n1", "n2", "n4");

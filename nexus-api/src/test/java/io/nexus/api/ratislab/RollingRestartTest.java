@@ -9,6 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
  * while the others write a little and purge; its next entry is the first of their log, the one before is gone, and it
  * loops for ever. Nexus uses push mode, where it is just given a newer marker.
  */
+@SuppressWarnings("try")
 class RollingRestartTest {
     @TempDir
     Path directory;

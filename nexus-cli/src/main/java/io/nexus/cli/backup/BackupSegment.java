@@ -164,6 +164,7 @@ final class BackupSegment {
     }
 
     /** Visits the history of allocations and reservations. Every call yields the same rows in the same order. */
+    @SuppressWarnings("ReferenceEquality") // NONE stands for a pool without the row.
     void forEachHistoryRow(RowConsumer consumer) throws IOException {
         if (summaries.values().stream()
                 .allMatch(summary -> summary.historyRowCount == 0 && summary.cutoffs == CutoffsRow.NONE)) {

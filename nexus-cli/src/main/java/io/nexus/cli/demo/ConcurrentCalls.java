@@ -49,7 +49,7 @@ final class ConcurrentCalls {
         for (int i = 0; i < items.size(); i++) {
             permits.acquire();
             long begin = System.nanoTime();
-            call.apply(items.get(i), i).whenComplete((response, failure) -> {
+            var unused = call.apply(items.get(i), i).whenComplete((response, failure) -> {
                 latency.recordValue(Math.min(60_000_000L, (System.nanoTime() - begin) / 1000));
                 (failure == null ? succeeded : failed).incrementAndGet();
                 permits.release();

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 
 /** Looks up subscribers on one node in a loop on its own thread, and records the failures and the longest gap. */
+@SuppressWarnings("try") // close() waits for the thread, and an interrupt ends the demo.
 final class LookupProbe implements AutoCloseable {
     private final String server;
     private final List<Ledger.Entry> entries;

@@ -7,7 +7,7 @@ import picocli.CommandLine.Help.Ansi.Style;
 public record Colors(boolean on) {
     /** Enables colours only on a terminal that supports them, and never if {@code NO_COLOR} is set. */
     public static Colors detect() {
-        return new Colors(System.console() != null && Ansi.AUTO.enabled() && !"dumb".equals(System.getenv("TERM")));
+        return new Colors(Terminal.isAttached() && Ansi.AUTO.enabled() && !"dumb".equals(System.getenv("TERM")));
     }
 
     public String bold(String text) {

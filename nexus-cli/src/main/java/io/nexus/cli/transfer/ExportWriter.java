@@ -48,10 +48,11 @@ public final class ExportWriter {
         ALLOCATION(Columns.ofAllocations()),
         RESERVATION(ReserveRequest.getDescriptor().getFields());
 
+        @SuppressWarnings("ImmutableEnumChecker") // The list is unmodifiable.
         private final List<FieldDescriptor> fields;
 
         Kind(List<FieldDescriptor> fields) {
-            this.fields = fields;
+            this.fields = List.copyOf(fields);
         }
     }
 

@@ -11,6 +11,7 @@ import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.common.Plurals;
 import io.nexus.cli.common.Responses;
 import io.nexus.cli.output.ProgressBar;
+import io.nexus.cli.output.Terminal;
 import io.nexus.cli.transfer.ImportResult.Counts;
 import io.nexus.cli.transfer.ImportRow.State;
 import io.nexus.statemachine.model.Reason;
@@ -237,9 +238,8 @@ public final class Importer {
         bar.done(String.format(Locale.ROOT, "%,.0f/s", total / Math.max(0.001, bar.seconds())));
     }
 
-    @SuppressWarnings("SystemConsoleNull")
     private ProgressBar bar(String label, long total) {
-        return new ProgressBar(progress, System.console() != null, label, total);
+        return new ProgressBar(progress, Terminal.isAttached(), label, total);
     }
 
     private static Counts count(List<ImportRow> rows) {

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A watcher at nodes that follow the pool's segment by the feed, and are killed under it. */
+@SuppressWarnings("try")
 class WatchSystemTest {
     private static final String POOL = "watched";
     private static final Duration LIMIT = Duration.ofSeconds(90);

@@ -167,6 +167,7 @@ public final class RecentChanges {
         return place(head);
     }
 
+    @SuppressWarnings("ReferenceEquality") // Identity only saves an allocation.
     private Place place(long number) {
         Bookmark before = bookmarks.floorEntry(number).getValue();
         Bookmark after = bookmarks.ceilingEntry(number).getValue();

@@ -134,6 +134,7 @@ public final class RepairPlan {
         return next();
     }
 
+    @SuppressWarnings("ByteBufferBackingArray") // Each key wraps a whole array.
     private void compare(Expansion.Ids sourceIds) {
         Map<ByteBuffer, Digest> missing = new TreeMap<>(RepairPlan::compareKeys);
         for (RowId id : sourceIds.ids()) {
@@ -159,6 +160,7 @@ public final class RepairPlan {
         missing.keySet().forEach(key -> keysToFetch.add(key.array()));
     }
 
+    @SuppressWarnings("ByteBufferBackingArray") // Each key wraps a whole array.
     private static int compareKeys(ByteBuffer a, ByteBuffer b) {
         return java.util.Arrays.compareUnsigned(a.array(), b.array());
     }

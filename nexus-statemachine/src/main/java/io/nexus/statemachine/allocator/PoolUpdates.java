@@ -110,6 +110,7 @@ final class PoolUpdates {
         }
     }
 
+    @SuppressWarnings("ByteBufferBackingArray") // Each key wraps a whole array.
     void addReservations(List<RowUpdate> updates) {
         reservations.forEach((key, update) -> {
             if (!Arrays.equals(update.before, update.after)) {

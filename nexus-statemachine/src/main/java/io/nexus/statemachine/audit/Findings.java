@@ -19,6 +19,7 @@ final class Findings {
         }
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // This module does not depend on Error Prone's annotations.
     void add(Kind kind, String format, Object... args) {
         counts.merge(kind, 1L, Long::sum);
         if (first.size() < DESCRIBED_MAX) {

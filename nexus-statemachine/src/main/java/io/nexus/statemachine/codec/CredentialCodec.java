@@ -15,7 +15,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /** Encodes the row of a {@link Credential}, and the commands that embed it. {@link OutcomeCodec} embeds it too. */
-@SuppressWarnings("EnumOrdinal") // the order of the kinds and roles is part of the format
 public final class CredentialCodec {
     static final int CREATE = 110;
     static final int EXPIRE = 111;

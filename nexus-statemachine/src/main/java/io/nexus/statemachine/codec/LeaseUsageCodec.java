@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * bng      | name | IPv4 | IPv6 | source |
  * </pre>
  */
-@SuppressWarnings("EnumOrdinal") // the order of the states is part of the format
 public final class LeaseUsageCodec {
     private static final int STATE_MASK = 0x0f;
     private static final int SAME_BNG = 0x10;

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Set;
 
 /** Encodes {@link SessionCommand}. */
-@SuppressWarnings("EnumOrdinal") // the order of the flags is part of the format
 final class SessionCommandCodec {
     static final int LOGIN = 100;
     static final int ROLL_BACK_LOGIN = 101;

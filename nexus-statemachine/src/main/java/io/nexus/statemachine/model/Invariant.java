@@ -20,6 +20,7 @@ public final class Invariant {
         return value;
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // This module does not depend on Error Prone's annotations.
     private static InvariantBroken violation(String format, Object... args) {
         return new InvariantBroken(String.format(format, args));
     }

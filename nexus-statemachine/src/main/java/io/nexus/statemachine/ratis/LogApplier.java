@@ -158,6 +158,7 @@ public final class LogApplier {
     }
 
     /** Rejects every command of the batch except {@code accepted}, which may be null. */
+    @SuppressWarnings("ReferenceEquality") // A batch may hold two equal envelopes.
     private List<Outcome> rejectAllExcept(Batch batch, @Nullable Envelope accepted) {
         Outcome rejection =
                 Outcome.Rejected.because(Reason.SEGMENT_RECOVERING, "segment %d is being rebuilt", store.segment());

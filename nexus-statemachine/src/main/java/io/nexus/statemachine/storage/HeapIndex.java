@@ -144,7 +144,7 @@ final class HeapIndex {
 
     /** Hashes the bits that do not select the part. The rows resolve collisions (one pair in 10^12). */
     private static int slotHash(long hash) {
-        return (int) ((hash << Integer.numberOfTrailingZeros(PARTS)) * HASH_MULTIPLIER >>> Integer.SIZE);
+        return (int) (((hash << Integer.numberOfTrailingZeros(PARTS)) * HASH_MULTIPLIER) >>> Integer.SIZE);
     }
 
     /** Packs a row key into a long: an interned id for its prefix, of which there are few, and its last four bytes. */
@@ -157,7 +157,7 @@ final class HeapIndex {
             ByteBuffer key = ByteBuffer.wrap(rowKey);
             Integer number = numbers.get(key.slice(0, length));
             return (long) (number == null ? number(Arrays.copyOf(rowKey, length)) : number) << Integer.SIZE
-                    | key.getInt(length) & 0xffff_ffffL;
+                    | Integer.toUnsignedLong(key.getInt(length));
         }
 
         private synchronized int number(byte[] keyPrefix) {

@@ -152,7 +152,7 @@ final class HeapIndexPart {
 
     /** Returns the first slot to probe for a hash. The mapping preserves the order of hashes. */
     private int homeSlot(int hash) {
-        return (int) ((hash & 0xffff_ffffL) * rowIds.length >>> Integer.SIZE);
+        return (int) (((hash & 0xffff_ffffL) * rowIds.length) >>> Integer.SIZE);
     }
 
     private int nextSlot(int slot) {

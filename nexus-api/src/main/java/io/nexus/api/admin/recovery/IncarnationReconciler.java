@@ -279,7 +279,7 @@ public final class IncarnationReconciler implements AutoCloseable {
                                 .setCause(failure)
                                 .log("Switching the Raft group of a segment failed; will retry");
                     }
-                    return done;
+                    return null;
                 });
     }
 

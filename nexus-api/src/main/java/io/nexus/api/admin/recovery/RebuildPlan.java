@@ -197,6 +197,7 @@ record RebuildPlan(
         return statuses;
     }
 
+    @SuppressWarnings("ReferenceEquality") // The source is an element of the same list.
     private static ReplicaStatus status(ReplicaReport replica, @Nullable ReplicaReport source) {
         if (!replica.reachable()) {
             return ReplicaStatus.GONE;
@@ -290,6 +291,7 @@ record RebuildPlan(
      * Returns the earlier recoveries whose orphans the continuing replica (the source, or else the leader) has not
      * adopted.
      */
+    @SuppressWarnings("ReferenceEquality") // The source is an element of the same list.
     List<PendingOrphanStore.RecoveryId> unfinishedRecoveries() {
         List<PendingOrphanStore.RecoveryId> earlier = new ArrayList<>();
         replicas.stream()

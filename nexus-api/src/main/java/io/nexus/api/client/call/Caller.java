@@ -176,7 +176,7 @@ public final class Caller implements AutoCloseable {
      */
     public void schedule(Runnable task, long delayNanos) {
         try {
-            timer.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+            var unused = timer.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             if (!closed) {
                 throw e;

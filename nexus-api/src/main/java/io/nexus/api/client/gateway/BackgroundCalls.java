@@ -10,7 +10,7 @@ final class BackgroundCalls {
 
     void add(Holder holder, CompletableFuture<?> call) {
         CompletableFuture<?> all = byHolder.merge(holder, call, (one, other) -> CompletableFuture.allOf(one, other));
-        all.whenComplete((value, thrown) -> byHolder.remove(holder, all));
+        var unused = all.whenComplete((value, thrown) -> byHolder.remove(holder, all));
     }
 
     boolean hasPending(Holder holder) {

@@ -168,7 +168,7 @@ public final class Gateway implements AutoCloseable {
     private CompletableFuture<Reply> replyWithinTimeout(
             CompletableFuture<Outcome<List<Allocation>>> outcome, PendingRequest pending, Duration timeout) {
         CompletableFuture<Boolean> respondedInTime = new CompletableFuture<>();
-        outcome.whenComplete((result, thrown) -> respondedInTime.complete(true));
+        var unused = outcome.whenComplete((result, thrown) -> respondedInTime.complete(true));
         client.later(() -> respondedInTime.complete(false), timeout);
         return respondedInTime.thenCompose(responded -> {
             Cached cached = responded ? null : cachedFor(pending);

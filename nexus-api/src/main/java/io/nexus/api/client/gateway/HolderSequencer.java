@@ -34,7 +34,7 @@ final class HolderSequencer {
         CompletableFuture<?> ready = previous == null
                 ? CompletableFuture.completedFuture(null)
                 : previous.reply.handle((result, thrown) -> null);
-        ready.thenCompose(ignored -> request.get()).whenComplete((result, thrown) -> {
+        var unused = ready.thenCompose(ignored -> request.get()).whenComplete((result, thrown) -> {
             synchronized (this) {
                 latest.remove(holder, pending);
             }

@@ -200,7 +200,7 @@ final class LeaseRenewer {
                 .setGeneration(allocation.getGeneration())
                 .build();
         long sentNanos = nanoClock.getAsLong();
-        Outcome.of(client.renew(request)).whenComplete((outcome, thrown) -> {
+        var unused = Outcome.of(client.renew(request)).whenComplete((outcome, thrown) -> {
             boolean responded = outcome instanceof Outcome.Success
                     || (outcome instanceof Outcome.Rejected<?> refusal && !Failure.isAccessDenied(refusal.reason()));
             scheduler.onFinished(holder, responded);

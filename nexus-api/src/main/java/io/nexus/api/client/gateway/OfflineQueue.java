@@ -148,7 +148,7 @@ final class OfflineQueue {
      */
     void replay() {
         for (Entry entry : takeSendable()) {
-            entry.pending.sender.get().whenComplete((outcome, thrown) -> onOutcome(entry, outcome));
+            var unused = entry.pending.sender.get().whenComplete((outcome, thrown) -> onOutcome(entry, outcome));
         }
     }
 

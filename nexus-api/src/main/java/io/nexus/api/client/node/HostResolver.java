@@ -55,7 +55,7 @@ public final class HostResolver implements AutoCloseable {
         ScheduledExecutorService scheduler = executor;
         if (scheduler != null && scheduled.compareAndSet(false, true)) {
             try {
-                scheduler.schedule(this::resolve, delaySeconds, TimeUnit.SECONDS);
+                var unused = scheduler.schedule(this::resolve, delaySeconds, TimeUnit.SECONDS);
             } catch (RejectedExecutionException closed) {
                 lastError = "The client is closed.";
             }

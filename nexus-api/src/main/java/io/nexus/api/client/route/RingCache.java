@@ -75,6 +75,7 @@ public final class RingCache {
      * Starts a refresh if the ring is missing or too old. Every call invokes this, because reads also depend on node
      * discovery. Does not block.
      */
+    @SuppressWarnings("ReferenceEquality") // UNKNOWN is a sentinel.
     public void refreshIfStale() {
         if (enabled && (ring == RingView.UNKNOWN || isStale(System.nanoTime()))) {
             refresh();

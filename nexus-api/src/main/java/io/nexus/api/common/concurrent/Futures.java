@@ -22,6 +22,7 @@ public final class Futures {
     }
 
     /** Continues with the value of the future, or with the problem that it failed with. */
+    @SuppressWarnings("FutureReturnValueIgnored") // thenCompose unwraps the nested future.
     public static <T, R> CompletableFuture<R> either(
             CompletableFuture<T> future,
             Function<T, CompletableFuture<R>> onSuccess,

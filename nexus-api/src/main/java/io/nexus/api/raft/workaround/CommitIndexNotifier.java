@@ -53,6 +53,7 @@ public final class CommitIndexNotifier implements AutoCloseable {
         }
     }
 
+    @SuppressWarnings("ModifyCollectionInEnhancedForLoop") // The collection is concurrent.
     private void notifyFollowers() {
         scheduled.set(false);
         for (PromptAppender appender : waiting) {

@@ -100,7 +100,7 @@ public final class DurableReplies implements ServerInterceptor, AutoCloseable {
 
         private void schedulePoll() {
             if (!timer.isShutdown()) {
-                timer.schedule(this::releaseDurable, POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+                var unused = timer.schedule(this::releaseDurable, POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
             }
         }
 

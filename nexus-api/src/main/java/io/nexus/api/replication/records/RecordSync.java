@@ -346,6 +346,7 @@ public final class RecordSync implements AutoCloseable, RecordFollower.Events {
     }
 
     /** Repairs the local replica from a peer that has all records. Completes with false on failure. Any thread. */
+    @SuppressWarnings("FutureReturnValueIgnored") // thenCompose unwraps the nested future.
     private CompletableFuture<Boolean> correct(String peer) {
         return records.betweenWrites(() -> fetches.correct(peer)).thenCompose(Function.identity());
     }

@@ -50,6 +50,7 @@ public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncSe
                 serving.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
+    @SuppressWarnings("ModifyCollectionInEnhancedForLoop") // The collection is concurrent.
     private void tick() {
         for (RecordTailSender sender : senders) {
             try {

@@ -86,6 +86,7 @@ final class RecordTailSender extends LiveStreamSender<RecordFrame> {
         return true;
     }
 
+    @SuppressWarnings("ReferenceEquality") // A changed state is a new object.
     private void reportIfDue() {
         if (!canSend()) {
             return;

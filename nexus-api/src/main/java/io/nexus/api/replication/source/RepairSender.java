@@ -83,6 +83,7 @@ final class RepairSender implements Runnable, StreamObserver<RepairRequest> {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // END is a sentinel.
     private void serve(StoreSnapshot snapshot) throws InterruptedException {
         IntConsumer rateLimiter = new ReadRateLimiter(SnapshotRows.BYTES_PER_SECOND);
         Recount recount = snapshot.recount(rateLimiter);

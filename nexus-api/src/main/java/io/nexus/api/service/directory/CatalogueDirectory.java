@@ -79,6 +79,7 @@ public final class CatalogueDirectory {
      * Reloads the index from the store. A concurrent reader sees every entry that exists both before and after. Blocks
      * on disk.
      */
+    @SuppressWarnings("ByteBufferBackingArray") // Each key wraps a whole array.
     void reload(SegmentStore meta) {
         Set<ByteBuffer> deletedKeys = new HashSet<>();
         groups.keySet().forEach(instance -> deletedKeys.add(ByteBuffer.wrap(CatalogueKeys.group(instance))));

@@ -161,6 +161,7 @@ public final class PoolGroupLookups {
                                 all -> searchEachPool(all, subscriber, consistency, context), lookups::runBatch));
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // thenCompose unwraps the nested future.
     private CompletableFuture<LookupResult> searchEachPool(
             GroupEntry group, String subscriber, ReadConsistency consistency, CallContext context) {
         List<CompletableFuture<LookupResult>> perPool = group.pools().stream()

@@ -115,6 +115,7 @@ final class PoolDeletion {
     }
 
     /** Retries the abort until the meta group applies it, because the outage that failed the request may last. */
+    @SuppressWarnings("FutureReturnValueIgnored") // thenCompose unwraps the nested future.
     private CompletableFuture<Outcome> submitAbort(GiveUpRemoval command, CallContext context) {
         return submit(META_SEGMENT, command, context.withDeadline(System.nanoTime() + ABORT_ATTEMPT_NANOS))
                 .exceptionallyCompose(thrown -> {

@@ -178,6 +178,7 @@ public final class AllocationQueryService {
     }
 
     /** Returns the pools that the filter selects, ordered by instance. */
+    @SuppressWarnings("ReferenceEquality") // START is a sentinel.
     List<PoolEntry> pools(AllocationFilter filter, PageToken from, CallContext context) {
         String id = filter.poolId();
         GroupEntry group = id == null ? null : group(id, context);

@@ -75,6 +75,7 @@ public final class AllocationStream implements AutoCloseable {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // Identity is meant, and cheaper than equality.
     private synchronized Listing read() {
         PageToken from = next;
         if (from == null || isClosed) {
@@ -130,6 +131,7 @@ public final class AllocationStream implements AutoCloseable {
         return opened;
     }
 
+    @SuppressWarnings("ReferenceEquality") // Identity is meant, and cheaper than equality.
     private synchronized void release(@Nullable PoolSnapshot poolSnapshot) {
         if (poolSnapshot != null && poolSnapshot == snapshot) {
             snapshot = null;

@@ -140,7 +140,7 @@ final class LineLogin implements LoginTransaction {
         }
         IspPools ispPools = context.resolver().ispPools();
         IspSpec isp = policy.isp();
-        return isp != null && !isp.pools().isEmpty()
+        return (isp != null && !isp.pools().isEmpty())
                 ? ispPools.uses(isp, id)
                 : policy.sources().stream()
                         .anyMatch(source -> context.tenants().haveSameTenant(pool, source.poolIds(), source.space()));

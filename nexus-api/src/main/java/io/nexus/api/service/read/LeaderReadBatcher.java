@@ -72,6 +72,7 @@ final class LeaderReadBatcher {
     }
 
     /** Sends or queues a read. The future never fails: it completes with a failure result after the timeout. */
+    @SuppressWarnings("ReferenceEquality") // The result of a timeout is a sentinel.
     CompletableFuture<Result> send(String node, OwnerQuestion question, long timeoutNanos) {
         PendingRead read = new PendingRead(question, System.nanoTime() + timeoutNanos, new CompletableFuture<>());
         boolean isPositionOnly =

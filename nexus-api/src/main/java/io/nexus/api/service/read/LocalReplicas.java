@@ -54,6 +54,7 @@ final class LocalReplicas {
     }
 
     /** Returns every segment except the meta group, as the same object until the topology changes. */
+    @SuppressWarnings("ReferenceEquality") // A new topology is a new object.
     Set<Integer> allSegments() {
         ClusterPlan topology = cluster.plan();
         CachedSegments cached = cachedSegments;

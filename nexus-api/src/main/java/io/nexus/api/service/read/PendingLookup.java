@@ -112,6 +112,7 @@ final class PendingLookup {
      *
      * @param required the segments that must be read from their leaders even if the local replica is intact
      */
+    @SuppressWarnings("FutureReturnValueIgnored") // thenCompose unwraps the nested future.
     private CompletableFuture<LookupResult> read(Set<Integer> required) {
         if (required.isEmpty() && context.replicas.areIntact(segments)) {
             reads = readLocal(segments);

@@ -102,7 +102,7 @@ final class ReadBarrierBatcher {
                 previousBatchSize = batch.size();
                 waiting = new ArrayList<>(previousBatchSize);
             }
-            guarded(() -> barrier.apply(segments)).whenComplete((caughtUpAt, failure) -> {
+            var unused = guarded(() -> barrier.apply(segments)).whenComplete((caughtUpAt, failure) -> {
                 onRoundFinished();
                 Map<Integer, Long> result = caughtUpAt == null ? Map.of() : caughtUpAt;
                 batch.forEach(waiter -> waiter.complete(result));

@@ -1,6 +1,5 @@
 package io.nexus.api.service.record;
 
-import io.nexus.api.service.record.RecordField.Type;
 import io.nexus.statemachine.model.Ids;
 import java.util.List;
 import java.util.Locale;
@@ -30,10 +29,10 @@ public enum RecordKind {
             mac(),
             text("ip"),
             text("state"),
-            new RecordField("started_at", Type.TIME),
-            new RecordField("last_seen_at", Type.TIME),
-            new RecordField("input_octets", Type.COUNT),
-            new RecordField("output_octets", Type.COUNT),
+            new RecordField("started_at", RecordField.Type.TIME),
+            new RecordField("last_seen_at", RecordField.Type.TIME),
+            new RecordField("input_octets", RecordField.Type.COUNT),
+            new RecordField("output_octets", RecordField.Type.COUNT),
             map("metadata")),
     DEVICE(
             "d/",
@@ -43,10 +42,12 @@ public enum RecordKind {
             text("site"),
             text("firmware"),
             text("state"),
-            new RecordField("subscriber_id", Type.SUBSCRIBER),
+            new RecordField("subscriber_id", RecordField.Type.SUBSCRIBER),
             map("metadata"));
 
     private final String prefix;
+
+    @SuppressWarnings("ImmutableEnumChecker") // The list is unmodifiable.
     private final List<RecordField> fields;
 
     RecordKind(String prefix, RecordField... fields) {
@@ -78,14 +79,14 @@ public enum RecordKind {
     }
 
     private static RecordField text(String name) {
-        return new RecordField(name, Type.TEXT);
+        return new RecordField(name, RecordField.Type.TEXT);
     }
 
     private static RecordField mac() {
-        return new RecordField("mac", Type.MAC);
+        return new RecordField("mac", RecordField.Type.MAC);
     }
 
     private static RecordField map(String name) {
-        return new RecordField(name, Type.MAP);
+        return new RecordField(name, RecordField.Type.MAP);
     }
 }

@@ -308,6 +308,7 @@ public final class RecordService {
      *
      * @param atLeast the version of the write; empty for none
      */
+    @SuppressWarnings("FutureReturnValueIgnored") // thenCompose unwraps the nested future.
     public CompletableFuture<Read> read(RecordKind kind, String id, String atLeast, CallContext context) {
         if (atLeast.isEmpty()) {
             return read(kind, id, context);

@@ -197,7 +197,6 @@ public final class AccessInterceptor implements ServerInterceptor {
 
     private record GrpcRequest(ServerCall<?, ?> call, Metadata headers) implements ClientRequest {
         @Override
-        @SuppressWarnings("EnumOrdinal") // HEADER_KEYS is built from the same enum
         public @Nullable String header(CredentialHeader header) {
             return headers.get(HEADER_KEYS.get(header.ordinal()));
         }

@@ -111,6 +111,7 @@ final class OldDisksTest {
 
     /** The first group has all nodes. */
     @SafeVarargs
+    @SuppressWarnings("varargs")
     private static ClusterPlan plan(List<String>... groups) {
         List<NodeEntry> nodes = Stream.of(groups)
                 .flatMap(List::stream)

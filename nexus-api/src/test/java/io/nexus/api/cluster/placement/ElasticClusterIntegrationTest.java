@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes in this JVM that come and go while addresses are given out. */
+@SuppressWarnings("try")
 final class ElasticClusterIntegrationTest {
     private static final Duration LONG = Duration.ofSeconds(90);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);

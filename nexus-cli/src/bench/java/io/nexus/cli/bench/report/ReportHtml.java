@@ -81,7 +81,7 @@ public final class ReportHtml {
     /** Returns the latency curve on a logarithmic percentile axis, where 90, 99 and 99.9 % are equally far apart. */
     private static List<SvgChart.Point> curve(LoadResult.Kind kind) {
         List<SvgChart.Point> points = new ArrayList<>();
-        double nines = Math.min(5, Math.log10(Math.max(1, kind.succeeded())));
+        double nines = Math.min(5, Math.log10((double) Math.max(1, kind.succeeded())));
         for (double x = 0; x <= nines + 1e-9; x += 0.05) {
             points.add(new SvgChart.Point(x, kind.millis(100 * (1 - Math.pow(10, -x)))));
         }

@@ -32,7 +32,10 @@ final class NearlyFullWorkload implements Workload {
         long newSubscribers = plan.count() + plan.warmupCount();
         context.progress().step("create a pool");
         PoolLedger ledger = context.pools()
-                .create(1, addresses, 2 * addresses + TURNOVER_PAIRS * UTILIZATION_LEVELS.length + newSubscribers)
+                .create(
+                        1,
+                        addresses,
+                        2 * addresses + (long) TURNOVER_PAIRS * UTILIZATION_LEVELS.length + newSubscribers)
                 .get(0);
         CheckedCalls calls = new CheckedCalls(
                 List.of(ledger),

@@ -21,6 +21,7 @@ import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Plurals;
 import io.nexus.cli.output.ProgressBar;
 import io.nexus.cli.output.Table;
+import io.nexus.cli.output.Terminal;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -119,7 +120,7 @@ public final class VerifyCommand implements Callable<Integer> {
         }
         ProgressBar currentBar = bar;
         if (currentBar == null) {
-            currentBar = new ProgressBar(server.rawErr(), System.console() != null, "audits", progress.getAudits());
+            currentBar = new ProgressBar(server.rawErr(), Terminal.isAttached(), "audits", progress.getAudits());
             bar = currentBar;
         }
         currentBar.update(progress.getAuditsDone(), Plurals.count(progress.getRows(), "row"));

@@ -17,6 +17,7 @@ import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.ProgressBar;
 import io.nexus.cli.output.Table;
+import io.nexus.cli.output.Terminal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -135,7 +136,7 @@ public final class BackupCommand implements Callable<Integer> {
         @Override
         public void update(long rows, long expected, String note) {
             if (bar == null) {
-                bar = new ProgressBar(server.rawErr(), System.console() != null, label, expected);
+                bar = new ProgressBar(server.rawErr(), Terminal.isAttached(), label, expected);
             }
             if (rows >= expected) {
                 bar.done(note);

@@ -17,6 +17,7 @@ import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Plurals;
 import io.nexus.cli.common.Responses;
 import io.nexus.cli.output.ProgressBar;
+import io.nexus.cli.output.Terminal;
 import io.nexus.cli.transfer.AllocationPages;
 import io.nexus.cli.transfer.AtomicFile;
 import io.nexus.cli.transfer.BlockPages;
@@ -145,7 +146,7 @@ public final class ExportCommand implements Callable<Integer> {
                 cluster.flush();
             } else {
                 long allocated = selected.stream().mapToLong(Pool::getAllocated).sum();
-                boolean terminal = System.console() != null;
+                boolean terminal = Terminal.isAttached();
                 ProgressBar bar = new ProgressBar(
                         cluster.rawErr(),
                         terminal,

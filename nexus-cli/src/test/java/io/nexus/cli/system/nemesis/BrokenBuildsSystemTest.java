@@ -17,6 +17,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * hand: {@code mvn -Psystem -Dit.test=BrokenBuildsSystemTest -Dnexus.nemesis.broken verify}.
  */
 @EnabledIfSystemProperty(named = "nexus.nemesis.broken", matches = ".*", disabledReason = "slow, made by hand")
+@SuppressWarnings("try")
 class BrokenBuildsSystemTest {
     private static final int STEPS_MAX = 12;
 

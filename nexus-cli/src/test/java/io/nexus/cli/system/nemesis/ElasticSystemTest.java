@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code mvn -Psystem -Dit.test=ElasticSystemTest -Dnexus.elastic.rate=100 verify}.
  */
 @EnabledIfSystemProperty(named = "nexus.elastic.rate", matches = "\\d+", disabledReason = "figures, made by hand")
+@SuppressWarnings("try")
 class ElasticSystemTest {
     private static final Duration READY = Duration.ofSeconds(90);
     private static final Duration SETTLED = Duration.ofMinutes(3);

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Subscribers with leases that they renew in time. By this process' monotonic clock, which nobody touches, none may end
  * before its time, and the address stays the same. On a thread of its own.
  */
+@SuppressWarnings("try")
 final class Leases implements AutoCloseable {
     private static final int SUBSCRIBERS = 20;
     private static final Duration LENGTH = Duration.ofSeconds(60);

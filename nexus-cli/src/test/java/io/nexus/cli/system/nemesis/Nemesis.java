@@ -31,6 +31,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster under load, to which faults are done, and whose whole history is checked in the end. One thread. */
+@SuppressWarnings("try")
 final class Nemesis implements AutoCloseable {
     static final String POOL = "nemesis-main";
     private static final String SMALL_POOL = "nemesis-small";

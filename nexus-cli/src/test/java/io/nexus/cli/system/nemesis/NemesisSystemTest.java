@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
  * Real nodes under load and every fault there is. {@code -Dseed=N} draws the same faults again, and
  * {@code -Dnexus.nemesis.minutes=60} goes on for an hour: see docs/development/fault-injection.md.
  */
+@SuppressWarnings("try")
 class NemesisSystemTest {
     /** False: the run ends when its time is over, and the report names the faults that it did not come to. */
     private static final boolean EVERY_FAULT = Boolean.parseBoolean(System.getProperty("nexus.nemesis.all", "true"));

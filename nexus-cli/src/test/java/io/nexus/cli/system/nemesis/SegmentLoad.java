@@ -20,6 +20,7 @@ import java.util.concurrent.locks.LockSupport;
  * New subscribers from a pool in each segment, one after the other, and the times in which a segment gave nothing. Calls
  * of one segment do not wait for those of another.
  */
+@SuppressWarnings("try")
 final class SegmentLoad implements AutoCloseable {
     private static final int POOLS_MAX = 256;
     /** Told one by one: what a subscriber would notice. */

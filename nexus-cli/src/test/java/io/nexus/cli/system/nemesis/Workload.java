@@ -22,6 +22,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 
 /** Bounded load from several workers, each on a thread of its own. Everything is recorded. */
+@SuppressWarnings("try")
 final class Workload implements AutoCloseable {
     private static final long PAUSE_NANOS_MIN = 2_000_000;
     /** What a run may record: it is kept in memory until the checkers have seen it. */

@@ -44,7 +44,7 @@ public final class RecoveryFiles {
                     ? IncarnationCodec.decode(ByteBuffer.wrap(Files.readAllBytes(metaFile)))
                     : null;
             for (String line : Files.exists(groupsFile) ? Files.readAllLines(groupsFile) : List.<String>of()) {
-                String[] words = line.split(" ");
+                String[] words = line.split(" ", 0);
                 createdGroups.put(Integer.parseInt(words[0]), Integer.parseInt(words[1]));
             }
         } catch (IOException e) {

@@ -136,6 +136,7 @@ public final class BaseLevelSessions {
         return stop(stop, STOP_ATTEMPTS, context);
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // thenCompose unwraps the nested future.
     private CompletableFuture<Boolean> stop(RadiusPacket stop, int attempts, CallContext context) {
         return records.get(RecordKind.SESSION, stop.subscriber(), context)
                 .handle((found, thrown) -> {
