@@ -39,6 +39,7 @@
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-grpc</artifactId>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <dependency><groupId>io.nexus</groupId><artifactId>nexus-crdt</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
   </dependencies>
 
@@ -47,10 +48,13 @@
     <!-- The architecture of the packages, in Debian's spelling: amd64 or arm64. -->
     <dist.arch>${os.arch}</dist.arch>
     <test.sources>src/test/java</test.sources>
+    <test.classes>test-classes</test.classes>
+    <system.forks>1</system.forks>
   </properties>
 
   <build>
     <testSourceDirectory>${test.sources}</testSourceDirectory>
+    <testOutputDirectory>${project.build.directory}/${test.classes}</testOutputDirectory>
     <resources>
       <resource><directory>src/main/resources</directory><excludes><exclude>nexus-version.properties</exclude></excludes></resource>
       <resource><directory>src/main/resources</directory><includes><include>nexus-version.properties</include></includes><filtering>true</filtering></resource>
@@ -225,6 +229,7 @@
       <id>jmh</id>
       <properties>
         <test.sources>src/jmh/java</test.sources>
+        <test.classes>jmh-classes</test.classes>
         <jmh.args>-f 1 -wi 3 -w 1 -i 3 -r 1</jmh.args>
       </properties>
       <dependencies>
@@ -328,7 +333,10 @@
               <classesDirectory>${project.build.outputDirectory}</classesDirectory>
               <!-- A developer's own profile and API key must not reach the tests, nor their import receipts the home directory. -->
               <environmentVariables><NEXUS_PROFILE>/dev/null</NEXUS_PROFILE><NEXUS_API_KEY/><XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME></environmentVariables>
-              <argLine>-Xmx512m</argLine>
+              <argLine>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
+              <forkCount>${system.forks}</forkCount>
+              <!-- This order starts the longest classes first: those in subpackages, then Upgrade and SecurityMigration. -->
+              <runOrder>reversealphabetical</runOrder>
               <redirectTestOutputToFile>false</redirectTestOutputToFile>
               <trimStackTrace>false</trimStackTrace>
               <systemPropertyVariables>

@@ -5,13 +5,12 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /** Who may know whom. The modules' direction is Maven's to enforce; here is what Maven cannot see. */
-@AnalyzeClasses(packages = "io.nexus", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "io.nexus", importOptions = MainClasses.class)
 class ArchitectureTest {
     private static final String[] DETERMINISTIC = {
         "io.nexus.crdt..", "..statemachine.model..", "..statemachine.command..", "..statemachine.engine..",

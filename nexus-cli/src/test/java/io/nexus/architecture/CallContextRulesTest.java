@@ -9,7 +9,6 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaConstructorCall;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
@@ -25,7 +24,7 @@ import io.nexus.api.service.pool.ShrinkMonitor;
 import io.nexus.statemachine.command.Command;
 
 /** Keeps a request from reaching pools by any way other than the {@link CallContext} that access control gives it. */
-@AnalyzeClasses(packages = "io.nexus.api", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "io.nexus.api", importOptions = MainClasses.class)
 class CallContextRulesTest {
     private static final DescribedPredicate<JavaClass> SERVICES = DescribedPredicate.describe(
             "have a method that takes a CallContext",

@@ -6,7 +6,6 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.properties.HasModifiers;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import io.nexus.crdt.Internal;
@@ -19,7 +18,7 @@ import java.util.stream.Stream;
 /** Keeps a release from freezing a public type of the two libraries by accident. */
 @AnalyzeClasses(
         packages = {"io.nexus.crdt", "io.nexus.statemachine"},
-        importOptions = ImportOption.DoNotIncludeTests.class)
+        importOptions = MainClasses.class)
 class InternalTypesTest {
     private static final Path STABLE_TYPES = Path.of("src/test/resources/stable-library-types.txt");
 

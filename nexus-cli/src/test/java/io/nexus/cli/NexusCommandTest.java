@@ -17,11 +17,12 @@ class NexusCommandTest {
 
     @Test
     void everyCommand_hasHelpAndADescription() {
-        for (List<String> path : paths(NexusCommand.commandLine(), List.of())) {
+        CommandLine nexus = NexusCommand.commandLine().setOut(new PrintWriter(out));
+        for (List<String> path : paths(nexus, List.of())) {
             List<String> args = new ArrayList<>(path);
             args.add("--help");
             out.getBuffer().setLength(0);
-            assertThat(run(args.toArray(String[]::new)))
+            assertThat(nexus.execute(args.toArray(String[]::new)))
                     .as(String.join(" ", args))
                     .isZero();
             assertThat(out.toString()).contains("Usage: nexus");

@@ -8,8 +8,8 @@ public final class Seeds {
 
     public static void forEach(int count, LongConsumer property) {
         Long only = Long.getLong("seed");
-        long first = only == null ? 1 : only;
-        long last = only == null ? count : only;
+        long first = only == null ? BaseSeed.get() : only;
+        long last = only == null ? first + count - 1 : only;
         for (long seed = first; seed <= last; seed++) {
             run(seed, property);
         }

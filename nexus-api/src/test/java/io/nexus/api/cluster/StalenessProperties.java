@@ -2,6 +2,7 @@ package io.nexus.api.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.crdt.BaseSeed;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 final class StalenessProperties {
     private static final int STEPS = 1_500;
 
-    private final long firstSeed = Long.getLong("seed", System.nanoTime());
+    private final long firstSeed = Long.getLong("seed", BaseSeed.get());
     private final int runs = Integer.getInteger("runs", 60);
 
     @Test

@@ -5,17 +5,15 @@ import static org.awaitility.Awaitility.await;
 import io.nexus.api.node.RaftTuning;
 import io.nexus.api.raft.TestNode;
 import io.nexus.api.raft.election.LeaderBalancer;
+import io.nexus.crdt.TestPorts;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.storage.SegmentStore;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -230,16 +228,6 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private NodeEntry entry(String name) {
-        return new NodeEntry(name, name, "127.0.0.1:" + freePort(), "127.0.0.1:" + freePort(), "", "");
-    }
-
-    private final Set<Integer> given = new HashSet<>();
-
-    private int freePort() {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return given.add(socket.getLocalPort()) ? socket.getLocalPort() : freePort();
-        } catch (IOException e) {
-            throw new java.io.UncheckedIOException(e);
-        }
+        return new NodeEntry(name, name, "127.0.0.1:" + TestPorts.single(), "127.0.0.1:" + TestPorts.single(), "", "");
     }
 }

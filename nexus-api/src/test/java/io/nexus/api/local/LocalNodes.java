@@ -6,17 +6,15 @@ import io.nexus.api.cluster.identity.JoinInstructionFile;
 import io.nexus.api.config.ConfigLoader;
 import io.nexus.api.config.NodeConfig;
 import io.nexus.api.node.NexusNode;
+import io.nexus.crdt.TestPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +31,6 @@ import org.awaitility.Awaitility;
 /** A real cluster in this JVM: nodes as {@code nexus serve} makes them, on free ports of loopback, on disk. */
 public final class LocalNodes implements AutoCloseable {
     private static final int PORTS = 4;
-    private static final int BASES = 118;
     private static final int READY_SECONDS = 120;
 
     private final Path dir;
@@ -63,7 +60,7 @@ public final class LocalNodes implements AutoCloseable {
         this.dir = dir;
         this.size = size;
         this.environment = environment;
-        this.basePort = freeBase(most * PORTS);
+        this.basePort = TestPorts.block(most * PORTS);
         IntStream.range(0, size).forEach(this::start);
         awaitReady();
     }
@@ -228,39 +225,5 @@ public final class LocalNodes implements AutoCloseable {
             throw new IllegalStateException(loaded.errors().toString());
         }
         return loaded.config();
-    }
-
-    private static int freeBase(int ports) {
-        // Test classes run side by side in processes of their own: each looks somewhere else first.
-        int first = (int) (ProcessHandle.current().pid() * 7 % BASES);
-        for (int i = 0; i < BASES; i++) {
-            int base = 24_100 + (first + i) % BASES * 50;
-            if (free(base, ports)) {
-                return base;
-            }
-        }
-        throw new IllegalStateException("no free ports");
-    }
-
-    private static boolean free(int base, int ports) {
-        List<ServerSocket> probes = new ArrayList<>();
-        try {
-            for (int port = base; port < base + ports; port++) {
-                probes.add(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
-            }
-            return true;
-        } catch (IOException e) {
-            return false;
-        } finally {
-            probes.forEach(LocalNodes::close);
-        }
-    }
-
-    private static void close(ServerSocket socket) {
-        try {
-            socket.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

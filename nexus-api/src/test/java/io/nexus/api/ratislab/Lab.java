@@ -5,9 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.nexus.crdt.TestPorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,7 +17,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.ratis.conf.RaftProperties;
@@ -86,7 +84,7 @@ final class Lab implements AutoCloseable {
 
     LabNode addNode(String id) throws IOException {
         Path home = Files.createDirectories(directory.resolve(id));
-        LabNode node = new LabNode(this, id, freePort(), home, settings);
+        LabNode node = new LabNode(this, id, TestPorts.single(), home, settings);
         nodes.put(id, node);
         node.start();
         return node;
@@ -247,19 +245,6 @@ final class Lab implements AutoCloseable {
     public void close() {
         nodes.values().parallelStream().forEach(LabNode::kill);
         network.close();
-    }
-
-    /** Below the range that the system gives to outgoing connections, so that it is still free after a restart. */
-    private int freePort() throws IOException {
-        for (int tries = 0; tries < 1000; tries++) {
-            int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);
-            try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                return probe.getLocalPort();
-            } catch (IOException taken) {
-                continue;
-            }
-        }
-        throw new IOException("no free port");
     }
 
     private static void level(String logger, String level) {

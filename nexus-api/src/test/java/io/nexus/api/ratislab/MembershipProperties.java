@@ -2,6 +2,7 @@ package io.nexus.api.ratislab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.crdt.BaseSeed;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,7 +24,7 @@ class MembershipProperties {
     private static final int OPERATIONS = 30;
     private static final int GROUPS = 2;
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Long.getLong("seed", BaseSeed.get());
     private final Random random = new Random(seed);
     private final List<String> done = new ArrayList<>();
 

@@ -3,6 +3,7 @@ package io.nexus.api.retry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nexus.crdt.BaseSeed;
 import io.nexus.statemachine.model.FeatureLevel;
 import java.util.HashSet;
 import java.util.Set;
@@ -132,7 +133,7 @@ final class RetryProperties {
         Set<String> commandTypes = new HashSet<>();
         int expired = 0;
         for (int run = 0; run < runs; run++) {
-            long seed = given != null ? given : run;
+            long seed = given != null ? given : BaseSeed.get() - 1 + run;
             try (RetrySimulation simulation = new RetrySimulation(seed, FeatureLevel.HIGHEST)) {
                 for (int step = 0; step < STEPS; step++) {
                     simulation.step();

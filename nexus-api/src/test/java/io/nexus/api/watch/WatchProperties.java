@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.api.service.TestLog;
+import io.nexus.crdt.BaseSeed;
 import io.nexus.crdt.Step;
 import io.nexus.statemachine.model.PoolEntry;
 import java.time.Duration;
@@ -34,7 +35,7 @@ class WatchProperties {
             request(List.of(), List.of(), List.of("/nexus/allocations/by-ip/10.1.0.2")),
             request(List.of(), List.of(), List.of("/nexus/allocations/by-subscriber/dee/biz", "/nexus/pools")));
 
-    private final long firstSeed = Long.getLong("seed", System.nanoTime());
+    private final long firstSeed = Long.getLong("seed", BaseSeed.get());
     private final int runs = Integer.getInteger("runs", 12);
 
     private enum Mistake {

@@ -37,7 +37,7 @@ class BackupSystemTest {
 
     private static final Path LAUNCHER = Path.of(System.getProperty("nexus.launcher", "scripts/nexus"));
 
-    private final Operator operator = new Operator(List.of(LAUNCHER.toString()), Map.of());
+    private final Operator operator = Operator.inThisJvm(Map.of());
     private LocalCluster cluster;
 
     @Test

@@ -12,10 +12,12 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The bench with nodes of its own: real processes, started, killed and cleaned up after. */
+@Tag("release")
 class BenchSystemTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();

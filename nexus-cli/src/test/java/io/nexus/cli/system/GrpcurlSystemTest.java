@@ -17,10 +17,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of the gRPC guide with grpcurl against a secured node, and compares their output with the guide. */
+@Tag("release")
 class GrpcurlSystemTest {
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

@@ -57,7 +57,7 @@ class LogTailRecoverySystemTest {
         released = new LocalCluster(3, dir, basePort, Release.first().launcher(), SETTINGS);
         current = new LocalCluster(3, dir, basePort, launcher, SETTINGS);
         survivor = current.node("n1");
-        cli = new Operator(List.of(launcher.toString()), Map.of("NEXUS_SERVER", survivor.grpcAddress()));
+        cli = Operator.inThisJvm(Map.of("NEXUS_SERVER", survivor.grpcAddress()));
         released.start();
         released.awaitReady(TIMEOUT, text -> {});
     }

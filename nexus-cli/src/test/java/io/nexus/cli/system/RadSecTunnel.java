@@ -1,8 +1,7 @@
 package io.nexus.cli.system;
 
+import io.nexus.crdt.TestPorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -20,10 +19,7 @@ final class RadSecTunnel implements AutoCloseable {
     RadSecTunnel(Path dir, SelfSignedCertificate certificate, RadiusNodes.Ports node) throws IOException {
         this.dir = Files.createDirectories(dir);
         this.certificate = certificate;
-        int tlsPort;
-        try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            tlsPort = probe.getLocalPort();
-        }
+        int tlsPort = TestPorts.single();
         nodeEnd = start("node-end", "listening for tls", """
                 ListenTLS 127.0.0.1:%1$d
                 client 127.0.0.1 {

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the commands of the RADIUS guide in a {@link SystemdSandbox}, with Debian's unit and files for FreeRADIUS. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("release")
 final class RadiusGuideSystemTest {
     private static final Path REPOSITORY = Path.of("..").toAbsolutePath().normalize();
     private static final String ADDRESS = "Framed-IP-Address = 100.64.0.2";

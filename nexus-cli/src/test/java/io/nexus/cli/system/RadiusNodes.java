@@ -58,7 +58,7 @@ final class RadiusNodes implements AutoCloseable {
         }
         cluster = new LocalCluster(nodes);
         Path profile = cluster.secure(dir.resolve("pki")).profileFile();
-        operator = new Operator(List.of(launcher.toString()), Map.of("NEXUS_PROFILE", profile.toString()));
+        operator = Operator.inThisJvm(Map.of("NEXUS_PROFILE", profile.toString()));
     }
 
     void start() {

@@ -7,10 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The tour commands of the README and the tutorial work when run in order. */
+@Tag("release")
 class ReadmeSystemTest {
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
 

@@ -11,8 +11,8 @@ import io.nexus.api.v1.LookupResponse;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
+import io.nexus.cli.system.lab.Operator;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -163,11 +163,8 @@ class RecoverySystemTest {
     private record Ran(int exit, String text) {}
 
     private static Ran command(String... words) throws Exception {
-        List<String> line = new ArrayList<>(List.of(LAUNCHER.toString()));
-        line.addAll(List.of(words));
-        Process process = new ProcessBuilder(line).redirectErrorStream(true).start();
-        String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new Ran(process.waitFor(), text);
+        Operator.Typed typed = Operator.inThisJvm(Map.of()).type(words);
+        return new Ran(typed.exit(), typed.text());
     }
 
     private static void wipe(Path directory) throws IOException {

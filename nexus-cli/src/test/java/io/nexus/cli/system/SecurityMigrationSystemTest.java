@@ -174,6 +174,6 @@ class SecurityMigrationSystemTest {
     }
 
     private Operator cli(Map<String, String> environment) {
-        return new Operator(List.of(launcher.toString()), environment);
+        return Operator.inThisJvm(environment);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.access.AccessRules;
 import io.nexus.api.access.Permission;
 import io.nexus.cli.system.FreePorts;
+import io.nexus.crdt.BaseSeed;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +49,7 @@ class NonInterferenceIntegrationTest {
 
     @Test
     void callsOfOneTenant_changeNothingForAnother(@TempDir Path dir) throws Exception {
-        long firstSeed = Long.getLong("seed", 1);
+        long firstSeed = Long.getLong("seed", BaseSeed.get());
         int rounds = Integer.getInteger("nexus.seeds", System.getProperty("seed") == null ? DEFAULT_ROUNDS : 1);
         assertThat(rounds).as("nexus.seeds").isBetween(1, Tenants.MAX_ROUNDS);
         int port = FreePorts.base();

@@ -4,6 +4,7 @@ import static io.nexus.statemachine.allocator.TestSegment.NO_MAC;
 import static io.nexus.statemachine.allocator.TestSegment.prefix;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.crdt.BaseSeed;
 import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.codec.BatchCodec;
 import io.nexus.statemachine.codec.OutcomeCodec;
@@ -69,7 +70,7 @@ final class BlockProperties {
     private SplittableRandom random;
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Long.getLong("nexus.seeds", 12));
+        return LongStream.range(BaseSeed.get(), BaseSeed.get() + Long.getLong("nexus.seeds", 12));
     }
 
     @ParameterizedTest

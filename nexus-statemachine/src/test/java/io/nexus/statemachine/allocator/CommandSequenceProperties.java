@@ -2,6 +2,7 @@ package io.nexus.statemachine.allocator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.crdt.BaseSeed;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ class CommandSequenceProperties {
     @Test
     void sequences_keepEveryPromise(TestReporter reporter) {
         Long only = Long.getLong("seed");
-        long first = only == null ? System.nanoTime() : only;
+        long first = only == null ? BaseSeed.get() : only;
         long end = only == null ? first + SEQUENCES : first + 1;
         reporter.publishEntry("seeds", first + " to " + (end - 1));
         LongStream.range(first, end).parallel().forEach(seed -> {

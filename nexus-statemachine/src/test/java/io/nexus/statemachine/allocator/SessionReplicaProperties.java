@@ -2,6 +2,7 @@ package io.nexus.statemachine.allocator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.crdt.BaseSeed;
 import io.nexus.statemachine.codec.BatchCodec;
 import io.nexus.statemachine.codec.OutcomeCodec;
 import io.nexus.statemachine.command.Batch;
@@ -31,9 +32,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Applies seeded RADIUS commands of feature levels 1 and 2 to two replicas, of which one restarts often and the other
@@ -42,8 +44,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SessionReplicaProperties {
     private static final int BATCHES = 400;
 
+    static LongStream seeds() {
+        return LongStream.range(BaseSeed.get(), BaseSeed.get() + 6);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    @MethodSource("seeds")
     void replicasAgree_andEverythingEnds(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         RandomSessionCommands commands = new RandomSessionCommands(random);

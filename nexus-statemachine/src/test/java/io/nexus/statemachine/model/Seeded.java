@@ -1,5 +1,6 @@
 package io.nexus.statemachine.model;
 
+import io.nexus.crdt.BaseSeed;
 import java.util.SplittableRandom;
 
 /** Runs a property on random input; a failure names the seed, and {@code -Dseed=} runs that one alone. */
@@ -7,7 +8,7 @@ public final class Seeded {
     private Seeded() {}
 
     public static void forAll(int rounds, Property property) {
-        forAllFrom(System.nanoTime(), rounds, property);
+        forAllFrom(BaseSeed.get(), rounds, property);
     }
 
     /** Uses the same seeds in every run, for a test that also asserts which rare cases the input reaches. */

@@ -50,7 +50,7 @@ final class CrashingWriter {
             Runtime.getRuntime().halt(9);
         });
         killer.start();
-        SplittableRandom random = new SplittableRandom();
+        SplittableRandom random = new SplittableRandom(seed + haltAfterMillis);
         while (true) {
             write(store, models[random.nextInt(SEGMENTS)], seed);
             if (random.nextInt(20_000) == 0) {

@@ -3,6 +3,7 @@ package io.nexus.statemachine.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nexus.crdt.BaseSeed;
 import io.nexus.statemachine.storage.HeapIndex.Entry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 final class HeapIndexTest {
     private static final long NO_LIMIT = 1 << 30;
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Long.getLong("seed", BaseSeed.get());
     private final SplittableRandom random = new SplittableRandom(seed);
     /** What lies on disk. */
     private final TreeMap<Long, TreeSet<byte[]>> disk = new TreeMap<>(Long::compareUnsigned);

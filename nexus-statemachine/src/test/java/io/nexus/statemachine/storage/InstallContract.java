@@ -12,6 +12,7 @@ import static io.nexus.statemachine.storage.Sample.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nexus.crdt.BaseSeed;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.RowChange;
@@ -217,7 +218,7 @@ abstract class InstallContract extends StoreContract {
 
     @Test
     void store_underRandomWork_equalsTheModel() throws Exception {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Long.getLong("seed", BaseSeed.get());
         SplittableRandom random = new SplittableRandom(seed);
         Sample.Model[] models = {new Sample.Model(0), new Sample.Model(1), new Sample.Model(2)};
         for (int round = 0; round < 600; round++) {

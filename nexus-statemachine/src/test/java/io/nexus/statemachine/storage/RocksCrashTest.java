@@ -2,6 +2,7 @@ package io.nexus.statemachine.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.crdt.BaseSeed;
 import io.nexus.crdt.Position;
 import java.io.BufferedReader;
 import java.io.File;
@@ -22,7 +23,7 @@ class RocksCrashTest {
 
     @Test
     void store_afterHalts_isCompleteUpToItsPositions() throws Exception {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Long.getLong("seed", BaseSeed.get());
         SplittableRandom random = new SplittableRandom(seed);
         Sample.Model[] expected = new Sample.Model[CrashingWriter.SEGMENTS];
         long[] reached = new long[CrashingWriter.SEGMENTS];

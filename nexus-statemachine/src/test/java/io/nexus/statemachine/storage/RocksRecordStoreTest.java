@@ -2,6 +2,7 @@ package io.nexus.statemachine.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.crdt.BaseSeed;
 import io.nexus.crdt.records.Conflict;
 import io.nexus.crdt.records.Dot;
 import io.nexus.crdt.records.HeapRecordStore;
@@ -53,7 +54,7 @@ class RocksRecordStoreTest {
     /** Two replicas do the same, one on the heap: what the disk answers must be the same, also after a restart. */
     @Test
     void store_answersAsTheModel_whateverIsDone() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Long.getLong("seed", BaseSeed.get());
         SplittableRandom random = new SplittableRandom(seed);
         HeapRecordStore model = new HeapRecordStore();
         HeapRecordStore elsewhere = new HeapRecordStore();

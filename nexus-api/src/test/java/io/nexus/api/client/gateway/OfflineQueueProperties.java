@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.client.Outcome;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.Allocation;
+import io.nexus.crdt.BaseSeed;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,7 +30,7 @@ final class OfflineQueueProperties {
     @Test
     void everyRequest_takesEffectOnce_inOrder_withinTheBound() {
         Long given = Long.getLong("seed");
-        long first = given == null ? new Random().nextLong() : given;
+        long first = given == null ? BaseSeed.get() : given;
         for (int run = 0; run < (given == null ? RUNS : 1); run++) {
             long seed = first + run;
             try {

@@ -13,11 +13,11 @@ import io.nexus.api.peer.v1.HelloReply;
 import io.nexus.api.peer.v1.HelloRequest;
 import io.nexus.api.peer.v1.ReplaceReply;
 import io.nexus.api.peer.v1.ReplaceRequest;
+import io.nexus.crdt.TestPorts;
 import io.nexus.statemachine.model.ClusterPlan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +26,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,23 +54,10 @@ public final class FoundingNode implements AutoCloseable {
     }
 
     public static List<String> freeAddresses(int count) {
-        List<ServerSocket> sockets = new ArrayList<>();
-        try {
-            for (int i = 0; i < count; i++) {
-                ServerSocket socket = new ServerSocket();
-                socket.bind(new InetSocketAddress("127.0.0.1", 0));
-                sockets.add(socket);
-            }
-            List<String> addresses = new ArrayList<>();
-            for (ServerSocket socket : sockets) {
-                addresses.add("127.0.0.1:" + socket.getLocalPort());
-                socket.close();
-            }
-            addresses.sort(Comparator.naturalOrder());
-            return addresses;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Stream.generate(() -> "127.0.0.1:" + TestPorts.single())
+                .limit(count)
+                .sorted()
+                .collect(Collectors.toCollection(ArrayList::new));
     }
 
     /** The next process dies at its n-th offer, from 1. */

@@ -3,11 +3,12 @@ package io.nexus.api.cluster.bootstrap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.FoundingSimulation;
+import io.nexus.crdt.BaseSeed;
 import org.junit.jupiter.api.Test;
 
 /** Founding under faults, over many seeds. Repeat a failure with {@code -Dseed=<n> -Druns=1}. */
 final class FoundingProperties {
-    private final long firstSeed = Long.getLong("seed", System.nanoTime());
+    private final long firstSeed = Long.getLong("seed", BaseSeed.get());
     private final int runs = Integer.getInteger("runs", 200);
 
     @Test

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.nexus.api.cluster.bootstrap.FoundingNode.Death;
 import io.nexus.api.cluster.identity.ImmutableSettings;
+import io.nexus.crdt.BaseSeed;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.NodeEntry;
 import java.io.IOException;
@@ -62,7 +63,7 @@ final class FoundingTest {
 
     @Test
     void fiveNodes_someStartOrders_foundOneCluster() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Long.getLong("seed", BaseSeed.get());
         create(5);
         List<FoundingNode> order = new ArrayList<>(nodes);
         Collections.shuffle(order, new Random(seed));

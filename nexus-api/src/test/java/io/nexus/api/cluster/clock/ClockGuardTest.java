@@ -2,6 +2,7 @@ package io.nexus.api.cluster.clock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.crdt.BaseSeed;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -128,7 +129,7 @@ final class ClockGuardTest {
     /** Whatever a minority of clocks does, stamps stay near the truth. Repeat a failure with {@code -Dseed=<n>}. */
     @Test
     void minorityOfWrongClocks_neverMovesTheStamps() {
-        long first = Long.getLong("seed", System.nanoTime());
+        long first = Long.getLong("seed", BaseSeed.get());
         for (long seed = first; seed < first + 300; seed++) {
             Random random = new Random(seed);
             int others = 2 * (1 + random.nextInt(4));

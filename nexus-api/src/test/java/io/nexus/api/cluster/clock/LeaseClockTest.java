@@ -2,6 +2,7 @@ package io.nexus.api.cluster.clock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.crdt.BaseSeed;
 import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -206,7 +207,7 @@ final class LeaseClockTest {
     /** Repeat a failure with {@code -Dseed=<n>}. */
     @Test
     void anyStepsRestartsAndLeaders_logClockKeepsItsRateLimits() {
-        long first = Long.getLong("seed", 1);
+        long first = Long.getLong("seed", BaseSeed.get());
         long tolerance = ClockGuard.Settings.DEFAULT.max().toMillis();
         for (long seed = first; seed < first + 10; seed++) {
             Random random = new Random(seed);

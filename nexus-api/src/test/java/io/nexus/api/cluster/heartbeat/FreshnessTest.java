@@ -3,6 +3,7 @@ package io.nexus.api.cluster.heartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.FakeStore;
+import io.nexus.crdt.BaseSeed;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -95,7 +96,7 @@ final class FreshnessTest {
     /** An owner that acknowledges, followers that lag, heartbeats that are slow: the bound is never too small. */
     @Test
     void staleness_randomHistory_isNeverBelowTheTruth() {
-        long first = Long.getLong("seed", System.nanoTime());
+        long first = Long.getLong("seed", BaseSeed.get());
         for (long seed = first; seed < first + 200; seed++) {
             Random random = new Random(seed);
             FakeStore copy = new FakeStore();

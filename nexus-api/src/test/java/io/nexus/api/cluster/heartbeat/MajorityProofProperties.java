@@ -8,6 +8,7 @@ import io.nexus.api.cluster.LocalState;
 import io.nexus.api.cluster.TurnExecutor;
 import io.nexus.api.common.concurrent.EventThread;
 import io.nexus.api.peer.v1.HeartbeatReply;
+import io.nexus.crdt.BaseSeed;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 final class MajorityProofProperties {
     private static final int SEGMENT = 5;
 
-    private final long firstSeed = Long.getLong("seed", System.nanoTime());
+    private final long firstSeed = Long.getLong("seed", BaseSeed.get());
     private final int runs = Integer.getInteger("runs", 300);
 
     @Test

@@ -3,6 +3,7 @@ package io.nexus.api.cluster.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.ring.RingPlanner;
+import io.nexus.crdt.BaseSeed;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.model.NodeStanding;
@@ -21,7 +22,7 @@ final class PlacementProperties {
     private static final int WORLDS = 25;
     private static final int STEPS_MAX = 6_000;
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Long.getLong("seed", BaseSeed.get());
     private final Random random = new Random(seed);
 
     @Test

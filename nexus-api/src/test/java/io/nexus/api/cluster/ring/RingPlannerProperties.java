@@ -2,6 +2,7 @@ package io.nexus.api.cluster.ring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.crdt.BaseSeed;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -17,7 +18,7 @@ final class RingPlannerProperties {
     private static final int[] SEGMENTS = {1, 2, 5, 12, 24, 64};
     private static final int ROUNDS = 12;
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Long.getLong("seed", BaseSeed.get());
     private final Random random = new Random(seed);
 
     @Test

@@ -9,6 +9,7 @@ import io.nexus.api.raft.RaftGroupLog.LeaderStatus;
 import io.nexus.api.raft.SubmitFailure;
 import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
+import io.nexus.crdt.BaseSeed;
 import io.nexus.statemachine.codec.CommandCodec;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Envelope;
@@ -36,7 +37,7 @@ class SegmentBatcherProperties {
 
     @RepeatedTest(200)
     void anyHistory_everyAttemptEndsOnceAndTruthfully() {
-        long seed = Long.getLong("seed", new Random().nextLong());
+        long seed = Long.getLong("seed", BaseSeed.get());
         try {
             new Run(seed).all();
         } catch (AssertionError | RuntimeException e) {

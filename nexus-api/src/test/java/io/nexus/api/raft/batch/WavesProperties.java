@@ -7,6 +7,7 @@ import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.FakeLog;
 import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
+import io.nexus.crdt.BaseSeed;
 import io.nexus.statemachine.codec.CommandCodec;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Envelope;
@@ -29,7 +30,7 @@ class WavesProperties {
     private static final long FLIGHT = 10 * MILLI;
     private static final long SECOND = 1_000 * MILLI;
 
-    private final long seed = Long.getLong("seed", new Random().nextLong());
+    private final long seed = Long.getLong("seed", BaseSeed.get());
     private double cpuPressure = 1;
 
     /** One wait for the batch that is under way, half as long as it takes, and the own one. Needs spare CPU. */

@@ -3,6 +3,7 @@ package io.nexus.api.raft.election;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.raft.election.CandidateSelector.Claim;
+import io.nexus.crdt.BaseSeed;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -19,7 +20,7 @@ class HeirsProperties {
 
     @Test
     void members_neverStandTogether_andTheHeirWins() {
-        long seed = Long.getLong("seed", new Random().nextLong());
+        long seed = Long.getLong("seed", BaseSeed.get());
         Random random = new Random(seed);
         for (int run = 0; run < RUNS; run++) {
             check(random, "-Dseed=" + seed + ", run " + run);

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.nexus.crdt.Position;
+import io.nexus.crdt.TestPorts;
 import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Envelope;
@@ -14,8 +15,6 @@ import io.nexus.statemachine.ratis.BatchMessage;
 import io.nexus.statemachine.ratis.GroupIds;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +26,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -85,7 +83,7 @@ final class MachineCluster implements AutoCloseable {
                 .setLevel(Level.valueOf(System.getProperty("ratis.log", "ERROR")));
         for (int n = 1; n <= 3; n++) {
             Path home = Files.createDirectories(directory.resolve("n" + n));
-            MachineNode node = new MachineNode(this, "n" + n, freePort(), home, onDisk);
+            MachineNode node = new MachineNode(this, "n" + n, TestPorts.single(), home, onDisk);
             nodes.add(node);
             node.start();
         }
@@ -353,19 +351,5 @@ final class MachineCluster implements AutoCloseable {
 
     private static TimeDuration millis(int millis) {
         return TimeDuration.valueOf(millis, TimeUnit.MILLISECONDS);
-    }
-
-    /** Below the range that the system gives to outgoing connections, so that it is still free after a restart. */
-    private static int freePort() throws IOException {
-        IOException last = new IOException("no free port");
-        for (int tries = 0; tries < 1000; tries++) {
-            int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);
-            try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                return probe.getLocalPort();
-            } catch (IOException e) {
-                last = e;
-            }
-        }
-        throw last;
     }
 }

@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.raft.group.RatisSettings;
 import io.nexus.api.raft.transport.RaftTransport;
+import io.nexus.crdt.TestPorts;
 import io.nexus.statemachine.ratis.SyncedLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -166,7 +165,7 @@ class DurableRepliesTest {
         private final ManagedChannel channel;
 
         SlowFollower(Path directory, ToLongBiFunction<RaftServer, RaftGroupId> synced) throws IOException {
-            int port = freePort();
+            int port = TestPorts.single();
             RaftPeer self = peer("follower", port);
             AtomicReference<RaftServer> started = new AtomicReference<>();
             transport = new RaftTransport(
@@ -209,12 +208,6 @@ class DurableRepliesTest {
             channel.shutdownNow();
             server.close();
             transport.close();
-        }
-
-        private static int freePort() throws IOException {
-            try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                return socket.getLocalPort();
-            }
         }
 
         private static RaftPeer peer(String id, int port) {

@@ -6,6 +6,7 @@ import io.nexus.api.error.ProblemException;
 import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.TestLog;
 import io.nexus.api.service.read.LookupResult;
+import io.nexus.crdt.BaseSeed;
 import io.nexus.crdt.Step;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.Allocation;
@@ -32,7 +33,7 @@ class LookupsProperties extends LookupFixture {
     private static final long BOUND_MILLIS = 1_000;
     private static final Set<Reason> REFUSALS = Set.of(Reason.OWNER_UNREACHABLE, Reason.STALE_READ);
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Long.getLong("seed", BaseSeed.get());
     private final Random random = new Random(seed);
     private final Map<PoolEntry, TestLog> logs = Map.of(V4, one, V6, two);
     private final Map<PoolEntry, Deque<Step>> late = Map.of(V4, new ArrayDeque<>(), V6, new ArrayDeque<>());

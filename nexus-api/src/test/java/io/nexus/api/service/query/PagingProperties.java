@@ -10,6 +10,7 @@ import io.nexus.api.service.Requests;
 import io.nexus.api.service.query.AllocationQueryService.Listing;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.ReleaseRequest;
+import io.nexus.crdt.BaseSeed;
 import io.nexus.statemachine.model.Allocation;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,7 +35,7 @@ class PagingProperties {
     void pages_whileEverythingChanges_tellWhatStaysExactlyOnce() {
         Long only = Long.getLong("seed");
         for (int run = 0; run < (only == null ? RUNS : 1); run++) {
-            long seed = only == null ? 77_000 + run : only;
+            long seed = only == null ? BaseSeed.get() + run : only;
             try (LocalCluster cluster = new LocalCluster()) {
                 new Run(cluster, new SplittableRandom(seed)).check();
             } catch (RuntimeException | AssertionError e) {

@@ -20,10 +20,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Takes one cluster, deployed as docs/operations/kubernetes.md says, through the events of a StatefulSet's life. */
+@Tag("release")
 class StatefulSetSystemTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final List<String> POOLS = List.of("a", "b", "c");

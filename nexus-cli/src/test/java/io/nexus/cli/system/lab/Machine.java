@@ -30,6 +30,9 @@ public final class Machine {
         note(Ability.NAMESPACES, SwitchedNetwork.problem().or(() -> compile(tools, "labswitch")));
         note(Ability.DISKS, compile(tools, "labdisk").or(() -> LoopDisk.problem(tool("labdisk"), tools)));
         note(Ability.CLOCKS, compile(tools, "labtime"));
+        if (Boolean.getBoolean("nexus.tools.required") && !missing.isEmpty()) {
+            throw new IllegalStateException("This machine cannot inject every fault: " + missing);
+        }
     }
 
     public boolean can(Ability ability) {

@@ -2,8 +2,11 @@ package io.nexus.cli.system.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.cli.NexusCommand;
 import io.nexus.cli.common.ExitCode;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -12,17 +15,20 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * Who types commands on a node's host, with the node's configuration: each is a process of its own.
  *
- * @param launcher what starts the {@code nexus} command there
+ * @param launcher what starts the {@code nexus} command there; empty for {@link #inThisJvm}
  */
 public record Operator(List<String> launcher, Map<String, String> environment) {
     private static final Pattern TOKEN = Pattern.compile("\"token\" *: *\"([^\"]+)\"");
 
     private static final Set<Integer> MAY_BE_REPEATED = Set.of(ExitCode.UNAVAILABLE.code(), ExitCode.UNKNOWN.code());
     private static final int ATTEMPTS = 5;
+    private static final Map<String, String> VARIABLE_OF_OPTION =
+            Map.of("--server", "NEXUS_SERVER", "--profile", "NEXUS_PROFILE");
 
     /** What a command printed, errors included, and its exit code. */
     public record Typed(int exit, String text) {}
@@ -32,8 +38,29 @@ public record Operator(List<String> launcher, Map<String, String> environment) {
         environment = Map.copyOf(environment);
     }
 
+    /** Runs this build's client commands without starting a JVM for each. Only NEXUS_SERVER and NEXUS_PROFILE apply. */
+    public static Operator inThisJvm(Map<String, String> environment) {
+        assertThat(environment.keySet()).isSubsetOf(VARIABLE_OF_OPTION.values());
+        return new Operator(List.of(), environment);
+    }
+
+    private Typed execute(String... words) {
+        StringWriter text = new StringWriter();
+        int exit = NexusCommand.commandLine()
+                .setDefaultValueProvider(argument -> argument instanceof OptionSpec option
+                        ? environment.get(VARIABLE_OF_OPTION.getOrDefault(option.longestName(), ""))
+                        : null)
+                .setOut(new PrintWriter(text))
+                .setErr(new PrintWriter(text))
+                .execute(words);
+        return new Typed(exit, text.toString());
+    }
+
     /** Waits for the end of the command, which has limits of its own. */
     public Typed type(String... words) {
+        if (launcher.isEmpty()) {
+            return execute(words);
+        }
         List<String> line = new ArrayList<>(launcher);
         line.addAll(List.of(words));
         ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);

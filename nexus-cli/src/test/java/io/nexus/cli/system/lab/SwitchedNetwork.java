@@ -1,6 +1,7 @@
 package io.nexus.cli.system.lab;
 
 import io.nexus.cli.system.lab.Shape.Link;
+import io.nexus.crdt.TestPorts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -88,7 +89,7 @@ final class SwitchedNetwork implements Network {
     }
 
     private String host(int host) {
-        return "10.77." + id % 250 + "." + (host == 0 ? 254 : host);
+        return "10.77." + TestPorts.rangeNumber() + "." + (host == 0 ? 254 : host);
     }
 
     @Override

@@ -37,11 +37,13 @@ import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Monitors a secured three-node cluster with the shipped scrape configuration, rules and dashboard. */
+@Tag("release")
 final class MonitoringSystemTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Path CONF = Path.of("..", "conf").toAbsolutePath().normalize();

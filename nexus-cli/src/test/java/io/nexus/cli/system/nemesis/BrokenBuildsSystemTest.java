@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  */
 @EnabledIfSystemProperty(named = "nexus.nemesis.broken", matches = ".*", disabledReason = "slow, made by hand")
 @SuppressWarnings("try")
+@Tag("release")
 class BrokenBuildsSystemTest {
     private static final int STEPS_MAX = 12;
 

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @EnabledIfSystemProperty(named = "nexus.elastic.rate", matches = "\\d+", disabledReason = "figures, made by hand")
 @SuppressWarnings("try")
+@Tag("release")
 class ElasticSystemTest {
     private static final Duration READY = Duration.ofSeconds(90);
     private static final Duration SETTLED = Duration.ofMinutes(3);

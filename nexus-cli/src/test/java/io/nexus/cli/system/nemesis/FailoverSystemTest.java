@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * machine that does nothing else. {@code mvn -Psystem -Dit.test=FailoverSystemTest -Dnexus.failover.kills=50 verify}.
  */
 @EnabledIfSystemProperty(named = "nexus.failover.kills", matches = "\\d+", disabledReason = "figures, made by hand")
+@Tag("release")
 class FailoverSystemTest {
     private static final String POOL = "failover";
     private static final Duration READY = Duration.ofSeconds(90);

@@ -63,9 +63,7 @@ record Fault(
         /** Its victim leads the segment of the measured pool. */
         HITS_LEADER,
         /** Its victim is a follower in that segment. */
-        HITS_FOLLOWER,
-        /** It comes before all other faults, and even the shortest run includes it. */
-        IN_EVERY_RUN
+        HITS_FOLLOWER
     }
 
     enum Layer {

@@ -13,6 +13,7 @@ import io.nexus.cli.system.lab.Lab;
 import io.nexus.cli.system.lab.LabNode;
 import io.nexus.cli.system.nemesis.RevocationChecker.LateWrite;
 import io.nexus.cli.system.nemesis.RevocationChecker.Outage;
+import io.nexus.crdt.BaseSeed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,7 +76,7 @@ final class Nemesis implements AutoCloseable {
                     Integer.getInteger("nexus.nemesis.nodes", 3),
                     Integer.getInteger("nexus.nemesis.segments", 12),
                     Long.getLong("nexus.nemesis.minutes", 5) * 60,
-                    Long.getLong("seed", System.nanoTime() % 1_000_000_000),
+                    Long.getLong("seed", BaseSeed.get()),
                     Path.of(System.getProperty("nexus.launcher")),
                     Boolean.parseBoolean(System.getProperty("nexus.nemesis.secure", "true")));
         }

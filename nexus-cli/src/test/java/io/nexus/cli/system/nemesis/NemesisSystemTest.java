@@ -2,6 +2,11 @@ package io.nexus.cli.system.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.client.NexusClient;
+import io.nexus.api.v1.CreatePoolRequest;
+import io.nexus.api.v1.PoolSpec;
+import io.nexus.cli.system.lab.Lab;
+import io.nexus.cli.system.lab.LabNode;
 import io.nexus.cli.system.lab.Trees;
 import io.nexus.cli.system.nemesis.Nemesis.Settings;
 import java.nio.file.Files;
@@ -11,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -19,26 +25,71 @@ import org.junit.jupiter.api.Test;
  */
 @SuppressWarnings("try")
 class NemesisSystemTest {
-    /** False: the run ends when its time is over, and the report names the faults that it did not come to. */
+    /** False: the run skips the round in which each fault comes alone, and starts with the pairs. */
     private static final boolean EVERY_FAULT = Boolean.parseBoolean(System.getProperty("nexus.nemesis.all", "true"));
 
+    private static final List<String> GATE_FAULTS = List.of(
+            "torn power cut of all",
+            "stalled disk of a leader",
+            "kill -9",
+            "pause",
+            "disk full",
+            "a node joins, one leaves");
+
+    /** The nemesis spreads a fixed number of calls over this time. */
+    private static final long GATE_PACE_SECONDS = 600;
+
+    private interface Schedule {
+        void run(Nemesis nemesis, Report report) throws Exception;
+    }
+
+    /** The single-replica pools make the minority faults cover read replicas too. */
     @Test
+    void promises_holdUnderTheFaultsOfTheGate() throws Exception {
+        Settings given = Settings.ofProperties();
+        check(
+                new Settings(3, 3, GATE_PACE_SECONDS, given.seed(), given.launcher(), given.secure()),
+                (nemesis, report) -> {
+                    for (Fault fault : nemesis.possible(
+                            GATE_FAULTS.stream().map(NemesisSystemTest::named).toList())) {
+                        nemesis.step(List.of(fault));
+                    }
+                    createSingleReplicaPools(nemesis.lab());
+                    for (Fault fault : nemesis.possible(MinorityFaults.all())) {
+                        nemesis.step(List.of(fault));
+                    }
+                });
+    }
+
+    @Test
+    @Tag("release")
     void promises_holdUnderEveryFault() throws Exception {
         Settings settings = Settings.ofProperties();
+        check(settings, (nemesis, report) -> run(nemesis, settings, report));
+    }
+
+    /** A fault after which the product does not do what it must ends the run; what was recorded is checked all the same. */
+    private static void check(Settings settings, Schedule schedule) throws Exception {
         Report report = new Report();
         Path dir = Files.createTempDirectory("nexus-nemesis");
         try (Nemesis nemesis = new Nemesis(dir, settings, report)) {
-            run(nemesis, settings, report);
+            try {
+                schedule.run(nemesis, report);
+                nemesis.finish();
+            } catch (AssertionError | RuntimeException e) {
+                report.violation(e.toString());
+                nemesis.checkHistory();
+            }
         } finally {
             report.write(Path.of("target", "nemesis-report.md"));
         }
         assertThat(report.violations())
                 .as("seed %d; logs are in %s", settings.seed(), dir)
                 .isEmpty();
+        assertThat(report.steps()).isPositive();
         Trees.delete(dir);
     }
 
-    /** A fault after which the product does not do what it must ends the run; what was recorded is checked all the same. */
     private static void run(Nemesis nemesis, Settings settings, Report report) throws Exception {
         long until = System.nanoTime() + Duration.ofSeconds(settings.seconds()).toNanos();
         Fault companion = companion();
@@ -47,16 +98,35 @@ class NemesisSystemTest {
         }
         Plan plan = new Plan(nemesis.possible(chosen()), companion, nemesis.random());
         plan.leftOut().forEach(fault -> report.leftOut(fault, "cannot come with the companion"));
-        try {
-            while ((EVERY_FAULT ? plan.unfinished() : plan.owesAFault()) || System.nanoTime() - until < 0) {
-                nemesis.step(plan.next());
-            }
-            plan.toCome().forEach(report::notReached);
-            nemesis.finish();
-        } catch (AssertionError | RuntimeException e) {
-            report.violation(e.toString());
-            nemesis.checkHistory();
+        if (!EVERY_FAULT) {
+            plan.skipFirstRound();
         }
+        while (plan.unfinished() || System.nanoTime() - until < 0) {
+            nemesis.step(plan.next());
+        }
+    }
+
+    private static void createSingleReplicaPools(Lab lab) {
+        try (NexusClient client = lab.adminClient(lab.cluster().servers(), Duration.ofSeconds(30))) {
+            for (LabNode node : lab.nodes()) {
+                PoolSpec.Builder spec = PoolSpec.newBuilder()
+                        .setId("local-" + node.name())
+                        .setCidr("10.4" + node.number() + ".0.0/24")
+                        .setReplicas(1);
+                client.createPool(CreatePoolRequest.newBuilder()
+                                .setSpec(spec)
+                                .setNode(node.name())
+                                .build())
+                        .join();
+            }
+        }
+    }
+
+    private static Fault named(String name) {
+        return all().stream()
+                .filter(fault -> fault.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("no fault is named " + name));
     }
 
     /** {@code -Dnexus.nemesis.only="pause|stalled"} keeps the faults in whose name the regular expression finds a match. */

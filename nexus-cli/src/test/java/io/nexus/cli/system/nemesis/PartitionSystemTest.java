@@ -18,6 +18,7 @@ import io.nexus.api.v1.RenewRequest;
 import io.nexus.cli.system.lab.Lab;
 import io.nexus.cli.system.lab.LabNode;
 import io.nexus.cli.system.lab.Shape;
+import io.nexus.crdt.BaseSeed;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -28,14 +29,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * What the design document says of partitions, row by row: real processes, in network namespaces where the machine has
  * them.
  */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PartitionSystemTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final Duration CALL = Duration.ofSeconds(8);
@@ -46,12 +54,16 @@ class PartitionSystemTest {
     /** What was acknowledged: pool and subscriber to address. */
     private final Map<String, String> given = new HashMap<>();
 
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    static Path dir;
+
     private Lab lab;
+    private String runningMembers = "";
     private int round;
 
     @Test
-    void threeMembers_theMajoritySideAllocates_bothSidesLookUp(@TempDir Path dir) throws Exception {
-        start(dir, "3");
+    void threeMembers_theMajoritySideAllocates_bothSidesLookUp() throws Exception {
+        start("3");
         for (LabNode alone : lab.nodes()) { // whichever pools it owns
             lab.shape(Shape.halves(lab.size(), Set.of(alone.number())));
             List<LabNode> majority = others(alone);
@@ -68,8 +80,8 @@ class PartitionSystemTest {
     }
 
     @Test
-    void oneWayCutsAndLossyLinks_degradeAndRecover(@TempDir Path dir) throws Exception {
-        start(dir, "3");
+    void oneWayCutsAndLossyLinks_degradeAndRecover() throws Exception {
+        start("3");
         List<Shape> shapes = List.of(Shape.deaf(3, 0), Shape.mute(3, 1), Shape.bridge(3, 2), NetworkFaults.lossy(3));
         for (Shape shape : shapes) {
             lab.shape(shape);
@@ -87,8 +99,9 @@ class PartitionSystemTest {
     }
 
     @Test
-    void singleMember_allocatesWhereItsNodeIs(@TempDir Path dir) throws Exception {
-        start(dir, "1");
+    @Order(Order.DEFAULT + 2)
+    void singleMember_allocatesWhereItsNodeIs() throws Exception {
+        start("1");
         for (LabNode alone : lab.nodes()) {
             lab.shape(Shape.halves(lab.size(), Set.of(alone.number())));
             assertEveryNodeKnowsAll();
@@ -108,8 +121,9 @@ class PartitionSystemTest {
 
     /** In a cluster whose other pools have three members. */
     @Test
-    void oneReplica_isGivenOutWhereItsNodeIs_whateverThatReaches(@TempDir Path dir) throws Exception {
-        start(dir, "3");
+    @Order(Order.DEFAULT + 1)
+    void oneReplica_isGivenOutWhereItsNodeIs_whateverThatReaches() throws Exception {
+        start("3");
         for (LabNode node : lab.nodes()) {
             createPool(lonePool(node), 1, node.name());
             allocate(node, lonePool(node), "before");
@@ -157,17 +171,25 @@ class PartitionSystemTest {
         given.remove(pool(pool) + " " + subscriber);
     }
 
-    @AfterEach
+    @AfterAll
     void stop() {
         if (lab != null) {
             lab.close();
         }
     }
 
-    private void start(Path dir, String members) throws Exception {
-        long seed = Long.getLong("seed", System.nanoTime() % 1_000_000_000);
+    /** Consecutive tests with the same number of members share a cluster. */
+    private void start(String members) throws Exception {
+        if (members.equals(runningMembers)) {
+            heal();
+            return;
+        }
+        stop();
+        given.clear();
+        runningMembers = members;
+        long seed = Long.getLong("seed", BaseSeed.get());
         Path launcher = Path.of(System.getProperty("nexus.launcher"));
-        lab = new Lab(dir, new Lab.Setup(3, 0, launcher, seed, Map.of("NEXUS_REPLICATION", members)));
+        lab = new Lab(dir.resolve(members), new Lab.Setup(3, 0, launcher, seed, Map.of("NEXUS_REPLICATION", members)));
         System.out.println("[partition] seed " + seed + ", " + lab.networkKind());
         lab.cluster().start();
         lab.cluster().awaitReady(LIMIT, text -> {});

@@ -3,7 +3,6 @@ package io.nexus.cli.system.nemesis;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Random;
@@ -38,7 +37,6 @@ final class Plan {
         this.random = random;
         List<Fault> order = new ArrayList<>(this.faults);
         Collections.shuffle(order, random);
-        order.sort(Comparator.comparing(fault -> !fault.has(Fault.Trait.IN_EVERY_RUN)));
         order.forEach(fault -> once.add(companion == null ? List.of(fault) : ordered(companion, fault)));
     }
 
@@ -52,16 +50,13 @@ final class Plan {
         return !once.isEmpty();
     }
 
-    /** True until the faults that belong in every run have come. */
-    boolean owesAFault() {
-        return once.stream()
-                .flatMap(List::stream)
-                .anyMatch(fault -> fault != companion && fault.has(Fault.Trait.IN_EVERY_RUN));
-    }
-
     /** What did not come yet, and will before anything comes again. */
     List<List<Fault>> toCome() {
         return List.copyOf(once);
+    }
+
+    void skipFirstRound() {
+        once.clear();
     }
 
     /** Never empty. */

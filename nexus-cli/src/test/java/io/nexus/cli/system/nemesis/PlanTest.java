@@ -49,18 +49,6 @@ class PlanTest {
     }
 
     @Test
-    void faultOfEveryRun_comesFirstWhateverTheSeed() {
-        Fault required = CUT.with(Fault.Trait.IN_EVERY_RUN);
-        for (int seed = 0; seed < 20; seed++) {
-            Plan plan = new Plan(List.of(KILL, PAUSE, required, LOSS), null, new Random(seed));
-
-            assertThat(plan.owesAFault()).isTrue();
-            assertThat(plan.next()).containsExactly(required);
-            assertThat(plan.owesAFault()).isFalse();
-        }
-    }
-
-    @Test
     void companionThatNothingCanComeWith_isRefusedByName() {
         assertThatThrownBy(() -> new Plan(List.of(PAUSE, LOSS), KILL, new Random(1)))
                 .isInstanceOf(IllegalArgumentException.class)

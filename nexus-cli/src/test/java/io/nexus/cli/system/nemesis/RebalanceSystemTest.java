@@ -27,6 +27,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
         named = "nexus.rebalance.allocations",
         matches = "\\d+",
         disabledReason = "figures, made by hand")
+@Tag("release")
 class RebalanceSystemTest {
     private static final Duration READY = Duration.ofSeconds(90);
     private static final Duration BALANCED = Duration.ofMinutes(20);

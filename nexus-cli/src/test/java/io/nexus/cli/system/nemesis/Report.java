@@ -42,11 +42,6 @@ final class Report {
         }
     }
 
-    /** The time was over before their turn. */
-    void notReached(List<Fault> faults) {
-        leftOut.add(name(faults) + ": the time was over before its turn");
-    }
-
     void leftOut(Fault fault, Lab lab) {
         if (lab.size() > fault.nodesMax()) {
             leftOut(fault, "needs at most " + fault.nodesMax() + " nodes");

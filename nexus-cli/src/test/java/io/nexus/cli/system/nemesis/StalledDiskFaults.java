@@ -31,7 +31,7 @@ final class StalledDiskFaults {
 
     static List<Fault> all() {
         return List.of(
-                fault("stalled disk of a leader").with(Trait.HITS_LEADER).with(Trait.IN_EVERY_RUN),
+                fault("stalled disk of a leader").with(Trait.HITS_LEADER),
                 fault("stalled disk of a follower").with(Trait.HITS_FOLLOWER));
     }
 

@@ -4,7 +4,6 @@ import io.nexus.cli.system.lab.Ability;
 import io.nexus.cli.system.lab.LabNode;
 import io.nexus.cli.system.nemesis.Fault.Layer;
 import io.nexus.cli.system.nemesis.Fault.Reach;
-import io.nexus.cli.system.nemesis.Fault.Trait;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -32,16 +31,15 @@ final class TornWriteFaults {
                         (scene, victim) -> cutPower(scene, List.of(victim)),
                         Scene::bringBack),
                 new Fault(
-                                "torn power cut of all",
-                                Layer.DISK,
-                                Reach.ALL,
-                                Set.of(Ability.DISKS),
-                                1,
-                                500,
-                                Scene.READY,
-                                (scene, victim) -> cutPowerOfAll(scene),
-                                ProcessFaults::awaitAll)
-                        .with(Trait.IN_EVERY_RUN));
+                        "torn power cut of all",
+                        Layer.DISK,
+                        Reach.ALL,
+                        Set.of(Ability.DISKS),
+                        1,
+                        500,
+                        Scene.READY,
+                        (scene, victim) -> cutPowerOfAll(scene),
+                        ProcessFaults::awaitAll));
     }
 
     private static void cutPowerOfAll(Scene scene) throws IOException {

@@ -1,5 +1,6 @@
 package io.nexus.api.transport.radius.codec;
 
+import io.nexus.crdt.BaseSeed;
 import java.net.ProtocolException;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,7 +8,7 @@ import java.util.Random;
 
 /** Generates the inputs of the codec's property tests. {@code -Dseed=N} repeats a run. */
 final class RandomPackets {
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Long.getLong("seed", BaseSeed.get());
     private final Random random = new Random(seed);
 
     /** A property of one generated case. */

@@ -1,0 +1,75 @@
+package io.nexus.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** Every test belongs to the gate ({@code .ci/run}) or to the release run, and the gate's inputs are the same each time. */
+final class TestSelectionTest {
+    private static final Path ROOT = Path.of("..");
+    private static final String RELEASE_TAG = "@Tag\\(\"release\"\\)";
+    private static final Map<Path, String> SOURCES = new HashMap<>();
+
+    @BeforeAll
+    static void readTestSources() throws IOException {
+        for (String module : List.of("nexus-crdt", "nexus-statemachine", "nexus-api", "nexus-cli")) {
+            try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/test/java"))) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    SOURCES.put(file, Files.readString(file));
+                }
+            }
+        }
+        SOURCES.keySet().removeIf(file -> file.endsWith("TestSelectionTest.java"));
+    }
+
+    @Test
+    void classWithTests_hasANameThatMavenRuns() {
+        List<String> inherited = classesMatching("^(public )?(abstract class|interface) ");
+
+        assertThat(classesMatching("^ +@(Test|ParameterizedTest|TestFactory|RepeatedTest|ArchTest)\\b"))
+                .isNotEmpty()
+                .allMatch(name -> name.matches(".*(Test|Properties)") || inherited.contains(name));
+    }
+
+    @Test
+    void testThatTheGateLeavesOut_isInAStageOfTheReleaseRun() throws IOException {
+        List<String> words =
+                List.of(Files.readString(ROOT.resolve(".ci/release")).split("\\W+", -1));
+
+        assertThat(classesMatching(RELEASE_TAG)).isNotEmpty().isSubsetOf(words);
+    }
+
+    @Test
+    void testOfAnInvariant_isInTheGate() {
+        assertThat(ROOT.resolve("docs/development/invariants.md"))
+                .content()
+                .doesNotContain(classesMatching("^" + RELEASE_TAG).stream()
+                        .map(name -> "`" + name)
+                        .toList());
+    }
+
+    @Test
+    void noTest_drawsItsOwnSeed() {
+        assertThat(classesMatching(
+                        "new (Splittable)?Random\\(\\)|(Random\\(|\"seed\", |[sS]eed = )System\\.(nano|current)Time"))
+                .as("tests that should use BaseSeed")
+                .isEmpty();
+    }
+
+    private static List<String> classesMatching(String regex) {
+        Pattern pattern = Pattern.compile(regex, Pattern.MULTILINE);
+        return SOURCES.entrySet().stream()
+                .filter(source -> pattern.matcher(source.getValue()).find())
+                .map(source -> source.getKey().getFileName().toString().replace(".java", ""))
+                .toList();
+    }
+}
