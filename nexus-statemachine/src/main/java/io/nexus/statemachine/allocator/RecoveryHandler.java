@@ -282,7 +282,7 @@ final class RecoveryHandler {
     /**
      * Converts an imported row for this segment. Its timestamps are clamped between {@code earliestMillis} and the
      * local clock, which may be behind the source's clock, so that no renewal precedes them. The deadline stays,
-     * because the holder knows it.
+     * because the holder knows it, unless the lease is so overdue that it would end before it begins.
      *
      * @param earliestMillis the end of the unit's last history entry; the entries of one unit must never overlap
      */
@@ -313,6 +313,8 @@ final class RecoveryHandler {
             long allocatedAtMillis,
             long attachedAtMillis,
             BatchTransaction transaction) {
+        long renewedAtMillis =
+                Math.max(Math.min(imported.renewedAtMillis(), transaction.clockMillis()), allocatedAtMillis);
         return new AllocationRow(
                 imported.type(),
                 generation,
@@ -322,8 +324,8 @@ final class RecoveryHandler {
                 imported.holder(),
                 imported.mac(),
                 allocatedAtMillis,
-                Math.max(Math.min(imported.renewedAtMillis(), transaction.clockMillis()), allocatedAtMillis),
-                imported.expiresAtMillis(),
+                renewedAtMillis,
+                imported.type() == AllocType.PERMANENT ? 0 : Math.max(imported.expiresAtMillis(), renewedAtMillis),
                 imported.stage(),
                 imported.attachment(),
                 attachedAtMillis,
