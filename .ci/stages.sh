@@ -23,8 +23,8 @@ stage() {
   run_stage "$@"
 }
 
-run_stage() (
-  name=$1
+run_stage() {
+  local - name=$1 status
   shift
   results=$logs/$name.results
   rm -f "$logs/$name".*
@@ -42,8 +42,7 @@ run_stage() (
     tail -n 60 "$logs/$name.log" | cut -c 1-400
     echo "ci: $name failed"
   fi
-  exit 0
-)
+}
 
 passed() {
   [ -e "$logs/$1.passed" ]
@@ -80,7 +79,7 @@ system_tests() {
 install_tools() {
   .ci/install-packages shellcheck iproute2 e2fsprogs gcc libc6-dev freeradius freeradius-rest freeradius-utils \
     kea-dhcp4-server kea-dhcp6-server chromium procps man-db unzip curl openssl eapoltest radsecproxy ocserv openconnect \
-    bird2 "$@"
+    bird2
 }
 
 # Writes the class data archive of a launcher, which makes each start of a node or command cheaper.
@@ -94,7 +93,7 @@ build_releases() {
   compgen -G "$newest/lib/classes-*.jsa" || archive "$newest/bin/nexus"
 }
 
-# Prints the times and every failure, and exits.
+# Prints the times and every failure. It fails if a stage has failed, which ends the calling script.
 summarize() {
   wait
   local name wall user system failed=()
@@ -112,5 +111,5 @@ summarize() {
     problems "$name"
   done
   echo "ci: ${#failed[@]} of ${#started_stages[@]} stages failed in $SECONDS s"
-  exit $((${#failed[@]} > 0))
+  [ "${#failed[@]}" -eq 0 ]
 }
