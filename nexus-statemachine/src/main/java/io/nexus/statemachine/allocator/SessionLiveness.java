@@ -7,6 +7,7 @@ import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.ExpiryGuardRow;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -86,10 +87,21 @@ public record SessionLiveness(long nowMillis, @Nullable ExpiryGuardRow guard, Fu
         return lease.usage().isInUse(this::isLive);
     }
 
-    /** Returns the live sessions of other lines that report the lease's address. */
+    /**
+     * Returns the live sessions of other lines that report the lease's address, as foreign entries. After a takeover, these
+     * include a session at another BNG than the lease's, because a release of the lease's BNG does not end it.
+     */
     List<AccountingSession> foreignSessions(AllocationRow lease) {
-        return lease.usage().sessions().stream()
-                .filter(session -> session.state() == AccountingSession.State.FOREIGN && isLive(session))
-                .toList();
+        boolean wasTakenOver = lease.usage().hasDisplacedSession();
+        List<AccountingSession> foreign = new ArrayList<>();
+        for (AccountingSession session : lease.usage().sessions()) {
+            boolean isElsewhere = wasTakenOver
+                    && session.state() == AccountingSession.State.OPEN
+                    && !session.bng().hasLabel(lease.attachment().gateway());
+            if ((session.reportsFromOtherLine() || isElsewhere) && isLive(session)) {
+                foreign.add(session.asForeign(lease.holder().subscriber()));
+            }
+        }
+        return foreign;
     }
 }

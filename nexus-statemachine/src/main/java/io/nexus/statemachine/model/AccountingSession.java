@@ -123,4 +123,28 @@ public record AccountingSession(
     public boolean isDisplaced() {
         return timing.displacedLine() != null;
     }
+
+    /** True if the session reports the lease's address from a line that the lease is not bound to. */
+    @Internal
+    public boolean reportsFromOtherLine() {
+        return state == State.FOREIGN || (state == State.OPEN && isDisplaced());
+    }
+
+    /** Returns the entry in the form of a foreign one, which has a user name and no line. */
+    @Internal
+    public AccountingSession asForeign(String holder) {
+        return state == State.FOREIGN
+                ? this
+                : new AccountingSession(
+                        State.FOREIGN,
+                        bng,
+                        id,
+                        holder,
+                        0,
+                        0,
+                        0,
+                        seenAtMillis,
+                        expiresAtMillis,
+                        timing.withDisplacedLine(null));
+    }
 }

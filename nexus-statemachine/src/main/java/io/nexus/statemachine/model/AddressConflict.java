@@ -8,7 +8,8 @@ public record AddressConflict(Prefix address, Party holder, Party reporter) {
     /** The conflicts that a lease records: one for each session of another line that reports its address. */
     public static List<AddressConflict> of(Prefix address, String subscriber, Attachment attachment, LeaseUsage usage) {
         return usage.sessions().stream()
-                .filter(session -> session.state() == AccountingSession.State.FOREIGN)
+                .filter(AccountingSession::reportsFromOtherLine)
+                .map(session -> session.asForeign(subscriber))
                 .map(session -> new AddressConflict(
                         address,
                         Party.holder(subscriber, attachment, usage.latestUser()),

@@ -124,7 +124,7 @@ public record LeaseUsage(@Nullable Binding binding, List<AccountingSession> sess
     public long foreignUseUntilMillis() {
         long until = 0;
         for (AccountingSession session : sessions) {
-            until = session.state() == State.FOREIGN ? Math.max(until, session.expiresAtMillis()) : until;
+            until = session.reportsFromOtherLine() ? Math.max(until, session.expiresAtMillis()) : until;
         }
         return until;
     }

@@ -83,4 +83,43 @@ class RadiusDisplacedLoginHttpTest extends RadiusHttpTestBase {
         second.report("Stop");
         assertThat(second.access(ID, "R2").status()).isEqualTo(409);
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void releaseOfTheOtherLinesBng_leavesTheAddressInUse(boolean secondStarts) {
+        RadiusLine first = loginWithoutStart().with("Framed-IP-Address", ADDRESS);
+        RadiusLine second = staticLine(2)
+                .with("NAS-Identifier", "bng-2", "NAS-IP-Address", "192.0.2.2", "Framed-IP-Address", ADDRESS)
+                .login();
+        if (secondStarts) {
+            second.report("Start");
+        }
+        first.accounting("Interim-Update");
+
+        assertThat(http.post("/api/v1/gateways/bng-2/release", "{}").status()).isEqualTo(200);
+        http.cluster.passSeconds(1);
+
+        assertThat(RadiusLine.holder(http, ADDRESS)).isEqualTo("cpe");
+    }
+
+    @Test
+    void redialForAnyAddress_avoidsTheOneThatBothLinesReport() {
+        RadiusLine first = loginWithoutStart().with("Framed-IP-Address", ADDRESS);
+        staticLine(2).with("Framed-IP-Address", ADDRESS).up();
+        first.accounting("Interim-Update");
+
+        assertThat(line("cpe", 2).login(ID, "R2").ip()).isNotEqualTo(ADDRESS);
+    }
+
+    @Test
+    void restartOfTheBngOfBothLines_freesTheAddress() {
+        RadiusLine first = loginWithoutStart().with("Framed-IP-Address", ADDRESS);
+        staticLine(2).with("Framed-IP-Address", ADDRESS).up();
+        first.accounting("Interim-Update");
+        http.cluster.passSeconds(60);
+
+        RadiusLine.restart(http, "NAS-Identifier", "bng-1");
+
+        assertThat(staticLine(1).access(ID, "R1").status()).isEqualTo(200);
+    }
 }

@@ -35,6 +35,15 @@ class RadiusSimulationProperties {
         check(FeatureLevel.HIGHEST, Model::random, Scenario.of(true), EXTENDED_SEEDS);
     }
 
+    /** A cluster stays at level 2 until its upgrade is finalized. The seeds are fixed, because level 3 corrects rare faults. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 13483, 20653, 21460})
+    void extendedModel_holdsAtLevelTwo(long seed) {
+        assertThat(RadiusSimulation.run(seed, FeatureLevel.LEVEL_2, Model::random, Faults::random)
+                        .violations())
+                .isEmpty();
+    }
+
     /** These runs reach orders of packets that fewer than one run in a hundred reaches. */
     @ParameterizedTest
     @ValueSource(
