@@ -32,7 +32,7 @@ run_stage() {
   echo "ci: $name starts at $SECONDS s; its log is $logs/$name.log"
   TIMEFORMAT='%0R %0U %0S'
   set +e
-  { time (set -e; "$@") >"$logs/$name.log" 2>&1; } 2>"$logs/$name.time"
+  { time { (set -e; "$@") >"$logs/$name.log" 2>&1; }; } 2>"$logs/$name.time"
   status=$?
   grep -aE 'Tests run:.*Skipped: [0-9]+$' "$logs/$name.log"
   if [ "$status" -eq 0 ] && [ -z "$(problems "$name")" ]; then
@@ -40,6 +40,7 @@ run_stage() {
   else
     grep -a -m 20 -A 20 -E '<<< (FAILURE|ERROR)' "$logs/$name.log" | cut -c 1-400
     tail -n 60 "$logs/$name.log" | cut -c 1-400
+    cp "$logs/$name.log" "$logs/failed-$name-$(date +%s).log"
     echo "ci: $name failed"
   fi
 }
@@ -51,7 +52,9 @@ passed() {
 # Prints a stage's failed and skipped tests, which TestResultLog has recorded, and its crashed forks.
 # Only two tests of Ratis itself may skip: an election can spoil what they observe.
 problems() {
-  grep -vE '^(TIME |SKIPPED io\.nexus\.api\.ratislab\.(AppenderRestart|ApplyFailure)Test )' "$logs/$1.results" || true
+  grep -vE '^(STARTED |TIME |SKIPPED io\.nexus\.api\.ratislab\.(AppenderRestart|ApplyFailure)Test )' "$logs/$1.results" || true
+  awk '$1 == "STARTED" { running[$2] } $1 == "TIME" { delete running[$4] }
+    END { for (name in running) print "CRASHED " name }' "$logs/$1.results"
   grep -a -m 1 -E 'forked VM terminated|error in the forked process' "$logs/$1.log" || true
 }
 
@@ -73,7 +76,8 @@ unit_tests() {
 }
 
 system_tests() {
-  tests mvn -B -Psystem "${no_compilation[@]}" failsafe:integration-test -Dfailsafe.failIfNoSpecifiedTests=false "$@"
+  rm -f ./*/target/failsafe-reports/failsafe-summary.xml # Failsafe would add to the last stage's counts
+  tests mvn -B -Psystem "${no_compilation[@]}" failsafe:integration-test failsafe:verify -Dfailsafe.failIfNoSpecifiedTests=false "$@"
 }
 
 install_tools() {
@@ -108,6 +112,7 @@ summarize() {
   done
   for name in "${failed[@]}"; do
     echo "ci: FAILED $name; see $logs/$name.log"
+    grep -a -m 1 '^To repeat' "$logs/$name.log" || true
     problems "$name"
   done
   echo "ci: ${#failed[@]} of ${#started_stages[@]} stages failed in $SECONDS s"

@@ -32,8 +32,10 @@ final class ImportFileFuzzer {
                 "{\"reservations\":[{\"ip\":\"10.0.0.9\",\"kind\":\"DUID\",\"name\":\"000300/3\"}],\"next\":null}",
                 "IP Address,VRF,Status,Tenant\n10.0.0.9/24,Global,Active,t\n",
                 "10.0.0.0/24\n\nip address,ip state,mac,owner\n10.0.0.9,,02:00:00:00:00:0a,\n",
-                "address,hwaddr,client_id,valid_lifetime,expire,subnet_id,fqdn_fwd,fqdn_rev,hostname,state\n"
-                        + "10.0.0.9,02:00:00:00:00:0a,,60,2019895200,1,0,0,a&#x2c,0\n",
+                """
+                address,hwaddr,client_id,valid_lifetime,expire,subnet_id,fqdn_fwd,fqdn_rev,hostname,state
+                10.0.0.9,02:00:00:00:00:0a,,60,2019895200,1,0,0,a&#x2c,0
+                """,
                 "lease 10.0.0.9 {\n ends 6 2034/01/21 10:00:00;\n binding state active;\n uid \"\\001a\";\n}\n",
                 "/ip dhcp-server lease\nadd address=10.0.0.9 \\\n mac-address=02:00:00:00:00:0A comment=\"a\\\"b\"\n",
                 "INSERT INTO radippool (pool_name,framedipaddress,expiry_time,username,pool_key)"

@@ -20,6 +20,7 @@ import org.junit.platform.launcher.TestIdentifier;
  * {@code .ci/stages.sh} reads the lines, which look like this:
  *
  * <pre>
+ * STARTED io.nexus.crdt.BranchesTest
  * TIME 12.4 9.1 io.nexus.crdt.BranchesTest
  * SKIPPED io.nexus.cli.system.GrpcurlSystemTest: grpcurl is not on PATH
  * </pre>
@@ -34,6 +35,7 @@ public final class TestResultLog implements TestExecutionListener {
     @Override
     public void executionStarted(TestIdentifier test) {
         if (isTimed(test)) {
+            append("STARTED " + name(test));
             startNanos = System.nanoTime();
             startCpuSeconds = cpuSeconds();
         }
