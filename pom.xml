@@ -81,6 +81,7 @@
     <ratislab.excluded>**/ratislab/*</ratislab.excluded>
     <surefire.heap>2g</surefire.heap>
     <surefire.forks>1</surefire.forks>
+    <surefire.runOrder>alphabetical</surefire.runOrder>
     <slow.tests>${maven.multiModuleProjectDirectory}/.mvn/slow-tests.txt</slow.tests>
     <skipped.tests>${slow.tests}</skipped.tests>
     <!-- Seeds for each simulation. If empty, each test uses its own default. -->
@@ -175,7 +176,6 @@
             <!-- A developer's own profile and API key must not reach the tests, nor their import receipts the home directory. -->
             <environmentVariables><NEXUS_PROFILE>/dev/null</NEXUS_PROFILE><NEXUS_API_KEY/><XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME></environmentVariables>
             <excludesFile>${skipped.tests}</excludesFile>
-            <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <nexus.seeds>${nexus.seeds}</nexus.seeds>

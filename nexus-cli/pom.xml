@@ -45,6 +45,8 @@
 
   <properties>
     <surefire.forks>2</surefire.forks>
+    <!-- The ArchUnit tests run last. Their cache makes a full GC so long that an embedded leader steps down. -->
+    <surefire.runOrder>reversealphabetical</surefire.runOrder>
     <!-- The architecture of the packages, in Debian's spelling: amd64 or arm64. -->
     <dist.arch>${os.arch}</dist.arch>
     <test.sources>src/test/java</test.sources>
