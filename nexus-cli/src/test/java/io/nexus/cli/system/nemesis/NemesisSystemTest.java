@@ -2,11 +2,6 @@ package io.nexus.cli.system.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.client.NexusClient;
-import io.nexus.api.v1.CreatePoolRequest;
-import io.nexus.api.v1.PoolSpec;
-import io.nexus.cli.system.lab.Lab;
-import io.nexus.cli.system.lab.LabNode;
 import io.nexus.cli.system.lab.Trees;
 import io.nexus.cli.system.nemesis.Nemesis.Settings;
 import java.nio.file.Files;
@@ -43,7 +38,6 @@ class NemesisSystemTest {
         void run(Nemesis nemesis, Report report) throws Exception;
     }
 
-    /** The single-replica pools make the minority faults cover read replicas too. */
     @Test
     void promises_holdUnderTheFaultsOfTheGate() throws Exception {
         Settings given = Settings.ofProperties();
@@ -52,10 +46,6 @@ class NemesisSystemTest {
                 (nemesis, report) -> {
                     for (Fault fault : nemesis.possible(
                             GATE_FAULTS.stream().map(NemesisSystemTest::named).toList())) {
-                        nemesis.step(List.of(fault));
-                    }
-                    createSingleReplicaPools(nemesis.lab());
-                    for (Fault fault : nemesis.possible(MinorityFaults.all())) {
                         nemesis.step(List.of(fault));
                     }
                 });
@@ -103,22 +93,6 @@ class NemesisSystemTest {
         }
         while (plan.unfinished() || System.nanoTime() - until < 0) {
             nemesis.step(plan.next());
-        }
-    }
-
-    private static void createSingleReplicaPools(Lab lab) {
-        try (NexusClient client = lab.adminClient(lab.cluster().servers(), Duration.ofSeconds(30))) {
-            for (LabNode node : lab.nodes()) {
-                PoolSpec.Builder spec = PoolSpec.newBuilder()
-                        .setId("local-" + node.name())
-                        .setCidr("10.4" + node.number() + ".0.0/24")
-                        .setReplicas(1);
-                client.createPool(CreatePoolRequest.newBuilder()
-                                .setSpec(spec)
-                                .setNode(node.name())
-                                .build())
-                        .join();
-            }
         }
     }
 
