@@ -84,7 +84,8 @@ public final class Idempotency {
         }
         long ageMillis = retryAgeMillis + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - receivedNanos);
         if (router.featureLevel() >= FeatureLevel.LEVEL_1) {
-            return new DedupCommand.Retry(command, ageMillis);
+            return new DedupCommand.Retry(
+                    command, ageMillis, router.featureLevel() >= FeatureLevel.LEVEL_3 ? retryAgeMillis : 0);
         }
         if (ageMillis >= DedupCommand.WINDOW_MILLIS_MAX) {
             throw Outcomes.problem(Receipt.expired(ageMillis, DedupCommand.WINDOW_MILLIS_MAX));

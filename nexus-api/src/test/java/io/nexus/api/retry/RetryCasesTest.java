@@ -248,4 +248,26 @@ final class RetryCasesTest {
                         .reason())
                 .isEqualTo("INVALID_FIELD");
     }
+
+    @Test
+    void firstAttemptThatArrivesAfterARefusedRetry_allocatesNothing() {
+        groupWithAFullHome();
+        for (String target : List.of("b", "g")) {
+            String request = "subscriber_id: 's' pool_id: '%s' request_id: '%s' ".formatted(target, target);
+            nexus.succeed("Allocate", "subscriber_id: 'other' pool_id: 'b'");
+            assertThat(nexus.call("Allocate", request + "retry_age_ms: 900").reason())
+                    .isEqualTo("POOL_EXHAUSTED");
+            nexus.succeed("Release", "subscriber_id: 'other' pool_id: 'b'");
+
+            assertThat(nexus.call("Allocate", request).reason()).isEqualTo("RETRY_EXPIRED");
+            assertThat(nexus.call("Allocate", request + "retry_age_ms: 500").reason())
+                    .isEqualTo("RETRY_EXPIRED");
+            assertThat(held("s")).isEmpty();
+
+            nexus.succeed("Allocate", request + "retry_age_ms: 2000");
+            nexus.succeed("Allocate", request);
+            assertThat(held("s")).hasSize(1);
+            nexus.succeed("Release", "subscriber_id: 's' pool_id: '" + target + "'");
+        }
+    }
 }

@@ -61,6 +61,8 @@ final class RetrySimulation implements AutoCloseable {
         final List<String> attempts = new ArrayList<>();
         boolean isFinal;
         boolean succeeded;
+        /** A retry with an age was refused, so a delayed first attempt must have no effect. */
+        boolean isOvertaken;
 
         Call(String rpc, Message request, long sentMillis) {
             this.rpc = rpc;
@@ -149,7 +151,12 @@ final class RetrySimulation implements AutoCloseable {
                 ? RetryFields.withRetryAge(call.request, TimeUnit.MILLISECONDS.toNanos(ageMillis))
                 : call.request;
         if (!call.isFinal) {
-            send(call, retry);
+            Map<String, String> before = call.isOvertaken && !statesAge ? nexus.state() : null;
+            String reason = send(call, retry);
+            if (before != null) {
+                assertSame(before, nexus.state());
+            }
+            call.isOvertaken |= statesAge && call.rpc.matches("Allocate|Offer") && reason.equals("POOL_EXHAUSTED");
             return;
         }
         Map<String, String> before = nexus.state();

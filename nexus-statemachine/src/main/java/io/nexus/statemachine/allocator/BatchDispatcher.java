@@ -108,9 +108,7 @@ final class BatchDispatcher {
         if (recovering != null) {
             return recovering;
         }
-        return proposed instanceof DedupCommand
-                ? retryHandler.apply(commandId, proposed, inner -> dispatch(commandId, inner))
-                : dispatch(commandId, command);
+        return retryHandler.apply(commandId, proposed, inner -> dispatch(commandId, inner));
     }
 
     void handOverDisputed() {

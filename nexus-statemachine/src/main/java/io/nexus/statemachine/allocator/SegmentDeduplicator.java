@@ -49,10 +49,37 @@ final class SegmentDeduplicator {
      * @param engine applies a command that is not a wrapper
      */
     Outcome apply(long commandId, Command command, Function<Command, Outcome> engine) {
+        Command inner = DedupCommand.unwrap(command);
+        boolean allocates =
+                inner instanceof Command.Allocate || inner instanceof Command.Offer || inner instanceof TakeSeat;
+        return allocates ? allocateUnlessOvertaken(commandId, command, engine) : unwrap(commandId, command, engine);
+    }
+
+    /**
+     * A retry can overtake an attempt that waits in a paused node. Once the caller has the retry's refusal, that attempt
+     * must not allocate an address that nobody would release. The refused retry's age is therefore stored, under the
+     * complement of the command id. A later retry is decided anew.
+     */
+    private Outcome allocateUnlessOvertaken(long commandId, Command command, Function<Command, Outcome> engine) {
+        int age = command instanceof Retry retry ? (int) Math.min(retry.callerAgeMillis(), Integer.MAX_VALUE) : 0;
+        int refusedAge = deduplicator.find(~commandId) instanceof RecentRow.Refused refused ? refused.body() : 0;
+        if (age < refusedAge && !isKnown(commandId, DedupCommand.unwrap(command))) {
+            return Rejected.because(
+                    Reason.RETRY_EXPIRED,
+                    "A later attempt of this request has been refused. Send a higher retry age or a new request id.");
+        }
+        Outcome outcome = unwrap(commandId, command, engine);
+        if (age > refusedAge && outcome instanceof Rejected) {
+            deduplicator.remember(new RecentRow.Refused(~commandId, age));
+        }
+        return outcome;
+    }
+
+    private Outcome unwrap(long commandId, Command command, Function<Command, Outcome> engine) {
         if (command instanceof Retry retry) {
             return retry.ageMillis() < windowMillis
                             || isKnown(commandId, SessionCommand.Login.unwrap(DedupCommand.unwrap(retry)))
-                    ? apply(commandId, retry.command(), engine)
+                    ? unwrap(commandId, retry.command(), engine)
                     : Receipt.expired(retry.ageMillis(), windowMillis);
         }
         return command instanceof Once once ? once(commandId, once, engine) : engine.apply(command);

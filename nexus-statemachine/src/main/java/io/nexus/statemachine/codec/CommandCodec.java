@@ -186,7 +186,8 @@ public final class CommandCodec {
 
     static Command read(int type, ByteReader reader) {
         return switch (type) {
-            case DedupCodec.ONCE, DedupCodec.RETRY, DedupCodec.PIN -> DedupCodec.read(type, reader);
+            case DedupCodec.ONCE, DedupCodec.RETRY, DedupCodec.CALLER_RETRY, DedupCodec.PIN ->
+                DedupCodec.read(type, reader);
             case SessionCommandCodec.LOGIN,
                     SessionCommandCodec.ROLL_BACK_LOGIN,
                     SessionCommandCodec.REPORT,

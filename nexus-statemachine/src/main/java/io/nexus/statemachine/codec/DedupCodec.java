@@ -12,6 +12,7 @@ final class DedupCodec {
     static final int ONCE = 70;
     static final int RETRY = 71;
     static final int PIN = 72;
+    static final int CALLER_RETRY = 118;
 
     private DedupCodec() {}
 
@@ -19,7 +20,12 @@ final class DedupCodec {
         if (command instanceof Once once) {
             CommandCodec.write(writer.u8(ONCE).u32(Integer.toUnsignedLong(once.fingerprint())), once.command());
         } else if (command instanceof Retry retry) {
-            CommandCodec.write(writer.u8(RETRY).vint(retry.ageMillis()), retry.command());
+            if (retry.callerAgeMillis() == 0) {
+                writer.u8(RETRY);
+            } else {
+                writer.u8(CALLER_RETRY).vint(retry.callerAgeMillis() - 1);
+            }
+            CommandCodec.write(writer.vint(retry.ageMillis()), retry.command());
         } else {
             writeTargets(writer.u8(PIN), ((Pin) command).targets());
         }
@@ -29,13 +35,18 @@ final class DedupCodec {
         if (type == PIN) {
             return new Pin(readTargets(reader));
         }
+        long callerAgeMillis = type == CALLER_RETRY ? reader.vint() + 1 : 0;
         long field = type == ONCE ? reader.u32() : reader.vint();
         int inner = reader.u8();
-        if (inner == RETRY || inner == type) { // also bounds the recursion
+        if (isRetry(inner) || inner == type) { // also bounds the recursion
             throw reader.malformed("Command type " + type + " cannot wrap type " + inner);
         }
         Command command = CommandCodec.read(inner, reader);
-        return type == ONCE ? new Once(command, (int) field) : new Retry(command, field);
+        return type == ONCE ? new Once(command, (int) field) : new Retry(command, field, callerAgeMillis);
+    }
+
+    static boolean isRetry(int type) {
+        return type == RETRY || type == CALLER_RETRY;
     }
 
     static void writeTargets(ByteWriter writer, List<Long> targets) {

@@ -124,7 +124,7 @@ final class SessionCommandCodec {
                 reader.bool(),
                 featureLevel);
         int step = reader.u8();
-        if (LOGINS.contains(step) || step == DedupCodec.ONCE || step == DedupCodec.RETRY) { // bounds the recursion
+        if (LOGINS.contains(step) || step == DedupCodec.ONCE || DedupCodec.isRetry(step)) { // bounds the recursion
             throw reader.malformed("A login cannot wrap command type " + step);
         }
         return new Login(CommandCodec.read(step, reader), attempt);

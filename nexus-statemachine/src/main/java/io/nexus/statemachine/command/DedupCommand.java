@@ -1,5 +1,6 @@
 package io.nexus.statemachine.command;
 
+import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
 
@@ -48,10 +49,16 @@ public sealed interface DedupCommand extends Command.Further {
      * is older than the deduplication window, because it may have forgotten that attempt.
      *
      * @param ageMillis upper bound of the time since the first attempt was sent
+     * @param callerAgeMillis the age that the caller stated, which orders its attempts; 0 if none, or below feature level 3
      */
-    record Retry(Command command, long ageMillis) implements DedupCommand {
+    record Retry(Command command, long ageMillis, @Internal long callerAgeMillis) implements DedupCommand {
+        public Retry(Command command, long ageMillis) {
+            this(command, ageMillis, 0);
+        }
+
+        @Internal
         public Retry {
-            if (command instanceof Retry || ageMillis < 0) {
+            if (command instanceof Retry || ageMillis < 0 || callerAgeMillis < 0) {
                 throw new IllegalArgumentException("Retry needs an age of 0 or more and cannot wrap another Retry");
             }
         }
@@ -59,7 +66,7 @@ public sealed interface DedupCommand extends Command.Further {
         /** Wraps the command, or adds to its age if it is a retry already. */
         public static Retry of(Command command, long ageMillis) {
             return command instanceof Retry retry
-                    ? new Retry(retry.command, retry.ageMillis + ageMillis)
+                    ? new Retry(retry.command, retry.ageMillis + ageMillis, retry.callerAgeMillis)
                     : new Retry(command, ageMillis);
         }
 
@@ -79,7 +86,8 @@ public sealed interface DedupCommand extends Command.Further {
 
         @Override
         public int requiredFeatureLevel() {
-            return Math.max(FeatureLevel.LEVEL_1, command.requiredFeatureLevel());
+            return Math.max(
+                    callerAgeMillis > 0 ? FeatureLevel.LEVEL_3 : FeatureLevel.LEVEL_1, command.requiredFeatureLevel());
         }
     }
 

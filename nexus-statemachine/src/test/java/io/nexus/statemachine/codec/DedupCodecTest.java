@@ -53,4 +53,12 @@ final class DedupCodecTest {
                     .isInstanceOf(MalformedBytes.class);
         }
     }
+
+    @Test
+    void retryWithTheAgeOfTheCaller() {
+        Command command = new Retry(new Pin(List.of()), 5, 3);
+        byte[] bytes = HEX.parseHex("02" + "760205" + "4800");
+        assertThat(CommandCodec.encode(command)).isEqualTo(bytes);
+        assertThat(CommandCodec.decode(ByteBuffer.wrap(bytes))).isEqualTo(command);
+    }
 }
