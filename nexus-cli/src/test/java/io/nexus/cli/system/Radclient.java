@@ -39,6 +39,7 @@ final class Radclient {
     private final int accountingPort;
     private final String secret;
     private final Map<String, String> commonAttributes;
+    private int loginTries = 1;
 
     /** @param commonAttributes the attributes that every request has */
     Radclient(Path dir, int authPort, int accountingPort, String secret, Map<String, String> commonAttributes)
@@ -55,9 +56,16 @@ final class Radclient {
                         .toList());
     }
 
+    /** Makes {@link #access} retransmit, as a BNG must while an AAA server is down. */
+    Radclient retransmitting() {
+        loginTries = 5;
+        return this;
+    }
+
     /** Sends an Access-Request, and requires an answer. It has the right PAP password, unless it names a password. */
     RadiusAnswer access(Map<String, String> attributes) {
-        return login(attributes, ANSWER_SECONDS).orElseThrow(this::noAnswer);
+        return send("auth", authPort, accessRequest(attributes), loginTries, ANSWER_SECONDS / loginTries)
+                .orElseThrow(this::noAnswer);
     }
 
     RadiusAnswer accounting(String type, Map<String, String> attributes) {
@@ -65,11 +73,12 @@ final class Radclient {
     }
 
     Optional<RadiusAnswer> login(Map<String, String> attributes, int timeoutSeconds) {
-        return send("auth", authPort, accessRequest(attributes), timeoutSeconds);
+        return send("auth", authPort, accessRequest(attributes), 1, timeoutSeconds);
     }
 
     Optional<RadiusAnswer> report(String type, Map<String, String> attributes, int timeoutSeconds) {
-        return send("acct", accountingPort, "Acct-Status-Type = " + type + "\n" + format(attributes), timeoutSeconds);
+        return send(
+                "acct", accountingPort, "Acct-Status-Type = " + type + "\n" + format(attributes), 1, timeoutSeconds);
     }
 
     /**
@@ -102,9 +111,9 @@ final class Radclient {
                 .collect(Collectors.joining());
     }
 
-    private Optional<RadiusAnswer> send(String type, int port, String packet, int timeoutSeconds) {
+    private Optional<RadiusAnswer> send(String type, int port, String packet, int tries, int timeoutSeconds) {
         try {
-            Process client = new ProcessBuilder(command(type, port, "-r", 1, "-t", timeoutSeconds))
+            Process client = new ProcessBuilder(command(type, port, "-r", tries, "-t", timeoutSeconds))
                     .redirectErrorStream(true)
                     .start();
             client.getOutputStream().write(packet.getBytes(StandardCharsets.UTF_8));

@@ -66,7 +66,8 @@ class RadiusFailoverSystemTest {
                 lab.assertEachHasItsOwnLease(RadiusAnswer.parseAll(atLeader.log()));
             }
 
-            RadiusLine online = lab.line("online").via(survivor).login();
+            RadiusLine online =
+                    lab.line("online").via(survivor.retransmitting()).login();
             // The node learns separately that the first server's accounting port is silent.
             await().atMost(Daemon.TIMEOUT)
                     .until(() ->

@@ -34,7 +34,7 @@ final class UpstreamPort {
     /** The time of the first request since the last response; null if there is none. */
     private @Nullable Long silentSinceNanos;
 
-    private @Nullable Long skippedSinceNanos;
+    private boolean isSkipped;
 
     /** Receives a datagram from the AAA server. */
     @FunctionalInterface
@@ -120,7 +120,7 @@ final class UpstreamPort {
                             handler.handle(slots.get(Byte.toUnsignedInt(buffer[1])), buffer, size));
         } catch (IOException noRoute) {
             usedNanos = network.nanos();
-            skippedSinceNanos = usedNanos;
+            isSkipped = true;
             throw noRoute;
         }
         sockets.add(socket);
@@ -132,20 +132,25 @@ final class UpstreamPort {
 
     void responded() {
         silentSinceNanos = null;
-        skippedSinceNanos = null;
+        isSkipped = false;
     }
 
-    /** Returns false for 30 seconds after the port has answered no request for five. */
+    /** Returns false from when the port has answered no request for five seconds until it responds again. */
     boolean isLive() {
         long now = network.nanos();
         if (silentSinceNanos != null && now - silentSinceNanos >= SILENCE_NANOS) {
-            if (skippedSinceNanos == null) {
+            if (!isSkipped) {
                 LOG.atWarn().addKeyValue("upstream", address).log("An AAA server does not respond");
             }
-            skippedSinceNanos = silentSinceNanos + SILENCE_NANOS;
+            isSkipped = true;
             silentSinceNanos = null;
         }
-        return skippedSinceNanos == null || now - skippedSinceNanos >= SKIP_NANOS;
+        return !isSkipped;
+    }
+
+    /** Returns true if the port has been skipped for 30 seconds, so that one request should test it. */
+    boolean isDueForTrial() {
+        return !isLive() && idleNanos() >= SKIP_NANOS;
     }
 
     long idleNanos() {

@@ -56,10 +56,13 @@ final class Upstreams {
     void send(PendingRequest request) {
         try {
             UpstreamPort.Slot slot = request.slot;
-            if (slot == null || (!slot.port().isLive() && choose(request.packet).isLive())) {
-                cancel(request);
-                slot = choose(request.packet).acquire(request, forwarded(request.packet));
-                request.slot = slot;
+            if (slot == null || !slot.port().isLive()) {
+                UpstreamPort port = choose(request.packet, slot == null);
+                if (slot == null || port.isLive()) {
+                    cancel(request);
+                    slot = port.acquire(request, forwarded(request.packet));
+                    request.slot = slot;
+                }
             }
             slot.send();
         } catch (IOException e) {
@@ -77,14 +80,16 @@ final class Upstreams {
     /**
      * Returns the first live port, which keeps an EAP exchange on one server. If none is live, it returns the one that was
      * tried longest ago, so that whichever server returns is found.
+     *
+     * @param mayBeTrial the request may test a silent port, because the BNG still has all its retransmissions
      */
-    private UpstreamPort choose(ClientPacket packet) throws UnknownHostException {
+    private UpstreamPort choose(ClientPacket packet, boolean mayBeTrial) throws UnknownHostException {
         List<UpstreamPort> silent = new ArrayList<>();
         for (RadiusClient.Upstream upstream : packet.client().upstreams()) {
             UpstreamPort port = ports.computeIfAbsent(
                     packet.isAccounting() ? upstream.accounting() : upstream.auth(),
                     address -> new UpstreamPort(address, network, this::receive));
-            if (port.isLive()) {
+            if (port.isLive() || (mayBeTrial && port.isDueForTrial())) {
                 return port;
             }
             silent.add(port);

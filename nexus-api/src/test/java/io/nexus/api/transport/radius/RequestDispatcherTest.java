@@ -290,7 +290,7 @@ final class RequestDispatcherTest {
         assertThat(repeated.to()).isEqualTo(SECOND);
         answer(repeated, ACCESS_REJECT);
 
-        pass(29);
+        pass(24);
         assertThat(only(send(login(2, 2))).to()).isEqualTo(SECOND);
         pass(1);
         assertThat(only(send(login(3, 3))).to()).isEqualTo(FIRST);
@@ -302,6 +302,22 @@ final class RequestDispatcherTest {
         assertThat(drops).containsOnly(DropCause.UPSTREAM_TIMEOUT).hasSize(4);
         assertThat(dispatcher.pendingRequests()).isZero();
         assertThat(network.openSockets).isZero();
+    }
+
+    @Test
+    void deadUpstream_costsOneRetransmissionInThirtySeconds_untilItResponds() {
+        send(login(1, 1));
+        pass(35);
+        assertThat(only(send(login(2, 2))).to()).isEqualTo(FIRST);
+        for (int request : List.of(3, 2)) {
+            Datagram forwarded = only(send(login(request, request)));
+            assertThat(forwarded.to()).isEqualTo(SECOND);
+            answer(forwarded, ACCESS_REJECT);
+        }
+
+        pass(30);
+        answer(only(send(login(4, 4))), ACCESS_REJECT);
+        assertThat(only(send(login(5, 5))).to()).isEqualTo(FIRST);
     }
 
     @Test
