@@ -42,8 +42,10 @@ public final class NexusCommand {
     public static void main(String[] args) {
         PrintWriter err = utf8(FileDescriptor.err);
         try {
-            System.exit(
-                    commandLine().setOut(utf8(FileDescriptor.out)).setErr(err).execute(args));
+            System.exit(commandLine(args)
+                    .setOut(utf8(FileDescriptor.out))
+                    .setErr(err)
+                    .execute(args));
         } catch (OutOfMemoryError e) {
             err.println("error: The command ran out of memory. Give it a larger heap, for example with"
                     + " NEXUS_CLI_JAVA_OPTS=-Xmx4g.");
@@ -56,10 +58,10 @@ public final class NexusCommand {
         return new PrintWriter(new FileOutputStream(stream), true, StandardCharsets.UTF_8);
     }
 
-    /** Builds the command tree. Tests capture its output with {@code setOut} and {@code setErr}. */
-    public static CommandLine commandLine() {
+    /** Builds as much of the command tree as these arguments need, or all of it without arguments. */
+    public static CommandLine commandLine(String... words) {
         CommandLine commandLine = new CommandLine(new NexusCommand());
-        Subcommands.addTo(commandLine);
+        Subcommands.addTo(commandLine, words.length == 0 ? "" : words[0]);
         commandLine.setExecutionExceptionHandler((failure, command, parsed) -> report(failure, command));
         commandLine.setParameterExceptionHandler((failure, arguments) -> {
             CommandLine command = failure.getCommandLine();

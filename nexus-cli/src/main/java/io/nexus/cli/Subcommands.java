@@ -55,7 +55,7 @@ import io.nexus.cli.command.setup.CertCommand;
 import io.nexus.cli.command.setup.InitCommand;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Objects;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.UsageMessageSpec;
@@ -65,91 +65,119 @@ public final class Subcommands {
     /** The indentation of a command name, and the gap between the name and its summary. */
     private static final String GAP = "  ";
 
+    private static final String COMPLETION = "completion";
+    /** These list the other commands, or record their classes. */
+    private static final List<String> NEED_ALL = List.of("help", COMPLETION, "archive");
+
     /** The commands for one task, under one heading of the help. */
-    private record Group(String heading, List<CommandLine> commands) {}
+    private record Group(String heading, List<Class<?>> commands) {}
 
     private Subcommands() {}
 
-    public static void addTo(CommandLine nexus) {
+    /**
+     * Adds the command with this name, or all commands if there is none. Picocli needs about a second to read the
+     * annotations of all, so a command that does not list the others goes without them.
+     */
+    static void addTo(CommandLine nexus, String name) {
         List<Group> groups = groups();
-        groups.forEach(group -> group.commands().forEach(nexus::addSubcommand));
+        List<Class<?>> all =
+                groups.stream().flatMap(group -> group.commands().stream()).toList();
+        List<Class<?>> named = all.stream()
+                .filter(type -> !NEED_ALL.contains(name) && nameOf(type).equals(name))
+                .toList();
+        (named.isEmpty() ? all : named).forEach(type -> nexus.addSubcommand(create(type)));
         nexus.getSubcommands().values().forEach(Subcommands::addHelpOptions);
         nexus.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
-        nexus.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> commandList(groups));
+        nexus.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> commandList(nexus, groups));
     }
 
     private static List<Group> groups() {
         return List.of(
                 group(
                         "Allocate addresses",
-                        new AllocateCommand(),
-                        new ConfirmCommand(),
-                        new RenewCommand(),
-                        new ReleaseCommand(),
-                        new DisconnectCommand()),
+                        AllocateCommand.class,
+                        ConfirmCommand.class,
+                        RenewCommand.class,
+                        ReleaseCommand.class,
+                        DisconnectCommand.class),
                 group(
                         "Look up and watch",
-                        new LookupCommand(),
-                        new AllocationsCommand(),
-                        new BngCommand(),
-                        new RadiusCommand(),
-                        new WhoHadCommand(),
-                        new ExplainCommand(),
-                        new SearchCommand(),
-                        new RefusalsCommand(),
-                        new EventsCommand(),
-                        new KeyCommands.Get(),
-                        new KeyCommands.ListKeys(),
-                        new WatchCommand()),
+                        LookupCommand.class,
+                        AllocationsCommand.class,
+                        BngCommand.class,
+                        RadiusCommand.class,
+                        WhoHadCommand.class,
+                        ExplainCommand.class,
+                        SearchCommand.class,
+                        RefusalsCommand.class,
+                        EventsCommand.class,
+                        KeyCommands.Get.class,
+                        KeyCommands.ListKeys.class,
+                        WatchCommand.class),
                 group(
                         "Configure pools",
-                        new PoolCommand(),
-                        new ReservationCommand(),
-                        new BlockCommand(),
-                        new GroupCommand(),
-                        new IspCommand()),
+                        PoolCommand.class,
+                        ReservationCommand.class,
+                        BlockCommand.class,
+                        GroupCommand.class,
+                        IspCommand.class),
                 group(
                         "Manage records",
-                        new SubscriberCommand(),
-                        new SessionRecordCommand(),
-                        new DeviceCommand(),
-                        new ConflictsCommand()),
+                        SubscriberCommand.class,
+                        SessionRecordCommand.class,
+                        DeviceCommand.class,
+                        ConflictsCommand.class),
                 group(
                         "Run and inspect a cluster",
-                        new InitCommand(),
-                        new CertCommand(),
-                        new KeyCommand(),
-                        new ServeCommand(),
-                        new StatusCommand(),
-                        new AlertsCommand(),
-                        new DoctorCommand(),
-                        new RingCommand(),
-                        new VerifyCommand()),
+                        InitCommand.class,
+                        CertCommand.class,
+                        KeyCommand.class,
+                        ServeCommand.class,
+                        StatusCommand.class,
+                        AlertsCommand.class,
+                        DoctorCommand.class,
+                        RingCommand.class,
+                        VerifyCommand.class),
                 group(
                         "Add, remove and upgrade nodes",
-                        new TokenCommand(),
-                        new JoinCommand(),
-                        new DrainCommand(),
-                        new LeaveCommand(),
-                        new RemoveCommand(),
-                        new UpgradeCommand()),
+                        TokenCommand.class,
+                        JoinCommand.class,
+                        DrainCommand.class,
+                        LeaveCommand.class,
+                        RemoveCommand.class,
+                        UpgradeCommand.class),
                 group(
                         "Move, back up and recover data",
-                        new ExportCommand(),
-                        new ImportCommand(),
-                        new BackupCommand(),
-                        new RestoreBackupCommand(),
-                        new SegmentCommand()),
-                group("Tools", new DemoCommand(), bench(), new ArchiveCommand(), completion(), new HelpCommand()));
+                        ExportCommand.class,
+                        ImportCommand.class,
+                        BackupCommand.class,
+                        RestoreBackupCommand.class,
+                        SegmentCommand.class),
+                group(
+                        "Tools",
+                        DemoCommand.class,
+                        BenchCommand.class,
+                        ArchiveCommand.class,
+                        AutoComplete.GenerateCompletion.class,
+                        HelpCommand.class));
     }
 
-    /** Groups commands, each of which is an annotated object or a finished {@link CommandLine}. */
-    private static Group group(String heading, Object... commands) {
-        return new Group(
-                heading,
-                Stream.of(commands)
-                        .map(command -> command instanceof CommandLine line ? line : new CommandLine(command))
-                        .toList());
+    private static Group group(String heading, Class<?>... commands) {
+        return new Group(heading, List.of(commands));
+    }
+
+    private static String nameOf(Class<?> type) {
+        return type == AutoComplete.GenerateCompletion.class
+                ? COMPLETION
+                : Objects.requireNonNull(type.getAnnotation(CommandLine.Command.class))
+                        .name();
+    }
+
+    private static CommandLine create(Class<?> type) {
+        if (type == BenchCommand.class) {
+            return bench();
+        }
+        return type == AutoComplete.GenerateCompletion.class ? completion() : new CommandLine(type);
     }
 
     private static CommandLine bench() {
@@ -160,7 +188,7 @@ public final class Subcommands {
     }
 
     private static CommandLine completion() {
-        CommandLine completion = new CommandLine(new AutoComplete.GenerateCompletion()).setCommandName("completion");
+        CommandLine completion = new CommandLine(new AutoComplete.GenerateCompletion()).setCommandName(COMPLETION);
         completion
                 .getCommandSpec()
                 .usageMessage()
@@ -194,17 +222,19 @@ public final class Subcommands {
     }
 
     /** Renders one line per command. The summary of a command is the first element of its description. */
-    private static String commandList(List<Group> groups) {
+    private static String commandList(CommandLine nexus, List<Group> groups) {
         int nameWidth = groups.stream()
                 .flatMap(group -> group.commands().stream())
-                .mapToInt(command -> command.getCommandName().length())
+                .mapToInt(type -> nameOf(type).length())
                 .max()
                 .orElseThrow();
         StringBuilder list = new StringBuilder();
         for (Group group : groups) {
             list.append(String.format("%n%s:%n", group.heading()));
-            for (CommandLine command : group.commands()) {
-                String name = command.getCommandName();
+            for (Class<?> type : group.commands()) {
+                String name = nameOf(type);
+                CommandLine command =
+                        Objects.requireNonNull(nexus.getSubcommands().get(name));
                 String summary = command.getCommandSpec().usageMessage().description()[0];
                 list.append(GAP)
                         .append(name)

@@ -87,7 +87,7 @@ class NexusCommandTest {
     }
 
     private int run(String... args) {
-        return NexusCommand.commandLine()
+        return NexusCommand.commandLine(args)
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
                 .execute(args);

@@ -21,7 +21,7 @@ import java.util.function.IntFunction;
 
 /** Manages a cluster of node processes on this machine. Not thread-safe. */
 public final class LocalCluster {
-    private static final long POLL_INTERVAL_NANOS = 100_000_000;
+    private static final long POLL_INTERVAL_NANOS = 200_000_000;
 
     private final List<NodeProcess> nodes = new ArrayList<>();
 
@@ -119,32 +119,39 @@ public final class LocalCluster {
 
     private static void awaitReady(NodeProcess node, long deadline, Consumer<String> progress) {
         String last = "";
-        while (System.nanoTime() < deadline) {
-            if (!node.running()) {
-                throw new CommandException(ExitCode.FAILED, "Node " + node.name() + " has exited. See " + node.log());
-            }
-            try {
-                StatusResponse status = status(node);
-                if (status.getReady()) {
-                    return;
+        // One connection serves all polls, because TLS handshakes would slow the node's start.
+        try (NexusClient client = client(node)) {
+            while (System.nanoTime() < deadline) {
+                if (!node.running()) {
+                    throw new CommandException(
+                            ExitCode.FAILED, "Node " + node.name() + " has exited. See " + node.log());
                 }
-                last = String.join("; ", status.getNotReadyBecauseList());
-            } catch (CompletionException e) {
-                last = "it does not respond yet";
+                try {
+                    StatusResponse status = client.status().join();
+                    if (status.getReady()) {
+                        return;
+                    }
+                    last = String.join("; ", status.getNotReadyBecauseList());
+                } catch (CompletionException e) {
+                    last = "it does not respond yet";
+                }
+                progress.accept(node.name() + ": " + last);
+                LockSupport.parkNanos(POLL_INTERVAL_NANOS);
             }
-            progress.accept(node.name() + ": " + last);
-            LockSupport.parkNanos(POLL_INTERVAL_NANOS);
         }
         throw new CommandException(
                 ExitCode.UNAVAILABLE, "Node " + node.name() + " is not ready (" + last + "). See " + node.log());
     }
 
     public static StatusResponse status(NodeProcess node) {
-        ClientSettings settings = ClientSettings.only(List.of(node.grpcAddress()), Duration.ofSeconds(2))
-                .withSecurity(node.clientSecurity());
-        try (NexusClient client = new NexusClient(settings)) {
+        try (NexusClient client = client(node)) {
             return client.status().join();
         }
+    }
+
+    private static NexusClient client(NodeProcess node) {
+        return new NexusClient(ClientSettings.only(List.of(node.grpcAddress()), Duration.ofSeconds(2))
+                .withSecurity(node.clientSecurity()));
     }
 
     /** Returns whether every running node has the same position and digest in every segment. */

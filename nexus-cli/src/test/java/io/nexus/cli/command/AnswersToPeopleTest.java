@@ -46,7 +46,7 @@ final class AnswersToPeopleTest {
         StringWriter text = new StringWriter();
         List<String> all = new ArrayList<>(List.of(args));
         all.addAll(List.of("--server", node.grpc()));
-        int code = NexusCommand.commandLine()
+        int code = NexusCommand.commandLine(args)
                 .setOut(new PrintWriter(text))
                 .setErr(new PrintWriter(text))
                 .execute(all.toArray(new String[0]));

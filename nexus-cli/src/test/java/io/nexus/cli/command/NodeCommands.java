@@ -27,7 +27,7 @@ record NodeCommands(List<String> connection) {
         arguments.addAll(connection);
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        int code = NexusCommand.commandLine()
+        int code = NexusCommand.commandLine(arguments.toArray(String[]::new))
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
                 .execute(arguments.toArray(String[]::new));

@@ -24,7 +24,7 @@ class RestoreCommandTest {
     private String run(ExitCode expected, String... args) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        int code = NexusCommand.commandLine()
+        int code = NexusCommand.commandLine(args)
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
                 .execute((String.join(" ", args) + " -s " + servers).split(" "));

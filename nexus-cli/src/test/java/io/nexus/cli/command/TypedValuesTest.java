@@ -60,7 +60,7 @@ class TypedValuesTest {
 
     private static String execute(ExitCode expected, String... args) {
         StringWriter text = new StringWriter();
-        int code = NexusCommand.commandLine()
+        int code = NexusCommand.commandLine(args)
                 .setOut(new PrintWriter(text))
                 .setErr(new PrintWriter(text))
                 .execute(args);

@@ -80,7 +80,7 @@ final class DoctorIntegrationTest {
 
     private static Run doctor(String... options) {
         StringWriter out = new StringWriter();
-        int code = NexusCommand.commandLine()
+        int code = NexusCommand.commandLine("doctor")
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(new StringWriter()))
                 .execute(Stream.concat(Stream.of("doctor", "--timeout=30"), Stream.of(options))

@@ -100,7 +100,7 @@ final class SecuredCommandsIntegrationTest {
 
     private static String run(ExitCode expected, String command) {
         StringWriter output = new StringWriter();
-        int code = NexusCommand.commandLine()
+        int code = NexusCommand.commandLine(command.split(" ", -1))
                 .setOut(new PrintWriter(output))
                 .setErr(new PrintWriter(output))
                 .execute(command.split(" ", -1));

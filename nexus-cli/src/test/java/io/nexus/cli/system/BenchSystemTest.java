@@ -23,7 +23,7 @@ class BenchSystemTest {
     private final StringWriter err = new StringWriter();
 
     private int run(String... args) {
-        return NexusCommand.commandLine()
+        return NexusCommand.commandLine(args)
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
                 .execute(args);

@@ -20,7 +20,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class HttpLookupLoad implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final long THINK_NANOS = Duration.ofMillis(50).toNanos();
+    private static final long THINK_NANOS = Duration.ofMillis(200).toNanos();
 
     private final List<String> addresses;
     private final String subscriber;

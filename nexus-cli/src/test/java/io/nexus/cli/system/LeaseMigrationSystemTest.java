@@ -188,7 +188,7 @@ class LeaseMigrationSystemTest {
     /** Runs a command that must succeed. Spaces separate its arguments. */
     private void nexus(String command) {
         StringWriter text = new StringWriter();
-        int exitCode = NexusCommand.commandLine()
+        int exitCode = NexusCommand.commandLine(command.split(" ", -1))
                 .setOut(new PrintWriter(text))
                 .setErr(new PrintWriter(text))
                 .execute((command + " --server " + cluster.servers().get(0)).split(" ", -1));

@@ -138,8 +138,10 @@ class SecurityMigrationSystemTest {
                     node.dir().resolve(CONFIG),
                     OLD_SETTINGS + section + String.join("\n", transitional).indent(2));
             assertThat(node.stop()).as("%s stops in time", node.name()).isTrue();
+            load.setThrottled(true);
             node.start();
             adminView.awaitReady(adminView.node(node.name()), READY);
+            load.setThrottled(false);
             load.awaitSessions(SESSIONS_PER_STEP);
             lookups.awaitRound();
         }

@@ -347,7 +347,7 @@ class UpgradeSystemTest {
             arguments.add("--profile=" + security.profileFile());
         }
         StringWriter text = new StringWriter();
-        int exit = NexusCommand.commandLine()
+        int exit = NexusCommand.commandLine(arguments.toArray(String[]::new))
                 .setOut(new PrintWriter(text))
                 .setErr(new PrintWriter(text))
                 .execute(arguments.toArray(String[]::new));

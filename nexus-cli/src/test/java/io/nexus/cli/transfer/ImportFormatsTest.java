@@ -66,7 +66,7 @@ final class ImportFormatsTest {
 
     private static Run execute(String commandLine) {
         StringWriter text = new StringWriter();
-        int code = NexusCommand.commandLine()
+        int code = NexusCommand.commandLine(commandLine.split(" ", -1)[1])
                 .setOut(new PrintWriter(text))
                 .setErr(new PrintWriter(text))
                 .execute(commandLine.substring("nexus ".length()).split(" +"));

@@ -67,7 +67,7 @@ class ImportTest {
 
     private static int run(String... args) {
         StringWriter text = new StringWriter();
-        return NexusCommand.commandLine()
+        return NexusCommand.commandLine(args)
                 .setOut(new PrintWriter(text))
                 .setErr(new PrintWriter(text))
                 .execute(args);

@@ -221,7 +221,7 @@ final class KeyCommandIntegrationTest {
     private static Output execute(ExitCode expected, List<String> arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        int code = NexusCommand.commandLine()
+        int code = NexusCommand.commandLine(arguments.toArray(String[]::new))
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
                 .execute(arguments.toArray(String[]::new));

@@ -146,7 +146,7 @@ final class LostKeyIntegrationTest {
     private static Run run(String command) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        int code = NexusCommand.commandLine()
+        int code = NexusCommand.commandLine(command.split(" ", -1))
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
                 .execute(command.split(" ", -1));

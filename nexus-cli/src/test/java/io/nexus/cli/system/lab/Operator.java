@@ -46,7 +46,7 @@ public record Operator(List<String> launcher, Map<String, String> environment) {
 
     private Typed execute(String... words) {
         StringWriter text = new StringWriter();
-        int exit = NexusCommand.commandLine()
+        int exit = NexusCommand.commandLine(words)
                 .setDefaultValueProvider(argument -> argument instanceof OptionSpec option
                         ? environment.get(VARIABLE_OF_OPTION.getOrDefault(option.longestName(), ""))
                         : null)

@@ -24,7 +24,7 @@ class MinoritySystemTest {
     private static final int NODES = 3;
     private static final int SEGMENTS = 2;
     /** Sets the pace of the load: the nemesis spreads a fixed number of calls over this time. */
-    private static final long PACE_SECONDS = 600;
+    private static final long PACE_SECONDS = 4_000;
 
     @Test
     @SuppressWarnings("try") // Nemesis.close() waits for the load's threads

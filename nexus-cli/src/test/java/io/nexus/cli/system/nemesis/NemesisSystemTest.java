@@ -31,8 +31,8 @@ class NemesisSystemTest {
             "disk full",
             "a node joins, one leaves");
 
-    /** The nemesis spreads a fixed number of calls over this time. */
-    private static final long GATE_PACE_SECONDS = 600;
+    /** The nemesis spreads a fixed number of calls over this time. At 100 calls a second, a node has CPU time to start. */
+    private static final long GATE_PACE_SECONDS = 4_000;
 
     private interface Schedule {
         void run(Nemesis nemesis, Report report) throws Exception;

@@ -37,7 +37,7 @@ record Scene(Lab lab, Workload load, String pool, Random random, Report report) 
         long until = System.nanoTime() + limit.toNanos();
         boolean holds = condition.getAsBoolean();
         while (!holds && System.nanoTime() - until < 0) {
-            LockSupport.parkNanos(50_000_000);
+            LockSupport.parkNanos(250_000_000);
             holds = condition.getAsBoolean();
         }
         return holds;

@@ -252,7 +252,7 @@ final class ExportRoundTripTest {
 
     private static void run(EmbeddedNode node, String command) {
         StringWriter text = new StringWriter();
-        int exitCode = NexusCommand.commandLine()
+        int exitCode = NexusCommand.commandLine(command.split(" ", -1))
                 .setOut(new PrintWriter(text))
                 .setErr(new PrintWriter(text))
                 .execute((command + " --server " + node.grpc()).split(" ", -1));
