@@ -11,6 +11,7 @@
   <root level="${NEXUS_LOG_LEVEL:-INFO}">
     <appender-ref ref="console"/>
   </root>
+  <logger name="io.nexus.api.metrics.SessionRuleLog" level="${NEXUS_LOG_RULES:-INHERITED}"/>
   <!-- Ratis is verbose at INFO. Nexus logs the important Raft events itself. -->
   <logger name="org.apache.ratis" level="${nexus.log.ratis:-WARN}"/>
   <!-- Ratis warns ten times a second while a peer is down. Nexus logs the outage once. -->

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class MetricNames {
     public static final String ALLOCATIONS = "nexus_allocations_total";
     public static final String ADDRESS_CONFLICTS = "nexus_address_conflicts_total";
+    public static final String SESSION_RULES = "nexus_session_rules_total";
     public static final String ALLOCATION_LATENCY = "nexus_allocation_latency_seconds";
     public static final String ALLOCATION_DURATION = "nexus_allocation_duration_seconds";
     public static final String LOOKUP_DURATION = "nexus_lookup_duration_seconds";
@@ -102,6 +103,11 @@ public final class MetricNames {
     private static final List<Metric> BASE = List.of(
             counter(ALLOCATIONS, "Allocate requests by result: created, existing or an error reason", "pool", "result"),
             counter(ADDRESS_CONFLICTS, "RADIUS accounting reports of two sessions on one address", "pool"),
+            counter(
+                    SESSION_RULES,
+                    "Decisions of the RADIUS session rules; every voting replica counts each",
+                    "kind",
+                    "rule"),
             summary(ALLOCATION_LATENCY, "Allocate request latency", "pool"),
             histogram(ALLOCATION_DURATION, "Allocate request latency, for all pools and transports"),
             histogram(LOOKUP_DURATION, "Latency of lookups by subscriber or address, for all transports"),

@@ -26,6 +26,7 @@ import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.config.HostPort;
 import io.nexus.api.consensus.FatalHandler;
 import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.metrics.SessionRuleLog;
 import io.nexus.api.peer.tls.PeerTls;
 import io.nexus.api.raft.RaftSetup;
 import io.nexus.api.raft.group.RecoveryGroupAccess;
@@ -413,7 +414,7 @@ final class RunningNode implements AutoCloseable {
 
     private RaftSubsystem.Dependencies raftDependencies() {
         return new RaftSubsystem.Dependencies(
-                new EngineFactory(store, clusterId, this::puller),
+                new EngineFactory(store, clusterId, this::puller, new SessionRuleLog(base.meters())),
                 listeners,
                 channels,
                 topology::current,

@@ -1,5 +1,8 @@
 package io.nexus.statemachine.allocator;
 
+import io.nexus.statemachine.allocator.session.ReportMatcher;
+import io.nexus.statemachine.allocator.session.ReportRules;
+import io.nexus.statemachine.allocator.session.SessionStates;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Rejected;
@@ -14,7 +17,6 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.SessionReport;
-import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.rows.ExpiryGuardRow;
 import io.nexus.statemachine.rows.FormerRow;
 import java.nio.ByteBuffer;
@@ -36,10 +38,10 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
 
     /** Allocates the unit to the reporting subscriber. Returns the rejection, or null if the unit has a lease now. */
     @Nullable
-    Rejected reclaim(long commandId, UnitState unit, SessionReport report, long leaseSeconds) {
-        return report.timing() == null // feature level 1
-                ? allocate(allocateHandler, commandId, unit, report, leaseSeconds)
-                : allocateOrQuarantine(commandId, unit, report, leaseSeconds);
+    Rejected reclaim(long commandId, UnitState unit, SessionReport report, long leaseSeconds, ReportRules rules) {
+        return rules.protectsUnavailableAddresses()
+                ? allocateOrQuarantine(commandId, unit, report, leaseSeconds)
+                : allocate(allocateHandler, commandId, unit, report, leaseSeconds);
     }
 
     private @Nullable Rejected allocateOrQuarantine(
@@ -148,17 +150,7 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
                 || allocateOrQuarantine(~disputed.ended().commandId(), unit, report, leaseSeconds) != null) {
             return;
         }
-        sessions.add(new AccountingSession(
-                AccountingSession.State.OPEN,
-                bng,
-                heir.id(),
-                "",
-                0,
-                0,
-                0,
-                heir.seenAtMillis(),
-                heir.expiresAtMillis(),
-                SessionTiming.NONE.spanning(heir.timing().spannedBits())));
+        sessions.add(SessionStates.heir(heir));
         UnitState lease = transaction.unit(disputed.pool(), disputed.unit());
         LeaseUsage.Binding binding = new LeaseUsage.Binding(AccessLine.UNKNOWN, 1, false, 0, 0)
                 .at(report.attachment().gateway());

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator;
 
+import io.nexus.statemachine.allocator.session.RuleListener;
 import io.nexus.statemachine.command.BlockCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
@@ -56,7 +57,12 @@ final class BatchDispatcher {
     private final ReportHandler.Context reports;
     private final BngRestartHandler restarts;
 
-    BatchDispatcher(SegmentState state, Rows stored, BatchTransaction transaction, int releasedPerBatch) {
+    BatchDispatcher(
+            SegmentState state,
+            Rows stored,
+            BatchTransaction transaction,
+            int releasedPerBatch,
+            RuleListener listener) {
         this.state = state;
         this.pools = state.pools;
         this.recovery = state.recovery;
@@ -75,7 +81,7 @@ final class BatchDispatcher {
         retryHandler = new SegmentDeduplicator(
                 pools, transaction, deduplicator, state.recent.windowMillis(transaction.clockMillis()));
         LeaseUsageWriter usages = new LeaseUsageWriter(transaction, deduplicator);
-        logins = new LoginHandler(pools, transaction, bngReleases, usages);
+        logins = new LoginHandler(pools, transaction, bngReleases, usages, listener);
         reports = new ReportHandler.Context(
                 transaction,
                 deduplicator,
@@ -83,7 +89,8 @@ final class BatchDispatcher {
                 renewHandler,
                 usages,
                 new AddressReclaimer(transaction, allocateHandler),
-                recovery);
+                recovery,
+                listener);
         restarts = new BngRestartHandler(transaction, bngReleases, usages);
     }
 

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator;
 
+import io.nexus.statemachine.allocator.session.SessionList;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.Invariant;
@@ -351,5 +352,10 @@ final class BatchTransaction implements AutoCloseable {
 
     private static Long id(PoolState pool, long unit) {
         return (long) pool.instance() << 32 | unit;
+    }
+
+    /** Returns the sessions of a lease, for a change. */
+    SessionList sessions(UnitState lease) {
+        return new SessionList(lease.row().usage(), guard().liveness(lease.pool()));
     }
 }

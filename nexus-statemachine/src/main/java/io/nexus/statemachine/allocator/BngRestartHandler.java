@@ -1,5 +1,7 @@
 package io.nexus.statemachine.allocator;
 
+import io.nexus.statemachine.allocator.session.SessionList;
+import io.nexus.statemachine.allocator.session.SessionTracker;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.SessionCommand.EndBngSessions;
 import io.nexus.statemachine.command.SessionCommand.FindBngs;
@@ -70,7 +72,7 @@ final class BngRestartHandler {
     }
 
     private boolean endSessions(UnitState lease, EndBngSessions command) {
-        SessionList sessions = new SessionList(lease, transaction);
+        SessionList sessions = transaction.sessions(lease);
         boolean endsOwnSession = sessions
                 .take(session -> BngIndex.isIndexed(session)
                         && session.bng().equals(command.bng())

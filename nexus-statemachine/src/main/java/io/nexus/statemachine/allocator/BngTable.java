@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator;
 
+import io.nexus.statemachine.allocator.session.SessionLiveness;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.Invariant;

@@ -1,5 +1,7 @@
 package io.nexus.statemachine.allocator;
 
+import io.nexus.statemachine.allocator.legacy.ClockLiveness;
+import io.nexus.statemachine.allocator.session.SessionLiveness;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.Outcome;
@@ -148,7 +150,10 @@ final class ExpiryGuard {
     /* --------------- leases --------------- */
 
     SessionLiveness liveness(PoolState pool) {
-        return new SessionLiveness(nowMillis, row, pool.bngTable()::get);
+        ExpiryGuardRow current = row;
+        return current == null
+                ? new ClockLiveness(nowMillis)
+                : new SessionLiveness(nowMillis, current, pool.bngTable()::get);
     }
 
     /** True if a lease that has passed its deadline must stay. */

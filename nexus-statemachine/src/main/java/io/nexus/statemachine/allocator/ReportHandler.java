@@ -1,6 +1,20 @@
 package io.nexus.statemachine.allocator;
 
-import io.nexus.statemachine.allocator.ReportMatcher.Reference;
+import static io.nexus.statemachine.allocator.session.Loops.any;
+
+import io.nexus.statemachine.allocator.legacy.RulesByLevel;
+import io.nexus.statemachine.allocator.session.DisplacedSessions;
+import io.nexus.statemachine.allocator.session.ReportMatcher;
+import io.nexus.statemachine.allocator.session.ReportMatcher.Reference;
+import io.nexus.statemachine.allocator.session.ReportRule;
+import io.nexus.statemachine.allocator.session.ReportRules;
+import io.nexus.statemachine.allocator.session.RuleListener;
+import io.nexus.statemachine.allocator.session.SessionList;
+import io.nexus.statemachine.allocator.session.SessionLiveness;
+import io.nexus.statemachine.allocator.session.SessionStates;
+import io.nexus.statemachine.allocator.session.SessionTimer;
+import io.nexus.statemachine.allocator.session.SessionTracker;
+import io.nexus.statemachine.allocator.session.UnboundLeases;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.command.SessionCommand.Report;
@@ -10,14 +24,11 @@ import io.nexus.statemachine.model.AddressConflict;
 import io.nexus.statemachine.model.AddressConflict.Party;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
-import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.EndReason;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LeaseMatch;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
 import io.nexus.statemachine.model.Prefix;
-import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import io.nexus.statemachine.model.Stage;
@@ -29,7 +40,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +61,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReportHandler {
     private static final long MILLIS_PER_SECOND = 1_000;
-    private static final long RECLAIM_SECONDS_MAX = TimeUnit.DAYS.toSeconds(2);
     /** Spreads the pool instance over the key under which a Stop is remembered. */
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
@@ -62,6 +71,7 @@ final class ReportHandler {
     private final BatchTransaction transaction;
     private final Report command;
     private final SessionReport report;
+    private final ReportRules rules;
     private final ReportMatcher matcher;
     private final PoolState pool;
     private final List<Prefix> named;
@@ -70,17 +80,16 @@ final class ReportHandler {
     /** The session began after the remembered Stop of its id, as far as its packet shows. */
     private final boolean beganAfterStop;
 
-    /** Null for a report of feature level 1. */
-    private final @Nullable ReportTimer timer;
+    private final SessionTimer timer;
 
     private final List<LeaseMatch> matches = new ArrayList<>();
     private final List<AddressConflict> conflicts = new ArrayList<>();
     private @Nullable Rejected rejection;
     private boolean isPortShared;
-    /** From feature level 2 on: a lease of the pool lists the session as open. */
+    /** A lease of the pool lists the session as open. */
     private boolean isSessionOpen;
 
-    /** From feature level 3 on: the report has kept a lease although it may be late, so it must claim no login in any pool. */
+    /** The report has kept a lease although it may be late, so it must claim no login in any pool. */
     private boolean mayBeLate;
 
     /** The parts of the batch that a report uses. */
@@ -91,18 +100,21 @@ final class ReportHandler {
             RenewHandler renewHandler,
             LeaseUsageWriter writer,
             AddressReclaimer reclaimer,
-            RecoveryHandler recovery) {}
+            RecoveryHandler recovery,
+            RuleListener listener) {}
 
     private ReportHandler(Context context, Report command, PoolState pool) {
         this.context = context;
         this.transaction = context.transaction;
         this.command = command;
         this.report = command.report();
-        this.matcher = new ReportMatcher(report);
+        this.rules = RulesByLevel.of(report);
+        this.matcher = rules.matcher();
         this.pool = pool;
-        ReportTiming timing = report.timing();
-        this.timer = timing == null ? null : new ReportTimer(transaction, pool, command, timing);
-        this.named = timing == null ? command.named() : WidePrefixReports.withUnreservedUnits(pool, command.named());
+        this.timer = rules.timer(timing -> new ReportTimer(transaction, pool, command, rules, timing));
+        this.named = rules.protectsUnavailableAddresses()
+                ? WidePrefixReports.withUnreservedUnits(pool, command.named())
+                : command.named();
         this.stopKey = report.sessionKey() + pool.instance() * GOLDEN_RATIO;
         RecentRow.Entry stop = report.sessionKey() == 0 ? null : context.deduplicator.find(stopKey);
         this.hasStopped = stop != null;
@@ -128,19 +140,19 @@ final class ReportHandler {
             UnitState unitState = transaction.unit(pool, unit);
             return unitState.isAllocated() ? matcher.refine(unitState.row(), reference) : reference;
         });
-        boolean isKnown = candidates.entrySet().stream()
-                .anyMatch(candidate -> isOfSession(transaction.unit(pool, candidate.getKey()), candidate.getValue()));
+        boolean isKnown = any(
+                candidates.entrySet(),
+                candidate -> isOfSession(transaction.unit(pool, candidate.getKey()), candidate.getValue()));
         Rejected recovering = isKnown ? null : context.recovery.rejectionForPool(pool.instance());
         if (recovering != null) {
             return recovering; // the session's lease may still be on its way into the pool
         }
-        isPortShared = timer != null
-                && candidates.entrySet().stream()
-                                .filter(candidate -> candidate.getValue() == Reference.UNNAMED
-                                        && fitsWithoutAddress(candidate.getKey()))
-                                .count()
-                        > 1;
-        isSessionOpen = timer != null && candidates.keySet().stream().anyMatch(this::listsSession);
+        int fitting = 0;
+        for (Map.Entry<Long, Reference> candidate : candidates.entrySet()) {
+            fitting += candidate.getValue() == Reference.UNNAMED && fitsWithoutAddress(candidate.getKey()) ? 1 : 0;
+        }
+        isPortShared = fitting > 1;
+        isSessionOpen = candidates.containsValue(Reference.UNNAMED) && any(candidates.keySet(), this::listsSession);
         candidates.forEach((unit, reference) -> apply(commandId, transaction.unit(pool, unit), reference));
         if (report.is(Flag.STOP) && report.sessionKey() != 0 && !hasStopped) {
             context.deduplicator.remember(new RecentRow.Refused(stopKey, seconds(transaction.clockMillis())));
@@ -150,7 +162,7 @@ final class ReportHandler {
                 conflicts,
                 mayBeLate || (hasStopped && matches.isEmpty()),
                 rejection,
-                timer == null ? null : timer.finish(conflicts.size()));
+                timer.finish(conflicts.size()));
     }
 
     /** Returns the units that the report may concern, in ascending order. */
@@ -165,12 +177,12 @@ final class ReportHandler {
         }
         // A shared user name may have many rows. A report that extends what it names need not read them.
         if (!report.subscriber().isEmpty() && (!isReplaced || report.is(Flag.STOP))) {
-            List<UnitState> leases = timer == null
+            List<UnitState> leases = rules.readsAllLines()
                     ? transaction.subscribers().rowsOf(pool, report.subscriber())
                     : transaction.subscribers().rowsLike(pool, report.subscriber(), () -> LineKeys.of(report));
             leases.removeIf(unitState -> !isLineLease(unitState));
             boolean isOnly = leases.size() == 1
-                    && (timer == null
+                    && (rules.readsAllLines()
                             || isReplaced
                             || !transaction.subscribers().isCrowded(pool, report.subscriber()));
             Reference unnamed = isOnly ? Reference.ONLY_LEASE : Reference.UNNAMED;
@@ -188,7 +200,8 @@ final class ReportHandler {
     }
 
     private boolean isOfSession(UnitState unitState, Reference reference) {
-        return isLineLease(unitState) && matcher.matches(rowForReport(unitState, reference), reference);
+        return isLineLease(unitState)
+                && matcher.match(rowForReport(unitState, reference), reference).matches();
     }
 
     /** Returns the lease's row, bound to the line of a displaced session if the report comes from that line. */
@@ -199,14 +212,15 @@ final class ReportHandler {
         }
         AllocationRow rebound = row.withUsage(
                 DisplacedSessions.bindToReporter(row.usage(), report), transaction.incarnation(), transaction.seq());
-        return matcher.matches(rebound, reference) ? rebound : row;
+        return matcher.match(rebound, reference).matches() ? rebound : row;
     }
 
     private boolean listsSession(long unit) {
         UnitState lease = transaction.unit(pool, unit);
         return isOfSession(lease, Reference.UNNAMED)
-                && lease.row().usage().sessions().stream()
-                        .anyMatch(session -> session.state() == State.OPEN && matcher.isSameSession(session));
+                && any(
+                        lease.row().usage().sessions(),
+                        session -> session.state() == State.OPEN && matcher.isSameSession(session));
     }
 
     private boolean fitsWithoutAddress(long unit) {
@@ -218,10 +232,19 @@ final class ReportHandler {
     }
 
     private void apply(long commandId, UnitState unitState, Reference reference) {
-        if (isOfSession(unitState, reference)) {
+        ReportRule rule = isLineLease(unitState) ? matcher.match(rowForReport(unitState, reference), reference) : null;
+        if (rule != null) {
+            context.listener.decided(
+                    rule, report.subscriber(), report.sessionId(), pool.plan().prefix(unitState.unit()));
+        }
+        if (rule != null && rule.matches()) {
             if (reference != Reference.REPLACED || report.is(Flag.STOP)) {
                 AllocationRow row = rowForReport(unitState, reference);
-                track(unitState, row, new SessionList(unitState, row.usage(), transaction), reference);
+                track(
+                        unitState,
+                        row,
+                        new SessionList(row.usage(), transaction.guard().liveness(pool)),
+                        reference);
             }
         } else if (reference != Reference.NAMED) {
             return;
@@ -242,12 +265,12 @@ final class ReportHandler {
             sessions.inherit(row);
             binding = new Binding(report.line(), 1, false, 0, 0)
                     .at(row.attachment().gateway());
-        } else if (revealsLine(binding, sessions, reference)) {
+        } else if (rules.revealsLine(binding, sessions, reference)) {
             binding = binding.withLine(report.line());
         }
         boolean wasInUse =
                 sessions.has(AccountingSession::isUser) || row.usage().isInUse(sessions::isLive);
-        SessionTracker tracker = new SessionTracker(report, sessions, binding, command.leaseSeconds(), now);
+        SessionTracker tracker = new SessionTracker(rules, sessions, binding, command.leaseSeconds(), now);
         boolean isStop = report.is(Flag.STOP);
         if (isStop && tracker.isOfEarlierLogin()) {
             return;
@@ -258,14 +281,12 @@ final class ReportHandler {
         if (isStoppedId && (isStop || !(beganAfterStop || tracker.hasAnonymousLogin()))) {
             return;
         }
-        mayBeLate |= isStoppedId && report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3;
-        // A session has one login in a pool, so a login that waits in another lease is the line's next one.
+        mayBeLate |= rules.mayBeLateElsewhere(isStoppedId);
         boolean hasOtherLease = isSessionOpen && reference == Reference.UNNAMED && !tracker.isListed();
-        SessionTracker.Result result = tracker.open(!isStoppedId
-                && !hasOtherLease
-                && (timer == null || matcher.singlesOut(binding.line(), reference, isPortShared)));
+        SessionTracker.Result result =
+                tracker.open(!isStoppedId && rules.mayClaim(binding.line(), reference, isPortShared, hasOtherLease));
         String subscriber = row.holder().subscriber();
-        if (isStop && timer != null && timer.isOlderThanLogin(result)) {
+        if (isStop && timer.isOlderThanLogin(result)) {
             matches.add(new LeaseMatch(subscriber, binding, result.session().login(), false, true));
         } else if (isStop) {
             tracker.close(result.session());
@@ -277,32 +298,15 @@ final class ReportHandler {
             matches.add(
                     new LeaseMatch(subscriber, binding, result.session().login(), result.previous() == null, isInUse));
         } else {
-            AccountingSession session = result.session();
-            if (timer != null) {
-                session = spanning(lease, timer.time(result, reference == Reference.NAMED, tracker.requestedMillis()));
-                sessions.replace(result.session(), session);
-            }
+            AccountingSession session =
+                    timer.time(result, reference == Reference.NAMED, tracker.requestedMillis(), spannedBits(lease));
+            sessions.replace(result.session(), session);
             if (!detectDisplacedLine(lease, sessions) && !detectSecondBng(lease, sessions, result.previous())) {
                 detectTwin(lease, sessions, session, result.previous());
             }
             extend(lease, sessions, binding, session.expiresAtMillis());
             matches.add(new LeaseMatch(subscriber, binding, result.session().login(), result.previous() == null, true));
         }
-    }
-
-    /**
-     * A session that has taken over a disputed address holds it without a line, because a foreign entry stores none. From
-     * feature level 2 on, its next report supplies the line, so that a redial keeps the address.
-     */
-    private boolean revealsLine(Binding binding, SessionList sessions, Reference reference) {
-        return timer != null
-                && binding.line().isUnknown()
-                && reference == Reference.NAMED
-                && !report.is(Flag.RESOLVED)
-                && !report.sessionId().isEmpty()
-                && sessions.has(AccountingSession::isUser)
-                && !sessions.has(session ->
-                        session.isUser() && (session.loginAtMillis() != 0 || !matcher.isSameSession(session)));
     }
 
     private void extend(UnitState lease, SessionList sessions, Binding binding, long deadlineMillis) {
@@ -343,7 +347,7 @@ final class ReportHandler {
                 && !other.hasLapsed(transaction.clockMillis())
                 && !other.isAt(report.bng())
                 && !other.id().equals(previous.id())
-                && !rulesOutOverlap(previous, other)
+                && !timer.rulesOutOverlap(previous, other)
                 && other.seenAtMillis() >= previous.seenAtMillis());
         if (!atOtherBngs.isEmpty()) {
             conflicts.add(conflict(lease, atOtherBngs.get(0)));
@@ -363,7 +367,7 @@ final class ReportHandler {
         List<AccountingSession> twins = sessions.matching(other -> isOfOwnLogin(other)
                 && other.timing().hasUpdated()
                 && LOGIN_ORDER.compare(other, session) > 0
-                && !rulesOutOverlap(session, other)
+                && !timer.rulesOutOverlap(session, other)
                 && other.seenAtMillis() >= previous.seenAtMillis());
         if (!twins.isEmpty()) {
             conflicts.add(conflict(lease, twins.get(0)));
@@ -371,10 +375,6 @@ final class ReportHandler {
                     .forEach(twin ->
                             sessions.replace(twin, twin.withTiming(twin.timing().withTwin())));
         }
-    }
-
-    private boolean rulesOutOverlap(AccountingSession session, AccountingSession other) {
-        return timer != null && timer.rulesOutOverlap(session, other);
     }
 
     /** False for a service, a link of a bundle, and the session of another address family. */
@@ -388,69 +388,51 @@ final class ReportHandler {
 
     /** Allocates the reported address, whose lease ended during the session or never existed. */
     private void reclaim(long commandId, UnitState unit) {
-        if (timer != null && report.is(Flag.STOP) && !hasStopped && !command.isOutdated()) {
+        if (rules.protectsUnavailableAddresses() && report.is(Flag.STOP) && !hasStopped && !command.isOutdated()) {
             context.reclaimer.stopped(unit, report, command.leaseSeconds());
         }
-        if (report.is(Flag.STOP) || command.isOutdated() || isLate()) {
+        if (report.is(Flag.STOP) || command.isOutdated() || rules.isLate(hasStopped, beganAfterStop)) {
             return;
         }
         Prefix prefix = pool.plan().prefix(unit.unit());
         if (!named.contains(prefix) || pool.plan().isWithheld(unit.unit())) {
             return; // a part of a prefix, or a static address that the pool leaves out
         }
-        Rejected refused = context.reclaimer.reclaim(commandId, unit, report, reclaimSeconds(unit));
+        long leaseSeconds = timer.reclaimSeconds(unit.unit(), command.leaseSeconds());
+        Rejected refused = context.reclaimer.reclaim(commandId, unit, report, leaseSeconds, rules);
         if (refused != null) {
             rejection = refused;
             return;
         }
         UnitState lease = transaction.unit(pool, unit.unit());
-        SessionList sessions = new SessionList(lease, transaction);
-        if (!LineOccupancy.mayHaveUnrecordedSession(lease.row())) {
-            sessions.add(AccountingSession.placeholder(
-                    State.INHERITED,
-                    Bng.named(""),
-                    transaction.clockMillis(),
-                    lease.row().expiresAtMillis()));
+        SessionList sessions = transaction.sessions(lease);
+        if (!UnboundLeases.mayHaveUnrecordedSession(lease.row())) {
+            sessions.add(SessionStates.inherited(
+                    "", transaction.clockMillis(), lease.row().expiresAtMillis()));
         }
         track(lease, lease.row(), sessions, Reference.NAMED);
     }
 
-    /**
-     * An Interim-Update for a lease that ended during its session shows that the session reports more rarely than the others
-     * of its BNG. The new lease lasts until the next such report, from which the pool learns the interval.
-     */
-    private long reclaimSeconds(UnitState unit) {
-        ReportTiming timing = report.timing();
-        long endedAt =
-                timing != null && timing.isUpdate() ? transaction.history().lastEnd(pool, unit.unit()) : 0;
-        if (endedAt <= report.beganAtMillis()) {
-            return command.leaseSeconds();
-        }
-        long gapSeconds = command.leaseSeconds() + (transaction.clockMillis() - endedAt) / MILLIS_PER_SECOND;
-        return Math.max(command.leaseSeconds(), Math.min(gapSeconds + gapSeconds / 2, RECLAIM_SECONDS_MAX));
-    }
-
     /** Lists the other line's session, so that the address is given to no third line when its lease ends. */
     private void trackForeign(UnitState lease) {
-        if (isLate() || (command.isOutdated() && !report.is(Flag.STOP))) {
+        if (rules.isLate(hasStopped, beganAfterStop) || (command.isOutdated() && !report.is(Flag.STOP))) {
             return;
         }
         long now = transaction.clockMillis();
         LeaseUsage usage = lease.row().usage();
-        SessionList sessions = new SessionList(lease, transaction);
+        SessionList sessions = transaction.sessions(lease);
         List<AccountingSession> earlier = sessions.take(session -> session.state() == State.FOREIGN
                 && session.id().equals(report.sessionId())
                 && session.isAt(report.bng()));
         if (!report.is(Flag.STOP)) {
             long deadline = now + command.leaseSeconds() * MILLIS_PER_SECOND;
             if (!report.sessionId().isEmpty()) { // without the mandatory id, no Stop could end the entry
-                AccountingSession session = new AccountingSession(
-                        State.FOREIGN, report.bng(), report.sessionId(), report.subscriber(), 0, 0, 0, now, deadline);
+                AccountingSession session = SessionStates.foreign(report, now, deadline);
                 // These reports show that the BNG's accounting works, so a holder whose Stop was lost expires.
                 SessionTracker.Result result =
                         new SessionTracker.Result(session, earlier.isEmpty() ? null : earlier.get(0), earlier);
                 long requestedMillis = command.leaseSeconds() * MILLIS_PER_SECOND / SessionLiveness.REPORTS_PER_LEASE;
-                sessions.add(timer == null ? session : spanning(lease, timer.time(result, true, requestedMillis)));
+                sessions.add(timer.time(result, true, requestedMillis, spannedBits(lease)));
             }
             conflicts.add(conflict(lease, usage.latestUser()));
             rejection = Rejections.taken(pool, lease.unit());
@@ -458,15 +440,9 @@ final class ReportHandler {
         context.writer.write(lease, sessions.toUsage(usage.binding()));
     }
 
-    /** Notes in the session's entry the widest reported prefix around the lease; see {@link WidePrefixIndex}. */
-    private AccountingSession spanning(UnitState lease, AccountingSession session) {
-        int bits = WidePrefixReports.spannedBits(pool.plan().prefix(lease.unit()), named);
-        return bits == 0 ? session : session.withTiming(session.timing().spanning(bits));
-    }
-
-    /** True if the session has stopped. From feature level 2 on, a later session with the same id does not count. */
-    private boolean isLate() {
-        return hasStopped && (timer == null || !beganAfterStop);
+    /** Measures the widest reported prefix around the lease; see {@link WidePrefixIndex}. */
+    private int spannedBits(UnitState lease) {
+        return WidePrefixReports.spannedBits(pool.plan().prefix(lease.unit()), named);
     }
 
     private AddressConflict conflict(UnitState lease, @Nullable AccountingSession holder) {

@@ -1,9 +1,15 @@
 package io.nexus.statemachine.allocator;
 
+import static io.nexus.statemachine.allocator.session.Loops.filter;
+
+import io.nexus.statemachine.allocator.session.LineMatcher;
+import io.nexus.statemachine.allocator.session.ReportRules;
+import io.nexus.statemachine.allocator.session.SessionLiveness;
+import io.nexus.statemachine.allocator.session.SessionTimer;
+import io.nexus.statemachine.allocator.session.SessionTracker;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Bng;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionTiming;
@@ -13,15 +19,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the timing of one report of feature level 2: to its session, and to the row of its BNG. Lives for one command.
+ * Applies the timing of one report: to its session, and to the row of its BNG. Lives for one command.
  */
-final class ReportTimer {
+final class ReportTimer implements SessionTimer {
+    private static final long RECLAIM_SECONDS_MAX = TimeUnit.DAYS.toSeconds(2);
     /** Acct-Delay-Time omits the time that a packet spends in the network, which is less than this. */
     private static final long TRANSIT_MILLIS_MAX = 30_000;
 
     /** Covers a session time in whole seconds. */
     private static final long ROUNDING_MILLIS = 2_000;
 
+    private final BatchTransaction transaction;
+    private final ReportRules rules;
     private final ExpiryGuard guard;
     private final PoolState pool;
     private final ReportTiming timing;
@@ -32,7 +41,14 @@ final class ReportTimer {
     private long observedMillis;
     private @Nullable Heartbeat heartbeat;
 
-    ReportTimer(BatchTransaction transaction, PoolState pool, SessionCommand.Report command, ReportTiming timing) {
+    ReportTimer(
+            BatchTransaction transaction,
+            PoolState pool,
+            SessionCommand.Report command,
+            ReportRules rules,
+            ReportTiming timing) {
+        this.transaction = transaction;
+        this.rules = rules;
         this.guard = transaction.guard();
         this.pool = pool;
         this.timing = timing;
@@ -46,7 +62,8 @@ final class ReportTimer {
      * True if the report's event is older than a login that it would end, or much older than a report of its session.
      * Such a Stop belongs to an earlier session with the same id, and was held up or comes from a replayed detail file.
      */
-    boolean isOlderThanLogin(SessionTracker.Result result) {
+    @Override
+    public boolean isOlderThanLogin(SessionTracker.Result result) {
         SessionTiming before = result.previous() == null
                 ? SessionTiming.NONE
                 : result.previous().timing();
@@ -72,26 +89,24 @@ final class ReportTimer {
      * True if the report does not show that its session was up at the same time as the other one. It may be replayed from
      * before the other's login or latest report, or be that of a later session with a reused id.
      */
-    boolean rulesOutOverlap(AccountingSession session, AccountingSession other) {
+    @Override
+    public boolean rulesOutOverlap(AccountingSession session, AccountingSession other) {
         long sentAt = nowMillis - timing.ageMillis();
         boolean statesBeginning = !timing.isUpdate() || beganAtMillis < sentAt - SessionTracker.CLOCK_SLACK_MILLIS;
         long otherUpAt = Math.max(other.loginAtMillis(), other.timing().measuredAtMillis() - TRANSIT_MILLIS_MAX);
         return timing.latestMillis(nowMillis, session.timing().clockOffsetMillis()) < otherUpAt
-                || (statesBeginning && beganAtMillis + SessionTracker.CLOCK_SLACK_MILLIS >= reportedAtMillis(other));
-    }
-
-    /** From feature level 3 on, a replayed report shows that its session was up when it was sent, not when it arrived. */
-    private long reportedAtMillis(AccountingSession session) {
-        return timing.featureLevel() < FeatureLevel.LEVEL_3
-                ? session.seenAtMillis()
-                : ReportInterval.measuredAtMillis(session);
+                || (statesBeginning
+                        && beganAtMillis + SessionTracker.CLOCK_SLACK_MILLIS
+                                >= rules.lastKnownUpMillis(
+                                        ReportInterval.measuredAtMillis(other), other.seenAtMillis()));
     }
 
     private static long loginAtMillis(SessionTracker.Result result) {
-        return result.replaced().stream()
-                .mapToLong(AccountingSession::loginAtMillis)
-                .max()
-                .orElse(0);
+        long latest = 0;
+        for (AccountingSession entry : result.replaced()) {
+            latest = Math.max(latest, entry.loginAtMillis());
+        }
+        return latest;
     }
 
     /**
@@ -100,14 +115,16 @@ final class ReportTimer {
      *
      * @param sessionRequestedMillis the interval that fits the session's lease time
      */
-    AccountingSession time(SessionTracker.Result result, boolean namesAddress, long sessionRequestedMillis) {
+    @Override
+    public AccountingSession time(
+            SessionTracker.Result result, boolean namesAddress, long sessionRequestedMillis, int spannedBits) {
         AccountingSession previous = result.previous();
         SessionTiming before = previous == null ? SessionTiming.NONE : previous.timing();
         bng = result.session().bng();
         requestedMillis = sessionRequestedMillis;
         BngTable bngs = guard.bngs(pool);
         BngRow row = bngs.touch(bng, requestedMillis, nowMillis);
-        result.replaced().stream().filter(BngIndex::isIndexed).forEach(entry -> bngs.alias(entry.bng(), bng));
+        filter(result.replaced(), BngIndex::isIndexed).forEach(entry -> bngs.alias(entry.bng(), bng));
 
         long sentAt = Math.max(0, nowMillis - timing.ageMillis());
         long measuredAt = previous == null ? sentAt : ReportInterval.measuredAtMillis(previous);
@@ -142,7 +159,7 @@ final class ReportTimer {
                         namesAddress || before.namesAddress(),
                         timing.isUpdate() || before.hasUpdated(),
                         before.hasTwin(),
-                        before.spannedBits(),
+                        Math.max(spannedBits, before.spannedBits()),
                         null));
     }
 
@@ -163,9 +180,22 @@ final class ReportTimer {
         }
     }
 
-    /** Records the report in its BNG's row. Returns what the report shows to the BNG's other pools, or null. */
-    @Nullable
-    Heartbeat finish(int conflicts) {
+    /**
+     * An Interim-Update for a lease that ended during its session shows that the session reports more rarely than the others
+     * of its BNG. The new lease lasts until the next such report, from which the pool learns the interval.
+     */
+    @Override
+    public long reclaimSeconds(long unit, long leaseSeconds) {
+        long endedAt = timing.isUpdate() ? transaction.history().lastEnd(pool, unit) : 0;
+        if (endedAt <= beganAtMillis) {
+            return leaseSeconds;
+        }
+        long gapSeconds = leaseSeconds + TimeUnit.MILLISECONDS.toSeconds(nowMillis - endedAt);
+        return Math.max(leaseSeconds, Math.min(gapSeconds + gapSeconds / 2, RECLAIM_SECONDS_MAX));
+    }
+
+    @Override
+    public @Nullable Heartbeat finish(int conflicts) {
         guard.bngs(pool).reported(bng, requestedMillis, observedMillis, conflicts, nowMillis);
         return heartbeat;
     }

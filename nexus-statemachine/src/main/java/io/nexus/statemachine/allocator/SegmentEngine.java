@@ -2,6 +2,7 @@ package io.nexus.statemachine.allocator;
 
 import io.nexus.crdt.Internal;
 import io.nexus.crdt.Position;
+import io.nexus.statemachine.allocator.session.RuleListener;
 import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Envelope;
@@ -40,6 +41,7 @@ public final class SegmentEngine implements Engine {
 
     private volatile @Nullable Rows rows;
     private long clockMillis;
+    private RuleListener listener = RuleListener.NONE;
 
     /**
      * Creates an engine, which must be loaded before it applies a batch.
@@ -59,6 +61,13 @@ public final class SegmentEngine implements Engine {
         this.segment = segment;
         this.state = new SegmentState(segment);
         this.releasedPerBatch = releasedPerBatch;
+    }
+
+    /** Sets the listener for the session rules, before the first batch. */
+    @Internal
+    public SegmentEngine withListener(RuleListener rules) {
+        listener = rules;
+        return this;
     }
 
     /* --------------- loading --------------- */
@@ -108,7 +117,7 @@ public final class SegmentEngine implements Engine {
         state.guard.advance(previousMillis, clockMillis);
         try (BatchTransaction transaction =
                 new BatchTransaction(stored, state.expiry, state.guard, state.crowds, clockMillis, incarnation, seq)) {
-            BatchDispatcher dispatcher = new BatchDispatcher(state, stored, transaction, releasedPerBatch);
+            BatchDispatcher dispatcher = new BatchDispatcher(state, stored, transaction, releasedPerBatch, listener);
             List<Outcome> outcomes = new ArrayList<>(batch.commands().size());
             for (Envelope envelope : batch.commands()) {
                 outcomes.add(dispatcher.apply(envelope.commandId(), envelope.command()));

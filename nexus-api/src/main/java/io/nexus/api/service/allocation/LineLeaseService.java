@@ -4,6 +4,7 @@ import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.metrics.SessionRuleLog;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Outcomes;
@@ -11,6 +12,7 @@ import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.read.StoredUnits;
+import io.nexus.statemachine.allocator.session.RuleListener;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.Outcome;
@@ -50,6 +52,7 @@ public final class LineLeaseService {
     private final PoolGroupAccess access;
     private final SilentLeases silentLeases;
     private final Meters meters;
+    private final RuleListener ruleLog;
     private final AllocationMeter allocationMeter;
 
     /** Counts and times one allocation. */
@@ -67,6 +70,7 @@ public final class LineLeaseService {
         this.access = access;
         this.silentLeases = silentLeases;
         this.meters = meters;
+        this.ruleLog = new SessionRuleLog(meters);
         this.allocationMeter = allocationMeter;
     }
 
@@ -206,5 +210,9 @@ public final class LineLeaseService {
                 .addKeyValue("reporter_bng", conflict.reporter().bng())
                 .addKeyValue("reporter_session", conflict.reporter().sessionId())
                 .log("Address conflict: accounting shows two sessions on one address");
+    }
+
+    public RuleListener ruleLog() {
+        return ruleLog;
     }
 }

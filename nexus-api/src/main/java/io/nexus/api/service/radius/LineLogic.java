@@ -1,5 +1,7 @@
 package io.nexus.api.service.radius;
 
+import static io.nexus.statemachine.allocator.session.Loops.any;
+
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
@@ -7,11 +9,15 @@ import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.service.radius.level1.Level1ReportPlan;
 import io.nexus.api.service.radius.packet.ClassAttribute;
 import io.nexus.api.service.radius.packet.PacketIdentity;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.packet.ReportedAddresses;
 import io.nexus.api.service.radius.packet.Subscriber;
+import io.nexus.api.service.radius.plan.LoginNumbers;
+import io.nexus.api.service.radius.plan.NamedLeases;
+import io.nexus.api.service.radius.plan.ReportPlan;
 import io.nexus.api.service.radius.report.RadiusCounters;
 import io.nexus.api.service.radius.report.ReportObserver;
 import io.nexus.api.service.radius.session.LoginTransaction;
@@ -100,9 +106,9 @@ final class LineLogic implements SessionLogic {
             CallContext context) {
         ReportedAddresses addresses = ReportedAddresses.of(packet);
         ClassAttribute classAttribute = ClassAttribute.in(packet);
-        ReportTiming timing = level < FeatureLevel.LEVEL_2
-                ? null
-                : packet.timing(records.nowMillis()).atLevel(level);
+        boolean isLevel1 = level == FeatureLevel.LEVEL_1;
+        ReportTiming timing =
+                isLevel1 ? null : packet.timing(records.nowMillis()).atLevel(level);
         String nameProblem = Ids.subscriberProblem(packet.subscriber());
         boolean isNamed = nameProblem == null;
         if (nameProblem != null
@@ -124,14 +130,18 @@ final class LineLogic implements SessionLogic {
         return found.thenCompose(subscriber -> recorded.thenCompose(showsOtherSession -> {
             Set<Flag> flags = flags(packet, isStop, addresses, subscriber, showsOtherSession);
             SessionReport report = report(packet, identity, flags, subscriber, classAttribute, timing);
-            ReportDelivery.Packet delivered = new ReportDelivery.Packet(
+            ReportPlan.Packet delivered = new ReportPlan.Packet(
                     report,
-                    match -> LineLogin.hadSessionId(match, identity),
+                    match -> LoginNumbers.hadSessionId(match, identity),
                     addresses,
                     classAttribute,
                     seconds(packet, "Acct-Delay-Time"),
                     seconds(packet, "Acct-Session-Time"));
-            return new ReportDelivery(leases, lookups, pools, records, delivered, observer, context)
+            ReportPlan plan = isLevel1
+                    ? new Level1ReportPlan(delivered, context.directory())
+                    : new ReportPlan(delivered, context.directory());
+            NamedLeases named = new NamedLeases(delivered, subscriber, space, pools, observer::tooWide, context);
+            return new ReportDelivery(leases, lookups, pools, records, plan, named, observer, context)
                     .deliver(subscriber, space)
                     .thenCompose(outcomes -> finish(packet, identity, report, outcomes, showsOtherSession, context));
         }));
@@ -155,8 +165,7 @@ final class LineLogic implements SessionLogic {
         }
         if (showsOtherSession
                 || (addresses.isOnlyIpv6()
-                        && (subscriber.isCrowded()
-                                || subscriber.leases().stream().anyMatch(LineLogic::isIpv4)))) {
+                        && (subscriber.isCrowded() || any(subscriber.leases(), LineLogic::isIpv4)))) {
             flags.add(Flag.HAS_SIBLINGS);
         }
         return flags;
@@ -201,10 +210,9 @@ final class LineLogic implements SessionLogic {
                 throw new Problem(refusal.reason(), refusal.detail(), refusal.field(), null).exception();
             }
         }
-        List<LeaseMatch> matches =
-                outcomes.stream().flatMap(outcome -> outcome.matches().stream()).toList();
+        List<LeaseMatch> matches = ReportDelivery.matchesOf(outcomes);
         String holder = matches.isEmpty() ? report.subscriber() : matches.get(0).subscriber();
-        if (holder.isEmpty() || (matches.isEmpty() && outcomes.stream().anyMatch(Outcome.Reported::isLate))) {
+        if (holder.isEmpty() || (matches.isEmpty() && any(outcomes, Outcome.Reported::isLate))) {
             return CompletableFuture.completedFuture(null);
         }
         RadiusPacket recorded = holder.equals(report.subscriber())
@@ -215,9 +223,8 @@ final class LineLogic implements SessionLogic {
                     ? CompletableFuture.completedFuture(null)
                     : records.reportedUnlessParentIsShown(recorded, identity, context);
         }
-        boolean isOffline = matches.isEmpty()
-                ? !showsOtherSession && !report.is(Flag.SERVICE)
-                : matches.stream().noneMatch(LeaseMatch::isInUse);
+        boolean isOffline =
+                matches.isEmpty() ? !showsOtherSession && !report.is(Flag.SERVICE) : !any(matches, LeaseMatch::isInUse);
         return isOffline ? records.loggedOut(recorded, identity, context) : CompletableFuture.completedFuture(null);
     }
 
@@ -227,10 +234,7 @@ final class LineLogic implements SessionLogic {
 
     private static boolean listsSession(StoredUnit unit, PacketIdentity identity) {
         AllocationRow lease = unit.lineLease();
-        return lease != null
-                && !identity.sessionId().isEmpty()
-                && lease.usage().sessions().stream()
-                        .anyMatch(session -> session.id().equals(identity.sessionId()) && session.isAt(identity.bng()));
+        return lease != null && any(lease.usage().sessions(), identity::isSession);
     }
 
     private static boolean isIpv4(StoredUnit unit) {

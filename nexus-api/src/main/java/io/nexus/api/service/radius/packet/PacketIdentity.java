@@ -44,6 +44,11 @@ public record PacketIdentity(Bng bng, AccessLine line, String mac, Attachment at
         return new LineKeys().line(line).circuit(attachment).session(bng, sessionId, login);
     }
 
+    /** True if the entry has the packet's session id and BNG. */
+    public boolean isSession(AccountingSession session) {
+        return !sessionId.isEmpty() && session.id().equals(sessionId) && session.isAt(bng);
+    }
+
     public static String sessionId(String id) {
         return AttributeText.abbreviate(id, AccountingSession.ID_BYTES_MAX);
     }

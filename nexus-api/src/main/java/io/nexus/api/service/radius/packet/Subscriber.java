@@ -1,11 +1,16 @@
 package io.nexus.api.service.radius.packet;
 
+import static io.nexus.statemachine.allocator.session.Loops.any;
+import static io.nexus.statemachine.allocator.session.Loops.filter;
+
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.read.StoredUnit;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.rows.LineKeys;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,18 +34,18 @@ public record Subscriber(String id, List<StoredUnit> units, boolean isCrowded) {
      */
     public static CompletableFuture<Subscriber> find(
             LineLeaseService leases, String name, LineKeys keys, Predicate<StoredUnit> isOwn, CallContext context) {
-        List<CompletableFuture<Subscriber>> spellings = Ids.spellings(name).stream()
-                .map(id -> read(leases, id, keys, context))
-                .toList();
-        return Futures.all(spellings)
-                .thenApply(found -> found.stream()
-                        .filter(subscriber -> subscriber.isCrowded || !subscriber.units.isEmpty())
-                        .min(Comparator.comparing((Subscriber subscriber) ->
-                                        subscriber.units.stream().noneMatch(isOwn))
-                                .thenComparing(subscriber -> !subscriber.isCrowded
-                                        && subscriber.leases().isEmpty()))
-                        .orElseGet(
-                                () -> new Subscriber(Ids.withLowerCaseRealm(Ids.subscriber(name)), List.of(), false)));
+        List<CompletableFuture<Subscriber>> spellings = new ArrayList<>();
+        Ids.spellings(name).forEach(id -> spellings.add(read(leases, id, keys, context)));
+        return Futures.all(spellings).thenApply(found -> {
+            List<Subscriber> stored = filter(found, each -> each.isCrowded || !each.units.isEmpty());
+            return stored.isEmpty()
+                    ? new Subscriber(Ids.withLowerCaseRealm(Ids.subscriber(name)), List.of(), false)
+                    : Collections.min(
+                            stored,
+                            Comparator.comparing((Subscriber each) -> !any(each.units, isOwn))
+                                    .thenComparing(each ->
+                                            !each.isCrowded && each.leases().isEmpty()));
+        });
     }
 
     /** Reads the rows of exactly this spelling. */
@@ -52,10 +57,10 @@ public record Subscriber(String id, List<StoredUnit> units, boolean isCrowded) {
 
     /** Returns this subscriber with only the rows that pass the test. */
     public Subscriber retain(Predicate<StoredUnit> isKept) {
-        return new Subscriber(id, units.stream().filter(isKept).toList(), isCrowded);
+        return new Subscriber(id, filter(units, isKept), isCrowded);
     }
 
     public List<StoredUnit> leases() {
-        return units.stream().filter(unit -> unit.lineLease() != null).toList();
+        return filter(units, unit -> unit.lineLease() != null);
     }
 }

@@ -1,8 +1,11 @@
-package io.nexus.statemachine.allocator;
+package io.nexus.statemachine.allocator.session;
 
+import static io.nexus.statemachine.allocator.session.Loops.any;
+import static io.nexus.statemachine.allocator.session.Loops.filter;
+
+import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
-import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.rows.AllocationRow;
 import java.util.ArrayList;
@@ -11,69 +14,53 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The sessions of one lease while a command changes them. */
-final class SessionList {
+@Internal
+public final class SessionList {
     private final List<AccountingSession> sessions;
     private final SessionLiveness liveness;
 
-    SessionList(UnitState lease, BatchTransaction transaction) {
-        this(lease, lease.row().usage(), transaction);
-    }
-
-    SessionList(UnitState lease, LeaseUsage usage, BatchTransaction transaction) {
+    public SessionList(LeaseUsage usage, SessionLiveness liveness) {
         this.sessions = new ArrayList<>(usage.sessions());
-        this.liveness = transaction.guard().liveness(lease.pool());
+        this.liveness = liveness;
     }
 
-    boolean isLive(AccountingSession session) {
+    public boolean isLive(AccountingSession session) {
         return liveness.isLive(session);
     }
 
-    void replace(AccountingSession session, AccountingSession replacement) {
+    public void replace(AccountingSession session, AccountingSession replacement) {
         sessions.set(sessions.indexOf(session), replacement);
     }
 
     /** Adds a placeholder if the lease, as it was before this command, may have a session that no row records. */
-    void inherit(AllocationRow before) {
-        if (LineOccupancy.mayHaveUnrecordedSession(before)) {
-            Bng bng = Bng.named(before.attachment().gateway());
-            add(AccountingSession.placeholder(
-                    State.INHERITED, bng, before.renewedAtMillis(), before.expiresAtMillis()));
+    public void inherit(AllocationRow before) {
+        if (UnboundLeases.mayHaveUnrecordedSession(before)) {
+            add(SessionStates.inherited(
+                    before.attachment().gateway(), before.renewedAtMillis(), before.expiresAtMillis()));
         }
     }
 
-    void add(AccountingSession session) {
+    public void add(AccountingSession session) {
         sessions.add(session);
     }
 
-    List<AccountingSession> matching(Predicate<AccountingSession> test) {
-        List<AccountingSession> found = new ArrayList<>(sessions.size());
-        for (AccountingSession session : sessions) {
-            if (test.test(session)) {
-                found.add(session);
-            }
-        }
-        return found;
+    public List<AccountingSession> matching(Predicate<AccountingSession> test) {
+        return filter(sessions, test);
     }
 
-    boolean has(Predicate<AccountingSession> test) {
-        for (AccountingSession session : sessions) {
-            if (test.test(session)) {
-                return true;
-            }
-        }
-        return false;
+    public boolean has(Predicate<AccountingSession> test) {
+        return any(sessions, test);
     }
 
     /** Removes the matching sessions and returns them. */
-    List<AccountingSession> take(Predicate<AccountingSession> test) {
+    public List<AccountingSession> take(Predicate<AccountingSession> test) {
         List<AccountingSession> taken = matching(test);
         sessions.removeIf(test);
         return taken;
     }
 
     /** Removes the oldest matching session and returns it; null if none matches. */
-    @Nullable
-    AccountingSession takeOldest(Predicate<AccountingSession> test) {
+    public @Nullable AccountingSession takeOldest(Predicate<AccountingSession> test) {
         for (int i = 0; i < sessions.size(); i++) {
             if (test.test(sessions.get(i))) {
                 return sessions.remove(i);
@@ -87,7 +74,7 @@ final class SessionList {
     }
 
     /** Drops the lapsed sessions and fits the rest into a row. */
-    LeaseUsage toUsage(LeaseUsage.@Nullable Binding binding) {
+    public LeaseUsage toUsage(LeaseUsage.@Nullable Binding binding) {
         List<AccountingSession> live = matching(liveness::isLive);
         sessions.removeIf(session -> !liveness.isLive(session) && !countsForBundle(session, live));
         while (sessions.size() > LeaseUsage.SESSIONS_MAX) {
@@ -98,7 +85,7 @@ final class SessionList {
 
     private static boolean countsForBundle(AccountingSession session, List<AccountingSession> live) {
         return session.state() == State.STOPPED
-                && live.stream().anyMatch(other -> other.related().equals(session.related()));
+                && any(live, other -> other.related().equals(session.related()));
     }
 
     /** A session that may be live is never forgotten: a placeholder keeps its deadline. */
@@ -118,8 +105,7 @@ final class SessionList {
         } else if (has(session -> session.state() == State.OVERFLOW)) {
             extend(session -> session.state() == State.OVERFLOW, oldest.expiresAtMillis());
         } else {
-            add(AccountingSession.placeholder(
-                    State.OVERFLOW, oldest.bng(), oldest.seenAtMillis(), oldest.expiresAtMillis()));
+            add(SessionStates.overflow(oldest));
         }
     }
 }

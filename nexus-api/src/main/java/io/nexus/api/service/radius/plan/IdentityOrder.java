@@ -1,19 +1,24 @@
-package io.nexus.api.service.radius.level1;
+package io.nexus.api.service.radius.plan;
+
+import static io.nexus.statemachine.allocator.session.Loops.any;
+import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.api.service.radius.packet.PacketIdentity;
 import io.nexus.api.service.radius.session.LeaseSource;
 import io.nexus.api.service.read.StoredUnit;
 import io.nexus.statemachine.allocator.ImportedLeases;
-import io.nexus.statemachine.allocator.LineOccupancy;
+import io.nexus.statemachine.allocator.session.LineRule;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.rows.AllocationRow;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 
 /**
  * Orders the identities under which a login asks for its lease. The first line of a user name has the <em>plain</em>
@@ -28,10 +33,13 @@ import java.util.function.BiPredicate;
  *   <li>The line's own IAID and its successors.
  * </ol>
  *
- * @param has tests a unit of the user name for its occupancy, as the local replica shows it
+ * @param has tests a unit of the user name for the rule that decides it, as the local replica shows it
  */
 public record IdentityOrder(
-        String subscriber, PacketIdentity identity, LoginAttempt login, BiPredicate<LineOccupancy, StoredUnit> has) {
+        String subscriber,
+        PacketIdentity identity,
+        LoginAttempt login,
+        BiPredicate<Predicate<LineRule>, StoredUnit> has) {
     /** Identities that one line tries beyond the plain one. Two lines share a 31-bit IAID only by chance. */
     public static final int PROBES = 3;
 
@@ -46,7 +54,7 @@ public record IdentityOrder(
         Set<Identity> ordered = new LinkedHashSet<>();
         for (StoredUnit unit : units) {
             boolean isWanted = source.requested() == null
-                    ? has.test(LineOccupancy.SAME_LINE, unit)
+                    ? has.test(LineRule::isSameLine, unit)
                     : unit.prefix().equals(source.requested())
                             && (unit.row().holder().duid().length == 0 || unit.lineLease() != null);
             if (isWanted) {
@@ -54,20 +62,20 @@ public record IdentityOrder(
             }
         }
         List<AllocationRow> vacant = source.requested() == null ? vacantLeases(units, plain) : List.of();
-        vacant.stream()
-                .filter(lease -> ImportedLeases.recordsLineOf(lease, login, identity.attachment()))
+        filter(vacant, lease -> ImportedLeases.recordsLineOf(lease, login, identity.attachment()))
                 .forEach(lease -> ordered.add(lease.holder()));
-        boolean isPlainVacant = units.stream()
-                .anyMatch(unit -> unit.row().holder().equals(plain) && has.test(LineOccupancy.VACANT, unit));
+        boolean isPlainVacant =
+                any(units, unit -> unit.row().holder().equals(plain) && has.test(LineRule.UNUSED::equals, unit));
         if (!isPlainVacant
                 && !needsPlainFirst
-                && units.stream().anyMatch(unit -> unit.row().holder().equals(own))) {
+                && any(units, unit -> unit.row().holder().equals(own))) {
             ordered.add(own); // the line returns to its former address
         }
         ordered.add(plain);
-        vacant.stream()
-                .filter(lease ->
-                        lease.holder().duid().length == 0 && lease.usage().binding() == null)
+        filter(
+                        vacant,
+                        lease -> lease.holder().duid().length == 0
+                                && lease.usage().binding() == null)
                 .forEach(lease -> ordered.add(lease.holder()));
         for (int probe = 0; probe < PROBES; probe++) {
             ordered.add(identity.line().identity(subscriber, identity.bng(), probe));
@@ -78,13 +86,16 @@ public record IdentityOrder(
     /** The unused leases that an import may have created, first those on the login's circuit, then by IAID. */
     private List<AllocationRow> vacantLeases(List<StoredUnit> units, Identity plain) {
         String circuit = identity.attachment().circuit();
-        return units.stream()
-                .filter(unit -> has.test(LineOccupancy.VACANT, unit))
-                .map(unit -> Objects.requireNonNull(unit.lineLease()))
-                .filter(lease -> lease.holder().equals(plain) || ImportedLeases.hasImportedIdentity(lease))
-                .sorted(Comparator.comparing((AllocationRow lease) ->
-                                !lease.attachment().circuit().equals(circuit))
-                        .thenComparing(lease -> lease.holder().iaid()))
-                .toList();
+        List<AllocationRow> vacant = new ArrayList<>();
+        for (StoredUnit unit : filter(units, each -> has.test(LineRule.UNUSED::equals, each))) {
+            AllocationRow lease = Objects.requireNonNull(unit.lineLease());
+            if (lease.holder().equals(plain) || ImportedLeases.hasImportedIdentity(lease)) {
+                vacant.add(lease);
+            }
+        }
+        vacant.sort(Comparator.comparing(
+                        (AllocationRow lease) -> !lease.attachment().circuit().equals(circuit))
+                .thenComparing(lease -> lease.holder().iaid()));
+        return vacant;
     }
 }

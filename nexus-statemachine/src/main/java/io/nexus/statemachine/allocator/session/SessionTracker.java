@@ -1,8 +1,10 @@
-package io.nexus.statemachine.allocator;
+package io.nexus.statemachine.allocator.session;
 
+import static io.nexus.statemachine.allocator.session.Loops.filter;
+
+import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
-import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
@@ -17,12 +19,14 @@ import org.jspecify.annotations.Nullable;
  * lapses, but a wrong claim lets a Stop free an address that is in use. The rules therefore make no claim in a doubtful
  * case.
  */
-final class SessionTracker {
+@Internal
+public final class SessionTracker {
     /** Covers whole-second session times and the clock difference between the RADIUS server and the Raft leader. */
-    static final long CLOCK_SLACK_MILLIS = 5_000;
+    public static final long CLOCK_SLACK_MILLIS = 5_000;
 
     private static final long MILLIS_PER_SECOND = 1_000;
 
+    private final ReportRules rules;
     private final SessionReport report;
     private final ReportMatcher matcher;
     private final SessionList sessions;
@@ -36,11 +40,13 @@ final class SessionTracker {
      * @param previous the session's entry before the report; null if this is its first report
      * @param replaced the entries that the session takes the place of: the previous one, and the logins that it claims
      */
-    record Result(AccountingSession session, @Nullable AccountingSession previous, List<AccountingSession> replaced) {}
+    public record Result(
+            AccountingSession session, @Nullable AccountingSession previous, List<AccountingSession> replaced) {}
 
-    SessionTracker(SessionReport report, SessionList sessions, Binding binding, long leaseSeconds, long nowMillis) {
-        this.report = report;
-        this.matcher = new ReportMatcher(report);
+    public SessionTracker(ReportRules rules, SessionList sessions, Binding binding, long leaseSeconds, long nowMillis) {
+        this.rules = rules;
+        this.report = rules.report;
+        this.matcher = rules.matcher();
         this.sessions = sessions;
         this.binding = binding;
         this.nowMillis = nowMillis;
@@ -48,34 +54,34 @@ final class SessionTracker {
     }
 
     /** The interval that fits the lease time of the session. */
-    long requestedMillis() {
+    public long requestedMillis() {
         return leaseMillis / SessionLiveness.REPORTS_PER_LEASE;
     }
 
     /** True if the lease lists the reporting session, or its login, as live. */
-    boolean isListed() {
+    public boolean isListed() {
         return sessions.has(session -> session.isUser() && (matcher.isSameSession(session) || isOwnLogin(session)));
     }
 
     /** Returns true if the report is for a link that has already left its bundle. */
-    boolean isStoppedMember() {
+    public boolean isStoppedMember() {
         return !isListed() && sessions.has(matcher::isSameSession);
     }
 
     /** True if the session id is listed for another login than the Class attribute names: the BNG has reused the id. */
-    boolean isOfEarlierLogin() {
+    public boolean isOfEarlierLogin() {
         return report.login() != 0
                 && !sessions.has(session -> session.login() == report.login())
                 && sessions.has(session -> matcher.isSameSession(session) && session.login() != 0);
     }
 
     /** True if a login without a session id waits for its first report. */
-    boolean hasAnonymousLogin() {
+    public boolean hasAnonymousLogin() {
         return sessions.has(this::isAnonymousLogin);
     }
 
     /** Lists the session as open, and extends it. */
-    Result open(boolean mayClaim) {
+    public Result open(boolean mayClaim) {
         List<AccountingSession> replaced = new ArrayList<>(sessions.take(matcher::isSameSession));
         if (replaced.isEmpty() && report.sessionId().isEmpty()) {
             takeOnlySession(replaced);
@@ -85,35 +91,27 @@ final class SessionTracker {
         } else if (mayClaim && canClaimLogin()) {
             replaced.addAll(sessions.take(this::isOwnLogin)); // retransmissions that came after the first report
         }
-        AccountingSession session = merge(replaced);
+        long deadline = nowMillis + leaseMillis;
+        for (AccountingSession entry : replaced) {
+            deadline = Math.max(deadline, deadlineAfter(entry));
+        }
+        AccountingSession session = SessionStates.open(report, replaced, nowMillis, deadline);
         if (!report.is(Flag.STOP)) {
             extendParent(session.expiresAtMillis());
         }
         sessions.add(session);
-        AccountingSession previous = replaced.stream()
-                .filter(entry -> entry.state() == State.OPEN)
-                .findFirst()
-                .orElse(null);
-        return new Result(session, previous, replaced);
+        List<AccountingSession> open = filter(replaced, entry -> entry.state() == State.OPEN);
+        return new Result(session, open.isEmpty() ? null : open.get(0), replaced);
     }
 
     /** Ends the session that {@link #open} listed. A member of a bundle stays in the list to be counted. */
-    void close(AccountingSession session) {
+    public void close(AccountingSession session) {
         sessions.take(session::equals);
         boolean isMember = !session.related().isEmpty()
                 && !report.is(Flag.SERVICE)
                 && (session.links() > 0 || !sessions.has(matcher::isParent));
         if (isMember) {
-            sessions.add(new AccountingSession(
-                    State.STOPPED,
-                    session.bng(),
-                    session.id(),
-                    session.related(),
-                    session.login(),
-                    0,
-                    session.links(),
-                    nowMillis,
-                    session.expiresAtMillis()));
+            sessions.add(SessionStates.stopped(session, nowMillis));
         }
     }
 
@@ -183,35 +181,9 @@ final class SessionTracker {
         }
         return isAnonymousLogin(session)
                 && !report.is(Flag.CONTINUED)
-                && !isUntiedStop()
+                && !rules.isUntiedStop()
                 && (report.login() == 0 || session.login() == 0)
                 && report.beganAtMillis() + CLOCK_SLACK_MILLIS >= session.seenAtMillis();
-    }
-
-    /**
-     * True for a Stop of feature level 2 that only a lease in another pool ties to this one. The session's login may have
-     * got no lease here, so a waiting login may be the line's next one.
-     */
-    private boolean isUntiedStop() {
-        return report.timing() != null && report.is(Flag.STOP) && report.is(Flag.RESOLVED) && report.login() == 0;
-    }
-
-    private AccountingSession merge(List<AccountingSession> replaced) {
-        Bng bng = report.bng();
-        String id = report.sessionId();
-        String related = report.parentId();
-        long login = report.login();
-        int links = report.links();
-        long deadline = nowMillis + leaseMillis;
-        for (AccountingSession entry : replaced) {
-            bng = entry.state() == State.INHERITED ? bng : entry.bng().completedBy(bng);
-            id = id.isEmpty() ? entry.id() : id;
-            related = related.isEmpty() ? entry.related() : related;
-            login = entry.login() == 0 ? login : entry.login();
-            links = Math.max(links, entry.links());
-            deadline = Math.max(deadline, deadlineAfter(entry));
-        }
-        return new AccountingSession(State.OPEN, bng, id, related, login, 0, links, nowMillis, deadline);
     }
 
     /**

@@ -1,4 +1,6 @@
-package io.nexus.statemachine.allocator;
+package io.nexus.statemachine.allocator.session;
+
+import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccountingSession;
@@ -22,34 +24,38 @@ import org.jspecify.annotations.Nullable;
  *   <li>Interim-Updates of its BNG have arrived without an outage for 2.5 intervals since the session's last report. A
  *       live session would have reported twice in that time.
  *   <li>The deadline is longer ago than {@link ExpiryLimits#silenceMillis}, so that the addresses of a dead BNG return.
- *   <li>The segment has no {@link ExpiryGuardRow}, as below feature level 2.
  * </ul>
- *
- * @param bngs returns the pool's row for a BNG
  */
 @Internal
-public record SessionLiveness(long nowMillis, @Nullable ExpiryGuardRow guard, Function<Bng, @Nullable BngRow> bngs) {
-    static final int REPORTS_PER_LEASE = 3;
+public class SessionLiveness {
+    public static final int REPORTS_PER_LEASE = 3;
 
     private static final ExpiryGuardRow UNLIMITED =
             new ExpiryGuardRow(new ExpiryLimits(ExpiryLimits.MILLIS_MAX, 0), 0, 0, 0);
 
-    /** The rule below feature level 2. */
-    public static SessionLiveness byClock(long nowMillis) {
-        return new SessionLiveness(nowMillis, null, bng -> null);
+    private final long nowMillis;
+    private final ExpiryGuardRow guard;
+    private final Function<Bng, @Nullable BngRow> bngs;
+
+    /** @param bngs returns the pool's row for a BNG */
+    public SessionLiveness(long nowMillis, ExpiryGuardRow guard, Function<Bng, @Nullable BngRow> bngs) {
+        this.nowMillis = nowMillis;
+        this.guard = guard;
+        this.bngs = bngs;
     }
 
-    /** The rule of feature level 2 for a node, which knows the BNG rows but not the leader's limits. */
-    public static SessionLiveness estimate(long nowMillis, Function<Bng, @Nullable BngRow> bngs) {
-        return new SessionLiveness(nowMillis, UNLIMITED, bngs);
+    /** Creates the estimate of a node, which knows the BNG rows but not the leader's limits. */
+    public SessionLiveness(long nowMillis, Function<Bng, @Nullable BngRow> bngs) {
+        this(nowMillis, UNLIMITED, bngs);
+    }
+
+    public long nowMillis() {
+        return nowMillis;
     }
 
     public boolean isLive(AccountingSession session) {
         if (!session.hasLapsed(nowMillis)) {
             return true;
-        }
-        if (guard == null) {
-            return false;
         }
         if (session.state() == AccountingSession.State.INHERITED) {
             return false; // it stands for a lease of the API or of feature level 0, which keeps its deadline
@@ -72,7 +78,7 @@ public record SessionLiveness(long nowMillis, @Nullable ExpiryGuardRow guard, Fu
     }
 
     /** How long a BNG must be heard before the silence of one session counts. */
-    static long evidenceMillis(long intervalMillis) {
+    public static long evidenceMillis(long intervalMillis) {
         return 2 * intervalMillis + intervalMillis / 2;
     }
 
@@ -82,8 +88,21 @@ public record SessionLiveness(long nowMillis, @Nullable ExpiryGuardRow guard, Fu
         return bng == null ? session.hasLapsed(nowMillis) : bng.isSilent(nowMillis);
     }
 
+    /** True if the session's BNG has reported once, and has stopped. */
+    boolean hasLostAccounting(AccountingSession session) {
+        BngRow bng = bngs.apply(session.bng());
+        return bng != null && bng.reportedAtMillis() != 0 && bng.isSilent(nowMillis);
+    }
+
+    /** Returns the lease's live entries that are not foreign. */
+    public List<AccountingSession> ownSessions(AllocationRow lease) {
+        return filter(
+                lease.usage().sessions(),
+                session -> session.state() != AccountingSession.State.FOREIGN && isLive(session));
+    }
+
     /** True if a session of the lease's line may still use the address. */
-    boolean isInUse(AllocationRow lease) {
+    public boolean isInUse(AllocationRow lease) {
         return lease.usage().isInUse(this::isLive);
     }
 
@@ -91,7 +110,7 @@ public record SessionLiveness(long nowMillis, @Nullable ExpiryGuardRow guard, Fu
      * Returns the live sessions of other lines that report the lease's address, as foreign entries. After a takeover, these
      * include a session at another BNG than the lease's, because a release of the lease's BNG does not end it.
      */
-    List<AccountingSession> foreignSessions(AllocationRow lease) {
+    public List<AccountingSession> foreignSessions(AllocationRow lease) {
         boolean wasTakenOver = lease.usage().hasDisplacedSession();
         List<AccountingSession> foreign = new ArrayList<>();
         for (AccountingSession session : lease.usage().sessions()) {

@@ -1,5 +1,6 @@
-package io.nexus.statemachine.allocator;
+package io.nexus.statemachine.allocator.session;
 
+import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
@@ -22,7 +23,8 @@ import java.util.Objects;
  *
  * <p>Only a login of feature level 3 displaces a session, so the rules need no check of the level.
  */
-final class DisplacedSessions {
+@Internal
+public final class DisplacedSessions {
     private static final Comparator<AccountingSession> PRECEDENCE = Comparator.comparing(
                     (AccountingSession session) -> session.state() == State.OPEN)
             .thenComparingLong(AccountingSession::loginAtMillis)
@@ -31,7 +33,7 @@ final class DisplacedSessions {
     private DisplacedSessions() {}
 
     /** Binds the lease to this line at this BNG, and displaces the sessions of all other lines. */
-    static LeaseUsage bind(LeaseUsage usage, AccessLine line, Bng bng) {
+    public static LeaseUsage bind(LeaseUsage usage, AccessLine line, Bng bng) {
         Binding binding = Objects.requireNonNull(usage.binding());
         return new LeaseUsage(
                 binding.withLine(line),
@@ -50,7 +52,7 @@ final class DisplacedSessions {
     }
 
     /** Binds the lease to the line that fits the report best. A tie changes nothing. */
-    static LeaseUsage bindToReporter(LeaseUsage usage, SessionReport report) {
+    public static LeaseUsage bindToReporter(LeaseUsage usage, SessionReport report) {
         AccessLine reported = report.line();
         return bindToBest(
                 usage,

@@ -1,0 +1,45 @@
+package io.nexus.api.metrics;
+
+import com.codahale.metrics.Counter;
+import io.nexus.statemachine.allocator.session.LineRule;
+import io.nexus.statemachine.allocator.session.LoginRule;
+import io.nexus.statemachine.allocator.session.RuleListener;
+import io.nexus.statemachine.model.Prefix;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Counts the decisions of the session rules, and logs each at DEBUG. Thread-safe. */
+public final class SessionRuleLog implements RuleListener {
+    private static final Logger LOG = LoggerFactory.getLogger(SessionRuleLog.class);
+
+    private final Meters meters;
+    private final Map<Enum<?>, Counter> counters = new ConcurrentHashMap<>();
+
+    public SessionRuleLog(Meters meters) {
+        this.meters = meters;
+    }
+
+    @Override
+    public void decided(Enum<?> rule, String subscriber, String sessionId, @Nullable Prefix address) {
+        counters.computeIfAbsent(
+                        rule,
+                        first -> meters.counter(MetricNames.SESSION_RULES, "kind", kind(rule), "rule", rule.name()))
+                .inc();
+        if (LOG.isDebugEnabled()) {
+            LOG.atDebug()
+                    .addKeyValue("kind", kind(rule))
+                    .addKeyValue("rule", rule)
+                    .addKeyValue("subscriber", subscriber)
+                    .addKeyValue("session", sessionId)
+                    .addKeyValue("lease", address == null ? "" : address)
+                    .log("A session rule decided");
+        }
+    }
+
+    private static String kind(Enum<?> rule) {
+        return rule instanceof LoginRule ? "login" : rule instanceof LineRule ? "line" : "report";
+    }
+}

@@ -1,0 +1,294 @@
+package io.nexus.api.service.radius.plan;
+
+import static io.nexus.statemachine.allocator.session.Loops.all;
+import static io.nexus.statemachine.allocator.session.Loops.any;
+import static io.nexus.statemachine.allocator.session.Loops.filter;
+
+import io.nexus.api.error.Problem;
+import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.allocation.LineLeaseService;
+import io.nexus.api.service.directory.IspPools;
+import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.service.radius.packet.PacketIdentity;
+import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.api.service.radius.packet.Subscriber;
+import io.nexus.api.service.radius.session.LeaseSource;
+import io.nexus.api.service.radius.session.SessionLogic.Policy;
+import io.nexus.api.service.read.StoredUnit;
+import io.nexus.statemachine.allocator.legacy.RulesByLevel;
+import io.nexus.statemachine.allocator.session.LineRule;
+import io.nexus.statemachine.allocator.session.LoginRules;
+import io.nexus.statemachine.allocator.session.RuleListener;
+import io.nexus.statemachine.allocator.session.SessionLiveness;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.IspSpec;
+import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.LeaseUsage.Binding;
+import io.nexus.statemachine.model.LoginAttempt;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.RadiusAttribute;
+import io.nexus.statemachine.rows.AllocationRow;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the leases that a login asks for, from the user name's rows in the local replica. The replica may lag, so the
+ * leader checks each choice by the {@link LoginRules}. Pure.
+ */
+public class LoginPlan {
+    /** Added to a time, puts it after every other. */
+    private static final long SAME_SESSION_RANK = Long.MAX_VALUE / 2;
+
+    /** Of the leases that a request and its retransmissions got within this time, the BNG uses the one that it reports. */
+    private static final long RETRANSMISSION_MILLIS_MAX = 30_000;
+
+    protected final Request request;
+    private final PacketIdentity identity;
+    private final Subscriber subscriber;
+    private final Binding binding;
+    private final boolean rejectsSecondLine;
+    private final boolean isNameShared;
+    private final long login;
+    private final LoginRules rules;
+
+    /**
+     * What the plan is made from.
+     *
+     * @param attempt unique to this handling of the packet
+     */
+    public record Request(
+            RadiusPacket packet,
+            PacketIdentity identity,
+            Subscriber subscriber,
+            Policy policy,
+            PoolDirectory directory,
+            long attempt,
+            long nowMillis,
+            int featureLevel) {
+        public long newLoginNumber() {
+            return LoginNumbers.of(packet, identity, subscriber.id());
+        }
+    }
+
+    public LoginPlan(Request request) {
+        this(request, loginNumber(request));
+    }
+
+    protected LoginPlan(Request request, long login) {
+        List<LeaseSource> sources = request.policy.sources();
+        boolean hasIpv4 = any(sources, source -> source.attribute() == RadiusAttribute.FRAMED_IP_ADDRESS);
+        this.request = request;
+        this.identity = request.identity;
+        this.subscriber = request.subscriber;
+        this.login = login;
+        this.binding = new Binding(identity.line(), sources.size(), hasIpv4, request.policy.leaseSecondsMin(), 0);
+        this.rejectsSecondLine = request.policy.rejectsSecondLine();
+        this.isNameShared = subscriber.isCrowded()
+                || any(sources, source -> in(source, subscriber.leases()).size() > 1);
+        this.rules = RulesByLevel.of(newAttempt(1), identity.attachment());
+    }
+
+    /**
+     * A request that authenticates a session again with another remote id keeps that session's number, because the BNG may
+     * go on with the Class of either answer.
+     */
+    private static long loginNumber(Request request) {
+        PacketIdentity identity = request.identity;
+        for (StoredUnit unit : request.subscriber.leases()) {
+            LeaseUsage usage = Objects.requireNonNull(unit.lineLease()).usage();
+            if (usage.binding() != null && usage.binding().line().isSameButForRemoteId(identity.line())) {
+                for (AccountingSession session : usage.sessions()) {
+                    if (session.isUser() && session.login() != 0 && identity.isSession(session)) {
+                        return session.login();
+                    }
+                }
+            }
+        }
+        return request.newLoginNumber();
+    }
+
+    public long login() {
+        return login;
+    }
+
+    /**
+     * Returns whether the pool is the login's or its ISP's. Another tenant may hold leases under the same user name in any
+     * other pool. If the realm leads to no pools, the ISPs that use the login's pools stand in for its ISP.
+     */
+    public static boolean isOwnPool(PoolEntry pool, Policy policy, CallContext context) {
+        String id = pool.spec().id();
+        if (any(policy.sources(), source -> source.poolIds().contains(id))) {
+            return true;
+        }
+        IspPools ispPools = context.resolver().ispPools();
+        IspSpec isp = policy.isp();
+        return (isp != null && !isp.pools().isEmpty())
+                ? ispPools.uses(isp, id)
+                : any(
+                        policy.sources(),
+                        source -> context.tenants().haveSameTenant(pool, source.poolIds(), source.space()));
+    }
+
+    /** True if another line is online in a lease that the leaders, who enforce the one-line policy, will not see. */
+    public boolean breaksOneLinePolicy() {
+        return rejectsSecondLine
+                && !any(subscriber.leases(), unit -> is(LineRule::isSameLine, unit))
+                && any(
+                        subscriber.leases(),
+                        unit -> !any(request.policy.sources(), source -> isSeenByLeader(source, unit))
+                                && rules.isOtherLineOnline(
+                                        Objects.requireNonNull(unit.lineLease()), isNameShared, liveness(unit)));
+    }
+
+    /** A pool group links only the leases of one identity, so its leaders may miss a lease with an IAID. */
+    protected boolean isSeenByLeader(LeaseSource source, StoredUnit unit) {
+        return isIn(source, unit)
+                && (source.poolIds().size() == 1 || unit.row().holder().equals(Identity.of(subscriber.id())));
+    }
+
+    /** A line whose lease this node cannot see yet must retry, or it would go on without its address. */
+    public boolean permitsPartialLogin(Problem failure) {
+        return !failure.equals(LineLeaseService.REPLICA_BEHIND);
+    }
+
+    /**
+     * The line's lease, if another line has a lease of the same identity in another pool of the group, as after a report has
+     * reallocated its address. The group would lead the login to only one of them.
+     */
+    public @Nullable StoredUnit leaseWithSharedIdentity(LeaseSource source) {
+        if (rejectsSecondLine || source.requested() != null || source.poolIds().size() == 1) {
+            return null;
+        }
+        List<StoredUnit> leases = latestFirst(in(source, subscriber.leases()));
+        for (StoredUnit own : leases) {
+            if (is(LineRule::isSameLine, own)) {
+                Identity holder = own.row().holder();
+                return any(leases, other -> other.row().holder().equals(holder) && is(LineRule::isOtherLine, other))
+                        ? own
+                        : null;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the identities to try, the most likely first. The leader rejects one that does not fit. */
+    public List<Identity> identities(LeaseSource source) {
+        List<StoredUnit> units = in(source, subscriber.units());
+        // In a group, the plain identity leads the one-line policy to the other line's pool.
+        Set<Identity> ordered = order().of(
+                        source,
+                        latestFirst(units),
+                        rejectsSecondLine && source.poolIds().size() > 1);
+        // Lines without a stable attribute all derive one IAID. A retransmission finds its lease by the login number.
+        if (login != 0) {
+            ordered.add(identityFrom(login));
+        }
+        ordered.add(identityFrom(request.attempt));
+        if (source.requested() == null && !rejectsSecondLine) {
+            // Each wrong identity costs a log entry, so those of other lines go last.
+            for (StoredUnit unit : units) {
+                if (is(LineRule::isOtherLine, unit) && ordered.remove(unit.row().holder())) {
+                    ordered.add(unit.row().holder());
+                }
+            }
+        }
+        return new ArrayList<>(ordered);
+    }
+
+    protected final IdentityOrder order() {
+        return new IdentityOrder(subscriber.id(), identity, newAttempt(1), this::is);
+    }
+
+    protected final Identity identityFrom(long number) {
+        return identity.line().identity(subscriber.id(), identity.bng(), (int) number & Integer.MAX_VALUE);
+    }
+
+    /** A line may have leases that earlier doubts have left. The one with the login's session id or the latest one is in use. */
+    private List<StoredUnit> latestFirst(List<StoredUnit> units) {
+        List<StoredUnit> sorted = new ArrayList<>(units);
+        sorted.sort(Comparator.comparingLong(this::lastUseMillis).reversed());
+        return sorted;
+    }
+
+    private long lastUseMillis(StoredUnit unit) {
+        AllocationRow lease = unit.lineLease();
+        List<AccountingSession> users =
+                lease == null ? List.of() : filter(lease.usage().sessions(), AccountingSession::isUser);
+        long latest = 0;
+        for (AccountingSession session : users) {
+            latest = Math.max(latest, rank(session, users));
+        }
+        return latest;
+    }
+
+    private long rank(AccountingSession session, List<AccountingSession> users) {
+        long loginAt = session.loginAtMillis();
+        if (loginAt == 0 || !identity.isSession(session)) {
+            return session.seenAtMillis();
+        }
+        boolean isReported = !session.isPending()
+                && all(
+                        users,
+                        other -> other.loginAtMillis() <= loginAt || other.id().equals(session.id()));
+        long retransmittedUntil = loginAt + RETRANSMISSION_MILLIS_MAX;
+        return SAME_SESSION_RANK
+                + (isReported ? retransmittedUntil : Math.min(session.seenAtMillis(), retransmittedUntil));
+    }
+
+    /** Returns the request for a lease of the source, addressed to this pool or group. */
+    public LineLeaseService.Request ask(LeaseSource source, String poolId) {
+        return new LineLeaseService.Request(
+                poolId, source.ip(), identity.mac(), identity.attachment(), newAttempt(source.leaseSeconds()));
+    }
+
+    private LoginAttempt newAttempt(long leaseSeconds) {
+        return new LoginAttempt(
+                binding,
+                identity.bng(),
+                identity.sessionId(),
+                login,
+                request.attempt,
+                leaseSeconds,
+                rejectsSecondLine,
+                request.featureLevel);
+    }
+
+    /** Tells why the login has passed over the name's leases in the group's other pools, which no leader may have seen. */
+    public void explainOtherPools(LeaseSource source, String grantedPoolId, RuleListener listener) {
+        for (StoredUnit unit : in(source, subscriber.leases())) {
+            if (!unit.pool().spec().id().equals(grantedPoolId)) {
+                listener.decided(match(unit), subscriber.id(), identity.sessionId(), unit.prefix());
+            }
+        }
+    }
+
+    private boolean is(Predicate<LineRule> test, StoredUnit unit) {
+        return unit.lineLease() != null && test.test(match(unit));
+    }
+
+    private LineRule match(StoredUnit unit) {
+        AllocationRow lease = Objects.requireNonNull(unit.lineLease());
+        return rules.matcher().match(lease, isNameShared, lease.type() == AllocType.PERMANENT, liveness(unit));
+    }
+
+    protected SessionLiveness liveness(StoredUnit unit) {
+        return new SessionLiveness(
+                request.nowMillis,
+                bng -> request.directory.poolsOf(bng).get(unit.pool().instance()));
+    }
+
+    protected static List<StoredUnit> in(LeaseSource source, List<StoredUnit> units) {
+        return filter(units, unit -> isIn(source, unit));
+    }
+
+    protected static boolean isIn(LeaseSource source, StoredUnit unit) {
+        return source.poolIds().contains(unit.pool().spec().id());
+    }
+}

@@ -1,0 +1,239 @@
+package io.nexus.api.service.radius.plan;
+
+import static io.nexus.statemachine.allocator.session.Loops.any;
+import static io.nexus.statemachine.allocator.session.Loops.filter;
+
+import io.nexus.api.service.AllocationView;
+import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.service.radius.packet.ClassAttribute;
+import io.nexus.api.service.radius.packet.ReportedAddresses;
+import io.nexus.api.service.radius.packet.Subscriber;
+import io.nexus.api.service.radius.session.RadiusLease;
+import io.nexus.api.service.read.StoredUnit;
+import io.nexus.statemachine.command.SessionCommand.Report;
+import io.nexus.statemachine.model.AccessLine;
+import io.nexus.statemachine.model.LeaseMatch;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.RadiusAttribute;
+import io.nexus.statemachine.model.SessionReport;
+import io.nexus.statemachine.model.SessionReport.Flag;
+import io.nexus.statemachine.rows.AllocationRow;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the pools that get a report, and the form in which each gets it. An <em>anchor</em> is a lease that the report has
+ * matched in a pool that it names. It identifies the holder and the line, even under a rewritten name. Pure.
+ */
+public class ReportPlan {
+    /** The local replicas may lack the leases and the pools of a session this new. */
+    private static final long NEW_SESSION_SECONDS = 60;
+
+    private final Packet packet;
+    private final PoolDirectory directory;
+
+    /**
+     * The parts of an accounting packet.
+     *
+     * @param isOwnLogin tests whether the login that the report has matched had the report's session id
+     */
+    public record Packet(
+            SessionReport report,
+            Predicate<LeaseMatch> isOwnLogin,
+            ReportedAddresses addresses,
+            ClassAttribute classAttribute,
+            long delaySeconds,
+            long sessionSeconds) {}
+
+    public ReportPlan(Packet packet, PoolDirectory directory) {
+        this.packet = packet;
+        this.directory = directory;
+    }
+
+    public SessionReport report() {
+        return packet.report;
+    }
+
+    /** True if the session is up, and may use a pool that this node does not know yet. */
+    public boolean isNewSession() {
+        return !packet.report.is(Flag.STOP) && packet.sessionSeconds < NEW_SESSION_SECONDS;
+    }
+
+    /**
+     * True if the replica lacks a lease of a Start's login, and no MAC address or circuit id tells that lease from those
+     * of the name's other lines.
+     */
+    public boolean lacksAmbiguousLease(Subscriber holder, List<LeaseMatch> anchors, Set<String> reachedPoolIds) {
+        if (anchors.isEmpty()
+                || packet.report.is(Flag.STOP)
+                || Objects.requireNonNull(packet.report.timing()).isUpdate()) {
+            return false;
+        }
+        LeaseMatch anchor = anchors.get(0);
+        AccessLine line = anchor.binding().line();
+        int unreached = anchor.binding().leases() - anchors.size();
+        Predicate<StoredUnit> isUnreached =
+                unit -> !reachedPoolIds.contains(unit.pool().spec().id()) && hasLogin(unit.lineLease(), anchor.login());
+        return unreached > 0
+                && line.mac() == 0
+                && line.agentCircuit() == 0
+                && packet.isOwnLogin.test(anchor)
+                && filter(holder.leases(), isUnreached).size() < unreached;
+    }
+
+    /**
+     * An anchor shows the session's login, so the login's lease of another kind counts as if a Class attribute named it.
+     * The report would otherwise keep the leases of all lines that look the same. A login without a session id does not
+     * count, because the session may have claimed an earlier login of its line, which got other leases.
+     */
+    public List<StoredUnit> leasesOfLogin(Subscriber holder, List<LeaseMatch> anchors) {
+        long login = anchors.isEmpty() ? 0 : anchors.get(0).login();
+        if (login == 0 || !packet.isOwnLogin.test(anchors.get(0))) {
+            return List.of();
+        }
+        List<StoredUnit> own = filter(holder.leases(), unit -> hasLogin(unit.lineLease(), login));
+        return filter(
+                own,
+                unit -> filter(own, other -> areOfOneKind(unit.pool(), other.pool()))
+                                .size()
+                        == 1);
+    }
+
+    /** Returns the report for each pool in which the replica shows a lease that may be the line's. */
+    public Map<String, SessionReport> otherLeases(Subscriber holder, List<LeaseMatch> anchors) {
+        Map<String, SessionReport> reportsByPool = new LinkedHashMap<>();
+        Set<String> poolsOfLine = new HashSet<>();
+        AccessLine reported = packet.report.line();
+        for (StoredUnit unit : holder.leases()) {
+            for (AccessLine line :
+                    Objects.requireNonNull(unit.lineLease()).usage().lines()) {
+                SessionReport report = reportFor(line, anchors);
+                if (report != null) {
+                    reportsByPool.putIfAbsent(unit.pool().spec().id(), report);
+                    // A cloned MAC address on another port does not make the lease the line's.
+                    if ((line.hasSameDevice(reported) && line.isConfirmedBy(report.line()))
+                            || AccessLine.agree(line.agentCircuit(), reported.agentCircuit())) {
+                        poolsOfLine.add(unit.pool().spec().id());
+                    }
+                }
+            }
+        }
+        return restrictClaims(
+                reportsByPool, poolId -> poolsOfLine.contains(poolId) && isOnlyOfItsKind(poolId, poolsOfLine));
+    }
+
+    /** True if the line may have leases that the replica does not show, given those that the report has reached. */
+    public boolean mayHaveUnseenLeases(List<LeaseMatch> found, boolean hasReachedAPool) {
+        if (found.isEmpty()) {
+            return !hasReachedAPool
+                    && (packet.addresses.entries().isEmpty() || packet.sessionSeconds < NEW_SESSION_SECONDS)
+                    && !packet.report.subscriber().isEmpty();
+        }
+        LeaseMatch anchor = found.get(0);
+        boolean isIncomplete = found.size() < anchor.binding().leases();
+        return anchor.isFirstReport()
+                ? isIncomplete || mayHaveMatchedALeftover()
+                : isIncomplete && packet.report.is(Flag.STOP);
+    }
+
+    /** Returns the report for each pool in which the leaders show a lease of the user name. */
+    public Map<String, SessionReport> unseenLeases(SessionReport report, List<AllocationView> leases) {
+        Map<String, SessionReport> reportsByPool = new LinkedHashMap<>();
+        leases.forEach(view -> reportsByPool.put(view.allocation().poolId(), report));
+        return restrictClaims(
+                reportsByPool,
+                poolId -> report.line().mac() != 0 || report.line().agentCircuit() != 0);
+    }
+
+    /**
+     * A session has one lease of a kind. If the report fits leases of one kind in several pools, it keeps them all, but
+     * claims none of their waiting logins, because its Stop would then free another session's address.
+     *
+     * @param isOfLine tests whether a MAC address or circuit id singles out the line's lease in a pool
+     */
+    protected Map<String, SessionReport> restrictClaims(
+            Map<String, SessionReport> reportsByPool, Predicate<String> isOfLine) {
+        reportsByPool.replaceAll((poolId, report) ->
+                isOfLine.test(poolId) || isOnlyOfItsKind(poolId, reportsByPool.keySet()) ? report : report.continued());
+        return reportsByPool;
+    }
+
+    public Report command(PoolEntry pool, SessionReport report, NamedLeases leases) {
+        List<Prefix> named = leases.byPool().getOrDefault(pool.spec().id(), List.of());
+        return new Report(
+                pool.instance(),
+                leases.tagsKindOf(pool) ? tagged(report) : report,
+                named,
+                leases.taggedUnit(pool),
+                named.isEmpty() && packet.addresses.namesKindOf(pool.spec()),
+                isOutdated(pool),
+                RadiusLease.seconds(pool.spec()));
+    }
+
+    protected SessionReport tagged(SessionReport report) {
+        return report.with(Flag.HAS_TAGGED_LEASE);
+    }
+
+    /** False if only a report has listed the session in the lease. */
+    private static boolean hasLogin(@Nullable AllocationRow lease, long login) {
+        return lease != null
+                && any(lease.usage().sessions(), session -> session.loginAtMillis() != 0 && session.login() == login);
+    }
+
+    private boolean isOnlyOfItsKind(String poolId, Set<String> poolIds) {
+        return !any(poolIds, other -> !other.equals(poolId) && mayBeOfOneKind(poolId, other));
+    }
+
+    private boolean mayBeOfOneKind(String poolId, String otherId) {
+        PoolEntry pool = directory.byId(poolId);
+        PoolEntry other = directory.byId(otherId);
+        return pool == null || other == null || areOfOneKind(pool, other);
+    }
+
+    private static boolean areOfOneKind(PoolEntry pool, PoolEntry other) {
+        return RadiusAttribute.of(pool.spec()) == RadiusAttribute.of(other.spec());
+    }
+
+    /** The report for a lease of this line; null if the lease is another line's. */
+    private @Nullable SessionReport reportFor(AccessLine line, List<LeaseMatch> anchors) {
+        for (LeaseMatch anchor : anchors) {
+            if (anchor.binding().line().equals(line)) {
+                return resolved(anchor);
+            }
+        }
+        if (anchors.isEmpty()) {
+            return line.isContradictedBy(packet.report.line()) ? null : packet.report;
+        }
+        LeaseMatch first = anchors.get(0);
+        if (line.isConfirmedBy(packet.report.line())) {
+            return packet.report.resolved(first.subscriber(), packet.report.line(), 0, first.isFirstReport());
+        }
+        return line.isContradictedBy(first.binding().line()) ? null : resolved(first);
+    }
+
+    /**
+     * A report that names no lease may match one that the line has left behind, while the replica lacks the lease of its
+     * login. That login would then look as if it had never started.
+     */
+    protected boolean mayHaveMatchedALeftover() {
+        return !packet.report.is(Flag.SERVICE)
+                && packet.addresses.entries().isEmpty()
+                && packet.classAttribute.leases().isEmpty();
+    }
+
+    public SessionReport resolved(LeaseMatch anchor) {
+        return packet.report.resolved(
+                anchor.subscriber(), anchor.binding().line(), anchor.login(), anchor.isFirstReport());
+    }
+
+    public boolean isOutdated(PoolEntry pool) {
+        return packet.delaySeconds > RadiusLease.seconds(pool.spec());
+    }
+}

@@ -1,0 +1,38 @@
+package io.nexus.statemachine.allocator.legacy;
+
+import io.nexus.statemachine.allocator.session.LineMatcher;
+import io.nexus.statemachine.allocator.session.LoginRules;
+import io.nexus.statemachine.allocator.session.SessionList;
+import io.nexus.statemachine.allocator.session.SessionLiveness;
+import io.nexus.statemachine.model.AccessLine;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.LoginAttempt;
+import io.nexus.statemachine.rows.AllocationRow;
+import java.util.List;
+
+/** What feature level 2 does differently with a login. */
+class Level2LoginRules extends LoginRules {
+    Level2LoginRules(LineMatcher matcher) {
+        super(matcher);
+    }
+
+    Level2LoginRules(LoginAttempt login, Attachment attachment) {
+        this(new LineMatcher(login, attachment) {
+            @Override
+            protected boolean isAttachedToLoginBng(AllocationRow lease, List<AccountingSession> users) {
+                return login.bng().hasLabel(lease.attachment().gateway());
+            }
+        });
+    }
+
+    @Override
+    public boolean displaces(AllocationRow lease, SessionLiveness liveness) {
+        return false;
+    }
+
+    @Override
+    public boolean keepsBoundLine(AccessLine bound, SessionList sessions) {
+        return continuesSession(sessions);
+    }
+}

@@ -1,0 +1,35 @@
+package io.nexus.statemachine.allocator.legacy;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.allocator.session.LineMatcher;
+import io.nexus.statemachine.allocator.session.LoginRules;
+import io.nexus.statemachine.allocator.session.ReportMatcher;
+import io.nexus.statemachine.allocator.session.ReportRules;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.LoginAttempt;
+import io.nexus.statemachine.model.ReportTiming;
+import io.nexus.statemachine.model.SessionReport;
+
+/** Selects the rules of the feature level at which a command was proposed. */
+@Internal
+public final class RulesByLevel {
+    private RulesByLevel() {}
+
+    public static LoginRules of(LoginAttempt login, Attachment attachment) {
+        return switch (login.featureLevel()) {
+            case FeatureLevel.LEVEL_1 -> new Level1LoginRules(login, attachment);
+            case FeatureLevel.LEVEL_2 -> new Level2LoginRules(login, attachment);
+            default -> new LoginRules(new LineMatcher(login, attachment));
+        };
+    }
+
+    public static ReportRules of(SessionReport report) {
+        ReportTiming timing = report.timing();
+        return switch (timing == null ? FeatureLevel.LEVEL_1 : timing.featureLevel()) {
+            case FeatureLevel.LEVEL_1 -> new Level1ReportRules(report);
+            case FeatureLevel.LEVEL_2 -> new Level2ReportRules(report);
+            default -> new ReportRules(new ReportMatcher(report));
+        };
+    }
+}

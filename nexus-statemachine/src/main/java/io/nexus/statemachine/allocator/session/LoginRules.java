@@ -1,0 +1,187 @@
+package io.nexus.statemachine.allocator.session;
+
+import static io.nexus.statemachine.allocator.session.Loops.any;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.model.AccessLine;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.LoginAttempt;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.rows.AllocationRow;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what a login may do, given the leases of its user name. Pure.
+ *
+ * <p>Each line of a user name holds its lease under an <em>identity</em> of its own: the name, with an IAID for every line
+ * but the first. A node proposes the identity from a replica that may lag, so the engine checks it. The {@link LineMatcher}
+ * compares the login with each lease, and then the first {@link LoginRule} that applies decides: REDIAL, ONE_LINE_POLICY,
+ * WRONG_IDENTITY, UNUSED_LEASE, TOO_MANY_LINES, CHANGED_ADDRESS, FURTHER_LEASE, FIRST_LEASE.
+ *
+ * <p>The last three lead to an ordinary allocation, which refuses a static address that another lease has.
+ */
+@Internal
+public class LoginRules {
+    /** The most lines of one user name in one pool, for a login that reads them all. */
+    public static final int LINES_MAX = 4_096;
+
+    private static final List<LoginRule> ORDER = List.of(LoginRule.values());
+
+    protected final LoginAttempt login;
+    private final LineMatcher matcher;
+
+    /**
+     * A lease of the user name.
+     *
+     * @param isFixed the address is permanent or reserved, so another cannot replace it
+     */
+    public record Lease(AllocationRow row, Prefix address, boolean isFixed, SessionLiveness liveness) {}
+
+    /**
+     * A lease, compared with the login.
+     *
+     * @param isWanted the address is the requested one; if any will do, no other line reports it
+     */
+    public record Compared(Lease lease, LineRule rule, boolean isWanted) {
+        boolean fits() {
+            return rule.isSameLine() && isWanted;
+        }
+    }
+
+    /**
+     * The result.
+     *
+     * @param reason the lease that explains it; null if the name has none
+     * @param otherLines the number of other lines that are online
+     */
+    public record Decision(LoginRule rule, @Nullable Compared reason, int otherLines) {}
+
+    public LoginRules(LineMatcher matcher) {
+        this.login = matcher.login;
+        this.matcher = matcher;
+    }
+
+    public final LineMatcher matcher() {
+        return matcher;
+    }
+
+    /** A login reads only the related rows of a name with many lines, but the one-line policy has to see them all. */
+    public boolean readsAllLines() {
+        return login.rejectsSecondLine();
+    }
+
+    /** Decides on a login under this identity, which requests a static address or, with null, any. */
+    public final Decision decide(
+            Identity holder, @Nullable Prefix requested, List<Lease> leases, boolean isNameShared) {
+        List<Compared> own = new ArrayList<>();
+        List<Compared> others = new ArrayList<>();
+        int otherLines = 0;
+        for (Lease lease : leases) {
+            LineRule rule = matcher.match(lease.row, isNameShared, requested != null || lease.isFixed, lease.liveness);
+            boolean isWanted = requested == null ? !isDisputed(lease) : requested.equals(lease.address);
+            (lease.row.holder().equals(holder) ? own : others).add(new Compared(lease, rule, isWanted));
+            otherLines += isOtherLineOnline(lease.row, isNameShared, lease.liveness) ? 1 : 0;
+        }
+        boolean isOwnLine = any(own, each -> each.rule.isSameLine());
+        // A lagging node may pick a lease that an earlier doubt has left, although the session has a newer one.
+        boolean isLeftover = isOwnLine && any(others, this::listsSession) && !any(own, this::listsSession);
+        boolean isOwnUnusable = isLeftover || any(own, each -> each.rule.isOtherLine() || !each.isWanted);
+        boolean hasOtherIdentity = any(others, each -> each.fits() && (requested != null || canNodeFind(each.lease)));
+        for (LoginRule rule : ORDER) {
+            boolean applies = switch (rule) {
+                case REDIAL -> isOwnLine && !isOwnUnusable;
+                case ONE_LINE_POLICY -> login.rejectsSecondLine() && otherLines > 0 && !hasOtherIdentity;
+                case WRONG_IDENTITY -> isOwnUnusable || (hasOtherIdentity && own.isEmpty());
+                case UNUSED_LEASE -> !own.isEmpty();
+                case TOO_MANY_LINES -> otherLines >= LINES_MAX;
+                case CHANGED_ADDRESS -> any(others, each -> each.rule.isSameLine() && !each.isWanted);
+                case FURTHER_LEASE -> !others.isEmpty();
+                case FIRST_LEASE -> false;
+            };
+            if (applies) {
+                return new Decision(rule, closest(own.isEmpty() ? others : own), otherLines);
+            }
+        }
+        return new Decision(LoginRule.FIRST_LEASE, null, 0);
+    }
+
+    /** Returns the line's own lease, or else the one that differs least from the login. */
+    private static Compared closest(List<Compared> leases) {
+        return Collections.max(
+                leases,
+                Comparator.comparing((Compared each) -> each.rule.isSameLine())
+                        .thenComparing(Compared::isWanted)
+                        .thenComparing(Compared::rule));
+    }
+
+    private static boolean isDisputed(Lease lease) {
+        return lease.row.type() != AllocType.PERMANENT
+                && !lease.liveness.foreignSessions(lease.row).isEmpty();
+    }
+
+    /**
+     * True if the lease counts against the one-line policy. An overdue lease only keeps its address: a gateway that has lost
+     * the Stop of its last session would otherwise lock the subscriber out for days.
+     */
+    public final boolean isOtherLineOnline(AllocationRow lease, boolean isNameShared, SessionLiveness liveness) {
+        boolean isOverdue = lease.usage().binding() != null && !lease.usage().isInUse(liveness.nowMillis());
+        return !isOverdue && matcher.match(lease, isNameShared, true, liveness).isOtherLine();
+    }
+
+    /** True if the login authenticates a session of this lease again. */
+    protected boolean listsSession(Compared compared) {
+        return compared.fits()
+                && any(
+                        compared.lease.row.usage().sessions(),
+                        session -> hasOwnId(session) && session.loginAtMillis() != 0);
+    }
+
+    /**
+     * False if a node might never propose the identity of this lease of the line, so that the login may take a new one.
+     * The lease of an anonymous login has a random identity. A node may also see further leases of the name in a pool
+     * group, and then rejects a match that needs an unshared name.
+     */
+    protected boolean canNodeFind(Lease lease) {
+        AccessLine line = login.line();
+        boolean isAnonymous = login.login() == 0
+                && login.sessionId().isEmpty()
+                && line.mac() == 0
+                && line.agentCircuit() == 0
+                && line.imsi() == 0;
+        return !isAnonymous
+                && (login.rejectsSecondLine()
+                        || matcher.match(lease.row, true, lease.isFixed, lease.liveness)
+                                .isSameLine());
+    }
+
+    /** True if the login takes the lease from logins that have not started; see {@link DisplacedSessions}. */
+    public boolean displaces(AllocationRow lease, SessionLiveness liveness) {
+        return matcher.match(lease, true, true, liveness) == LineRule.ABANDONED_LOGIN;
+    }
+
+    /**
+     * True if a login that shows no line leaves a lease in use bound to its line. At a gateway that sends only NAS-Port,
+     * such a login is on port 0, and may reuse the id of a session on another port. The lease forgets that port, whose
+     * next user would otherwise count as a likely redial.
+     */
+    public boolean keepsBoundLine(AccessLine bound, SessionList sessions) {
+        return continuesSession(sessions) && !bound.equals(new AccessLine(0, 0, 0, 0, 0, bound.nasPort()));
+    }
+
+    protected final boolean continuesSession(SessionList sessions) {
+        return sessions.has(session -> hasOwnId(session) && !session.isDisplaced());
+    }
+
+    private boolean hasOwnId(AccountingSession session) {
+        return session.isUser()
+                && !session.id().isEmpty()
+                && session.id().equals(login.sessionId())
+                && session.isAt(login.bng());
+    }
+}

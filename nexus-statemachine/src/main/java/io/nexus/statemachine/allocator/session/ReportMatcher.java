@@ -1,0 +1,208 @@
+package io.nexus.statemachine.allocator.session;
+
+import static io.nexus.statemachine.allocator.session.Loops.all;
+import static io.nexus.statemachine.allocator.session.Loops.any;
+import static io.nexus.statemachine.allocator.session.Loops.filter;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.model.AccessLine;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.AccountingSession.State;
+import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.SessionReport;
+import io.nexus.statemachine.model.SessionReport.Flag;
+import io.nexus.statemachine.rows.AllocationRow;
+import java.util.List;
+
+/**
+ * Decides whether the session of an accounting report belongs to the line of a lease. Pure.
+ *
+ * <p>The first {@link ReportRule} that applies decides. Those in brackets say no.
+ *
+ * <ol>
+ *   <li>A lease that is not bound to a line yet: IMPORTED_SAME_LINE, (IMPORTED_OTHER_LINE).
+ *   <li>The session: SAME_CLASS, (OTHER_NAME), SAME_SESSION_ID, (OTHER_ADDRESS), RELATED_SESSION.
+ *   <li>The line: (OTHER_CIRCUIT), (OTHER_LINE), LINE_OF_OTHER_LEASE, SAME_LINE, ONLY_LEASE.
+ *   <li>The reported address: SAME_NAME, ANONYMOUS_LOGIN, STANDBY_TAKEOVER.
+ *   <li>(NO_PROOF).
+ * </ol>
+ */
+@Internal
+public class ReportMatcher {
+    private static final List<ReportRule> ORDER = List.of(ReportRule.values());
+
+    protected final SessionReport report;
+
+    public ReportMatcher(SessionReport report) {
+        this.report = report;
+    }
+
+    /** How the packet refers to a lease. */
+    public enum Reference {
+        /** It names the address. */
+        NAMED,
+        /** Its Class attribute names the address, and it names no other of the same kind. */
+        TAGGED,
+        /** It names no address of this kind, and the user name has no other lease in the pool. */
+        ONLY_LEASE,
+        /** It names no address of this kind. */
+        UNNAMED,
+        /** It names another address of the same kind, so the session does not use this one. */
+        REPLACED;
+
+        boolean isNamed() {
+            return this == NAMED || this == TAGGED;
+        }
+    }
+
+    /**
+     * Returns REPLACED for a lease that the packet does not name if its Class attribute names another of the same kind. A
+     * link with a login of its own is an exception, because it uses the lease of its bundle.
+     */
+    public Reference refine(AllocationRow lease, Reference reference) {
+        boolean isReplaced = report.is(Flag.HAS_TAGGED_LEASE)
+                && (reference == Reference.UNNAMED || reference == Reference.ONLY_LEASE)
+                && !any(lease.usage().sessions(), this::isRelative);
+        return isReplaced ? Reference.REPLACED : reference;
+    }
+
+    /** Returns the rule that decides. */
+    public ReportRule match(AllocationRow lease, Reference reference) {
+        LeaseUsage.Binding binding = lease.usage().binding();
+        if (binding == null) {
+            return reference != Reference.REPLACED && UnboundLeases.matches(lease, report, reference)
+                    ? ReportRule.IMPORTED_SAME_LINE
+                    : ReportRule.IMPORTED_OTHER_LINE;
+        }
+        List<AccountingSession> own = filter(lease.usage().sessions(), session -> session.state() != State.FOREIGN);
+        AccessLine line = binding.line();
+        AccessLine other = report.line();
+        String holder = lease.holder().subscriber();
+        boolean isNamed = reference.isNamed();
+        boolean isSameName = holder.equals(report.subscriber());
+        boolean isResolved = report.is(Flag.RESOLVED);
+        boolean isContradicted = line.isContradictedBy(other);
+        boolean isAtBng = own.isEmpty()
+                ? report.bng().hasLabel(lease.attachment().gateway())
+                : any(own, session -> session.isAt(report.bng()));
+        for (ReportRule rule : ORDER) {
+            boolean applies = switch (rule) {
+                case SAME_CLASS -> report.login() != 0 && any(own, session -> session.login() == report.login());
+                case OTHER_NAME -> !isNamed && !isSameName;
+                case SAME_SESSION_ID ->
+                    !report.sessionId().isEmpty()
+                            && any(own, this::isSameSession)
+                            && (isNamed ? !line.hasOtherDevice(other) : !isContradicted);
+                case OTHER_ADDRESS -> reference == Reference.REPLACED;
+                // The links of a bundle come over different lines.
+                case RELATED_SESSION -> any(own, this::isRelative) && (isNamed || !isContradicted);
+                case OTHER_CIRCUIT -> AccessLine.differ(line.agentCircuit(), other.agentCircuit());
+                case OTHER_LINE -> isContradicted;
+                case LINE_OF_OTHER_LEASE ->
+                    !isNamed && isResolved && line.equals(other) && (isAtBng || line.mac() != 0);
+                case SAME_LINE -> isAtBng && line.isConfirmedBy(other);
+                case ONLY_LEASE ->
+                    isAtBng
+                            && reference == Reference.ONLY_LEASE
+                            && (line.isUnknown() || (other.isUnknown() && !isResolved));
+                case SAME_NAME -> isNamed && isAtBng && areRelated(holder, report.subscriber());
+                case ANONYMOUS_LOGIN -> isNamed && isAtBng && line.isUnknown() && startsAnonymousLogin(own);
+                case STANDBY_TAKEOVER ->
+                    isNamed && isSameName && (own.isEmpty() || line.hasSameDevice(other) || any(own, this::hasSameId));
+                case IMPORTED_SAME_LINE, IMPORTED_OTHER_LINE, NO_PROOF -> false; // decided above and below
+            };
+            if (applies) {
+                return rule;
+            }
+        }
+        return ReportRule.NO_PROOF;
+    }
+
+    private boolean hasSameId(AccountingSession session) {
+        return !session.id().isEmpty() && session.id().equals(report.sessionId());
+    }
+
+    /**
+     * True if the packet cannot just as well be about another line of the user name. Otherwise it keeps the lease alive, but
+     * must not claim a login, because its Stop would then free the address of that other line.
+     *
+     * @param isPortShared without an address, the packet would single out another lease of the pool too
+     */
+    public boolean singlesOut(AccessLine line, Reference reference, boolean isPortShared) {
+        AccessLine other = report.line();
+        if ((reference != Reference.UNNAMED && reference != Reference.ONLY_LEASE)
+                || line.hasSameDevice(other)
+                || AccessLine.agree(line.agentCircuit(), other.agentCircuit())
+                || report.login() != 0) {
+            return true;
+        }
+        boolean differs = AccessLine.differ(line.nasPort(), other.nasPort())
+                || AccessLine.differ(line.endpoint(), other.endpoint())
+                || AccessLine.differ(line.bearer(), other.bearer());
+        return !differs
+                && !isPortShared
+                && (reference == Reference.ONLY_LEASE
+                        || AccessLine.agree(line.nasPort(), other.nasPort())
+                        || AccessLine.agree(line.bearer(), other.bearer()));
+    }
+
+    /** True if the entry is the reporting session itself, or its login under the same id. */
+    public boolean isSameSession(AccountingSession session) {
+        if (!session.id().equals(report.sessionId()) || !session.bng().mayBe(report.bng())) {
+            return false;
+        }
+        if (report.sessionId().isEmpty()) {
+            return session.state() == State.OPEN;
+        }
+        return session.state() != State.FOREIGN;
+    }
+
+    /** True if the entry is the parent of the reporting session. */
+    boolean isParent(AccountingSession session) {
+        return !report.parentId().isEmpty()
+                && session.state() != State.FOREIGN
+                && session.id().equals(report.parentId())
+                && session.bng().mayBe(report.bng());
+    }
+
+    /** True if the entry has the same parent or bundle as the reporting session. */
+    boolean isSibling(AccountingSession session) {
+        return !report.parentId().isEmpty()
+                && session.state() != State.FOREIGN
+                && session.related().equals(report.parentId())
+                && session.bng().mayBe(report.bng());
+    }
+
+    /** True if a RADIUS server may have rewritten one name into the other, or the report has none. */
+    public static boolean areRelated(String holder, String reported) {
+        return reported.isEmpty()
+                || holder.equalsIgnoreCase(reported)
+                || withoutRealm(holder).equalsIgnoreCase(reported)
+                || withoutRealm(reported).equalsIgnoreCase(holder);
+    }
+
+    private static String withoutRealm(String name) {
+        int at = name.lastIndexOf('@');
+        return at > 0 ? name.substring(0, at) : name.substring(name.indexOf('\\') + 1);
+    }
+
+    private boolean startsAnonymousLogin(List<AccountingSession> own) {
+        return all(own, session -> session.isPending() && session.id().isEmpty() && mayHaveNumberOf(session))
+                && any(
+                        own,
+                        session ->
+                                report.beganAtMillis() + SessionTracker.CLOCK_SLACK_MILLIS >= session.seenAtMillis());
+    }
+
+    /** True unless the login and the report's Class both have a number. SAME_CLASS has found that those differ. */
+    protected boolean mayHaveNumberOf(AccountingSession login) {
+        return report.login() == 0 || login.login() == 0;
+    }
+
+    private boolean isRelative(AccountingSession session) {
+        boolean isChild = !report.sessionId().isEmpty()
+                && session.related().equals(report.sessionId())
+                && session.bng().mayBe(report.bng());
+        return isChild || isParent(session) || isSibling(session);
+    }
+}

@@ -1,0 +1,87 @@
+package io.nexus.statemachine.allocator.session;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.allocator.session.ReportMatcher.Reference;
+import io.nexus.statemachine.model.AccessLine;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.LeaseUsage.Binding;
+import io.nexus.statemachine.model.ReportTiming;
+import io.nexus.statemachine.model.SessionReport;
+import io.nexus.statemachine.model.SessionReport.Flag;
+import java.util.Objects;
+import java.util.function.Function;
+
+/** Decides what a report may do to a lease that the {@link ReportMatcher} has compared it with. Pure. */
+@Internal
+public class ReportRules {
+    protected final SessionReport report;
+    private final ReportMatcher matcher;
+
+    public ReportRules(ReportMatcher matcher) {
+        this.report = matcher.report;
+        this.matcher = matcher;
+    }
+
+    public final ReportMatcher matcher() {
+        return matcher;
+    }
+
+    public SessionTimer timer(Function<ReportTiming, SessionTimer> create) {
+        return create.apply(Objects.requireNonNull(report.timing()));
+    }
+
+    /** A report reads only the related rows of a name with many lines. */
+    public boolean readsAllLines() {
+        return false;
+    }
+
+    /** A reported address is kept from other lines even if no login could get it, as when it is reserved. */
+    public boolean protectsUnavailableAddresses() {
+        return true;
+    }
+
+    /**
+     * True if the session may claim a login that waits in the lease. A session has one login in a pool, so a login that
+     * waits in a second lease is the line's next one.
+     */
+    public boolean mayClaim(AccessLine line, Reference reference, boolean isPortShared, boolean hasOtherLease) {
+        return !hasOtherLease && matcher.singlesOut(line, reference, isPortShared);
+    }
+
+    /**
+     * True for a Stop that only a lease in another pool ties to this one. The session's login may have got no lease here,
+     * so a waiting login may be the line's next one.
+     */
+    protected boolean isUntiedStop() {
+        return report.is(Flag.STOP) && report.is(Flag.RESOLVED) && report.login() == 0;
+    }
+
+    /**
+     * A session that has taken over a disputed address holds it without a line, because a foreign entry stores none. Its
+     * next report supplies the line, so that a redial keeps the address.
+     */
+    public boolean revealsLine(Binding binding, SessionList sessions, Reference reference) {
+        return binding.line().isUnknown()
+                && reference == Reference.NAMED
+                && !report.is(Flag.RESOLVED)
+                && !report.sessionId().isEmpty()
+                && sessions.has(AccountingSession::isUser)
+                && !sessions.has(session ->
+                        session.isUser() && (session.loginAtMillis() != 0 || !matcher.isSameSession(session)));
+    }
+
+    /** True if the report follows the Stop of its own session, and not that of an earlier one with the same id. */
+    public boolean isLate(boolean hasIdStopped, boolean beganAfterStop) {
+        return hasIdStopped && !beganAfterStop;
+    }
+
+    /** A report that keeps a lease under a stopped id may still be late, so it must claim no login in other pools. */
+    public boolean mayBeLateElsewhere(boolean hasIdStopped) {
+        return hasIdStopped;
+    }
+
+    /** A replayed report shows that its session was up when it was sent, not when it arrived. */
+    public long lastKnownUpMillis(long sentAtMillis, long arrivedAtMillis) {
+        return sentAtMillis;
+    }
+}

@@ -1,0 +1,20 @@
+package io.nexus.statemachine.allocator.session;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.model.Prefix;
+import org.jspecify.annotations.Nullable;
+
+/** Hears which rule decided. It runs while a command is applied, so it must not block or throw. */
+@Internal
+@FunctionalInterface
+public interface RuleListener {
+    RuleListener NONE = (rule, subscriber, sessionId, address) -> {};
+
+    /**
+     * Receives one decision.
+     *
+     * @param rule a {@link LoginRule}, {@link LineRule} or {@link ReportRule}
+     * @param address of the lease that the rule looked at; null if there is none
+     */
+    void decided(Enum<?> rule, String subscriber, String sessionId, @Nullable Prefix address);
+}
