@@ -127,6 +127,26 @@ public final class AccessControl {
         return credential == null ? null : dependencies.scopes().apply(credential.limits());
     }
 
+    /**
+     * Returns a context in which a transport may read the local replica for a request that {@link #admitAs} judges, or null
+     * if it may not. The credential must permit the operation. Like any lookup, the read may use the credentials of the
+     * node's last run. It charges no rate limit and writes nothing to the audit log.
+     */
+    public @Nullable CallContext readContextAs(String credentialName, String operation, InetAddress source) {
+        AccessRule rule = AccessRules.of(operation);
+        CredentialReplica.State state = dependencies.credentials().state();
+        Authenticator.Result identity =
+                credentialName.isEmpty() ? Authenticator.Result.ANONYMOUS : authenticator.byName(credentialName, state);
+        Credential credential = identity.credential();
+        boolean mayRead = credential == null
+                || ((state == CredentialReplica.State.CAUGHT_UP || state == CredentialReplica.State.OUTDATED)
+                        && endedElsewhere(credential) == null
+                        && authorize(operation, rule, credential) == null);
+        return mayRead && identity.refusal() == null && shutoff.refusal(operation) == null
+                ? new Admission(operation, rule, source, identity, null).context(System.nanoTime())
+                : null;
+    }
+
     /** Refuses a request for a reason that only its transport knows, so that the audit log records it. */
     public Admission refuse(String operation, ClientRequest request, Problem refusal) {
         return new Admission(
@@ -258,6 +278,10 @@ public final class AccessControl {
                     ? Author.NONE
                     : new Author(Author.idOf(credential), needsAdmin() || rule.permission() == Permission.PROVISION);
             return dependencies.contexts().create(scope(), author, deadlineNanos);
+        }
+
+        public InetAddress source() {
+            return source;
         }
 
         /** Returns the sender's credential, or null if it is anonymous. */

@@ -113,7 +113,10 @@ public final class MetricNames {
             histogram(LOOKUP_DURATION, "Latency of lookups by subscriber or address, for all transports"),
             histogram(RADIUS_DURATION, "Latency of RADIUS decisions: access or accounting", "request"),
             counter(RADIUS_PACKETS, "Admitted UDP requests: access, accounting or duplicate", "type"),
-            counter(RADIUS_RESPONSES, "UDP responses: accept, reject, challenge or accounting", "type"),
+            counter(
+                    RADIUS_RESPONSES,
+                    "UDP responses: accept, reject, challenge, accounting, or uncommitted for accounting before its commit",
+                    "type"),
             counter(RADIUS_DROPS, "UDP packets that were dropped or left unanswered", "cause"),
             gauge(RADIUS_PENDING, "UDP requests in flight"),
             gauge(RADIUS_SILENT_UPSTREAMS, "Ports of AAA servers that are skipped because they do not respond"),

@@ -41,7 +41,11 @@ final class RadiusSubsystem implements AutoCloseable {
         endpoint = new RadiusEndpoint(new RadiusEndpoint.Dependencies(
                 base.radiusClients(),
                 new ClusterDecisions(
-                        services.radius, access, base.setup().config().limits().requestTimeout(), base.meters()),
+                        services.radius,
+                        access,
+                        base.setup().config().limits().requestTimeout(),
+                        base.meters(),
+                        base.setup().self(base.identity().nodeId()).name()),
                 readiness::writable,
                 new CountingListener(services.radiusCounters),
                 services.clock,

@@ -1564,7 +1564,8 @@ paths:
       summary: Process an Accounting-Request
       description: >-
         Nexus keeps or releases the addresses according to Acct-Status-Type. A request with the header
-        X-FreeRADIUS-Section gets 503 instead of 401, 403 or 429, so that FreeRADIUS does not acknowledge it.
+        X-FreeRADIUS-Section gets 503 instead of 401, 403 or 429, so that FreeRADIUS does not acknowledge it. From feature level 3
+        on, an Interim-Update of a known session and a report outside all pools get 204 even without a quorum.
       parameters:
         - $ref: '#/components/parameters/RadiusSubscriber'
         - $ref: '#/components/parameters/RadiusGateway'
@@ -1573,6 +1574,16 @@ paths:
           in: query
           schema: {type: string}
           description: Address space of the packet's addresses. Defaults to `default`.
+        - name: server
+          in: query
+          schema: {type: string}
+          description: >-
+            Name of the RADIUS server, which tells servers behind one load balancer apart: up to 48 letters, digits or
+            characters of `_.:-`. Defaults to the address of the HTTP client.
+        - name: late
+          in: query
+          schema: {type: string, enum: [wait, fail]}
+          description: With `fail`, a report that still needs its commit after 0.7 seconds fails. Defaults to `wait`.
         - name: received_at
           in: query
           schema: {type: integer}

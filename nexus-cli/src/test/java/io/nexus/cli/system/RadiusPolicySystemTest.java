@@ -65,6 +65,17 @@ class RadiusPolicySystemTest {
     }
 
     @Test
+    void interimUpdate_isAcknowledged_whenNoNodeAnswers() throws IOException {
+        start(text -> text.replace("timeout = 6.0", "timeout = 600.0"));
+        respondWith(503, 503, 503);
+        nodes.get(0).freeze();
+        nodes.get(1).close();
+
+        assertThat(server.accounting("Interim-Update", PACKET).code()).isEqualTo("Accounting-Response");
+        assertThat(requestCounts()).containsExactly(1, 0, 1);
+    }
+
+    @Test
     void deniedPacket_goesToTheNextNode() throws IOException {
         start(text -> text);
         for (int denial : List.of(401, 403, 408, 429, 503)) {

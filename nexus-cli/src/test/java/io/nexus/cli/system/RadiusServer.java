@@ -160,7 +160,7 @@ final class RadiusServer implements AutoCloseable {
     /** Sends an Interim-Update, requires that it stays unacknowledged, and waits until the log names the cause. */
     void assertIgnoresReport(Map<String, String> attributes, String cause) throws IOException {
         int logged = log().length();
-        assertThat(client.report("Interim-Update", attributes, SILENCE_SECONDS))
+        assertThat(client.report("Start", attributes, SILENCE_SECONDS))
                 .as("the answer to the report")
                 .isEmpty();
         awaitLog(logged, cause);

@@ -11,6 +11,7 @@ import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.AllocationService.Granted;
+import io.nexus.api.service.read.StoredUnit;
 import io.nexus.api.service.read.StoredUnits;
 import io.nexus.statemachine.allocator.session.RuleListener;
 import io.nexus.statemachine.command.Command;
@@ -115,6 +116,11 @@ public final class LineLeaseService {
     public CompletableFuture<StoredUnits> unitsOf(String subscriber, LineKeys keys, CallContext context) {
         return Futures.guarded(() ->
                 access.reader().unitsOf(subscriber, featureLevel() < FeatureLevel.LEVEL_2 ? null : keys, context));
+    }
+
+    /** Reads one unit of a pool from the local replica. */
+    public CompletableFuture<Optional<StoredUnit>> unit(PoolEntry pool, long unit) {
+        return Futures.guarded(() -> access.reader().unit(pool, unit));
     }
 
     /** True if this node knows a pool or a pool group of that id. */

@@ -20,6 +20,7 @@ import io.nexus.statemachine.storage.NodeStore;
 import io.nexus.statemachine.storage.NotCached;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -78,6 +79,13 @@ public final class PoolGroupReader {
             }
             return new StoredUnits(units, !rows.holdings(SubscriberHash.of(subscriber), keys.toArray(), visitor));
         });
+    }
+
+    /** Returns the row of one unit, if it has one. */
+    public CompletableFuture<Optional<StoredUnit>> unit(PoolEntry pool, long unit) {
+        return read(rows -> Optional.ofNullable(
+                        rows.segment(pool.segment()).get(RowKeys.allocation(pool.instance(), unit)))
+                .map(value -> new StoredUnit(pool, unit, UnitRow.decode(value))));
     }
 
     /** Reads on the calling thread if the rows are in memory, and otherwise on the executor. */

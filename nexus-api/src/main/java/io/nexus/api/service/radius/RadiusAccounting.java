@@ -33,4 +33,9 @@ public final class RadiusAccounting {
             default -> CompletableFuture.completedFuture(null);
         };
     }
+
+    /** Returns the rule for reports whose commit is late or has failed. */
+    public UncommittedReports uncommitted() {
+        return levels.uncommitted();
+    }
 }

@@ -17,6 +17,7 @@ public final class RadiusLevels {
     private final LineLeaseService leases;
     private final SessionLogic baseLevel;
     private final SessionLogic lines;
+    private final UncommittedReports uncommitted;
 
     public RadiusLevels(
             AllocationService allocations,
@@ -27,6 +28,7 @@ public final class RadiusLevels {
             InstantSource clock,
             RadiusCounters counters) {
         this.leases = allocations.lineLeases();
+        this.uncommitted = new UncommittedReports(leases, pools);
         this.baseLevel = new BaseLevelLogic(allocations, lookups, pools, bngReleases, records, clock);
         this.lines = new LineLogic(leases, lookups, pools, records, clock, counters);
     }
@@ -35,5 +37,9 @@ public final class RadiusLevels {
     SessionLogic current(CallContext context) {
         leases.requireAvailable(context);
         return leases.isAvailable() ? lines : baseLevel;
+    }
+
+    UncommittedReports uncommitted() {
+        return uncommitted;
     }
 }

@@ -66,6 +66,7 @@ public final class ClusterDecisions implements RadiusDecisions {
     private final RadiusAccounting reports;
     private final AccessControl access;
     private final LoginRefusals refusals;
+    private final String path;
     private final Duration timeout;
     private final Meters meters;
     private final RadiusMeters loginMeters;
@@ -74,7 +75,9 @@ public final class ClusterDecisions implements RadiusDecisions {
     private final AtomicLong nextSkipLogNanos = new AtomicLong(System.nanoTime());
 
     /** @param timeout the time that the cluster has for one login or report */
-    public ClusterDecisions(RadiusServices services, AccessControl access, Duration timeout, Meters meters) {
+    public ClusterDecisions(
+            RadiusServices services, AccessControl access, Duration timeout, Meters meters, String nodeName) {
+        this.path = "node " + nodeName;
         this.logins = services.access();
         this.reports = services.accounting();
         this.access = access;
@@ -206,13 +209,7 @@ public final class ClusterDecisions implements RadiusDecisions {
     @Override
     public CompletableFuture<Optional<Problem>> account(ClientPacket request) {
         RadiusClient client = request.client();
-        Map<String, List<String>> attributes = attributesOf(request);
-        String subscriber = AttributeTemplate.expand(client.subscriberId(), attributes);
-        if (subscriber == null) {
-            attributes.remove(USER_NAME); // it might equal another subscriber's id
-        }
-        RadiusPacket packet =
-                new RadiusPacket(attributes, subscriber == null ? "" : subscriber, "", request.receivedSeconds());
+        RadiusPacket packet = reportOf(request);
         Admission admission = admit(REPORT_OPERATION, request);
         return Futures.either(
                 call(admission, reportMeters, client, context -> reports.report(packet, client.space(), context)),
@@ -224,6 +221,30 @@ public final class ClusterDecisions implements RadiusDecisions {
                     logRefusal("report", request, problem);
                     return CompletableFuture.completedFuture(Optional.of(problem));
                 });
+    }
+
+    @Override
+    public CompletableFuture<Boolean> mayAcknowledgeUncommitted(ClientPacket request) {
+        RadiusClient client = request.client();
+        CallContext context = access.readContextAs(
+                client.credential(), REPORT_OPERATION, request.source().getAddress());
+        return context == null
+                ? CompletableFuture.completedFuture(false)
+                : reports.uncommitted().mayAcknowledge(reportOf(request), client.space(), context);
+    }
+
+    RadiusPacket reportOf(ClientPacket request) {
+        Map<String, List<String>> attributes = attributesOf(request);
+        String subscriber = AttributeTemplate.expand(request.client().subscriberId(), attributes);
+        if (subscriber == null) {
+            attributes.remove(USER_NAME); // it might equal another subscriber's id
+        }
+        boolean isProxy = request.client().mode() == RadiusClient.Mode.PROXY;
+        attributes.put(RadiusPacket.MODE, List.of(isProxy ? "proxy" : "shadow"));
+        attributes.put(
+                RadiusPacket.PATH,
+                List.of(isProxy ? path : path + " from " + first(attributes, "Packet-Src-IP-Address")));
+        return new RadiusPacket(attributes, subscriber == null ? "" : subscriber, "", request.receivedSeconds());
     }
 
     /** Returns the request as rlm_rest sends it. FreeRADIUS' module preprocess has added a missing NAS address by then. */

@@ -46,12 +46,12 @@ public final class PacketMonitor {
         meters.counter(MetricNames.RADIUS_PACKETS, "type", "duplicate").inc();
     }
 
-    void responded(RadiusMessage response) {
+    void responded(RadiusMessage response, boolean isCommitted) {
         String type = switch (response.code()) {
             case RadiusMessage.ACCESS_ACCEPT -> "accept";
             case RadiusMessage.ACCESS_REJECT -> "reject";
             case RadiusMessage.ACCESS_CHALLENGE -> "challenge";
-            default -> "accounting";
+            default -> isCommitted ? "accounting" : "uncommitted";
         };
         meters.counter(MetricNames.RADIUS_RESPONSES, "type", type).inc();
     }

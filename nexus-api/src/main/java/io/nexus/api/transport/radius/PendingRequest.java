@@ -25,6 +25,12 @@ final class PendingRequest {
     long queuedNanos;
     /** True once a quorum has the accounting report. */
     boolean isCommitted;
+
+    /** True once the report's commit has been late, has failed or was skipped. */
+    boolean isOverdue;
+
+    /** True once the local replica has shown that the report may be acknowledged without its commit. */
+    boolean isDispensable;
     /** True once the request has been answered, replaced or given up. */
     boolean isEnded;
 

@@ -25,4 +25,7 @@ public interface RadiusDecisions {
 
     /** Completes when a quorum has the report, or has refused it for good. */
     CompletableFuture<?> account(ClientPacket request);
+
+    /** Yields whether the cluster can miss a report whose commit is late or has failed. It needs no quorum, and never fails. */
+    CompletableFuture<Boolean> mayAcknowledgeUncommitted(ClientPacket request);
 }

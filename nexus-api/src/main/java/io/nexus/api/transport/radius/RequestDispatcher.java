@@ -2,7 +2,9 @@ package io.nexus.api.transport.radius;
 
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.config.RadiusClient;
+import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
+import io.nexus.api.service.radius.UncommittedReports;
 import io.nexus.api.transport.radius.codec.Attribute;
 import io.nexus.api.transport.radius.codec.PacketSigner;
 import io.nexus.api.transport.radius.codec.RadiusMessage;
@@ -16,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -28,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A login goes to the AAA server. Only an Access-Accept then needs a <em>decision</em>, a call of
  *       {@link RadiusDecisions}.
  *   <li>An accounting report goes to both at once, and is acknowledged when both have it (RFC 2866, section 4.1).
+ *       If its commit is late or fails, {@link UncommittedReports} may permit the response all the same.
  *   <li>A retransmission repeats only the step that has not finished and is not running.
  * </ul>
  *
@@ -53,6 +57,11 @@ final class RequestDispatcher {
     private static final long LOGIN_QUEUE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
     /** Accounting and the later steps of an EAP exchange complete an admitted login, so they are dropped last. */
     private static final long FOLLOW_UP_QUEUE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1_500);
+
+    private static final long COMMIT_LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(UncommittedReports.LATE_MILLIS);
+
+    /** Overload drops no Interim-Update, so this bounds the queue that they form. */
+    private static final int BACKLOG_MAX = PENDING_MAX / 2;
 
     private final Network network;
     private final RadiusDecisions decisions;
@@ -142,7 +151,7 @@ final class RequestDispatcher {
     private void admit(PendingRequest request) {
         RadiusMessage message = request.packet.message();
         boolean isFollowUp = request.packet.isAccounting() || message.has(Attribute.STATE);
-        if ((isOverloaded(isFollowUp) && !isOnlyForUpstream(request)) || !makeRoom()) {
+        if ((isOverloaded(isFollowUp) && !survivesOverload(request.packet)) || !makeRoom()) {
             dropsInTick++;
             drop(DropCause.OVERLOADED, request, pending.size() + " requests are pending");
         } else if (!isFollowUp && message.has(Attribute.EAP_MESSAGE) && !canServe.getAsBoolean()) {
@@ -173,12 +182,16 @@ final class RequestDispatcher {
         return oldest == null ? 0 : network.nanos() - oldest.queuedNanos;
     }
 
-    /** Without a majority, decisions back up until they time out. Billing must get its records all the same. */
-    private boolean isOnlyForUpstream(PendingRequest request) {
+    /** A BNG may end a session whose Interim-Update is dropped, and billing must get all records without a majority. */
+    private boolean survivesOverload(ClientPacket packet) {
+        return packet.isInterimUpdate() || (packet.isAccounting() && !canServe.getAsBoolean());
+    }
+
+    /** Without a majority, decisions back up until they time out, so a report does not join them. */
+    private boolean skipsCommit(PendingRequest request) {
         return request.packet.isAccounting()
-                && request.packet.client().mode() == RadiusClient.Mode.PROXY
                 && queueNanos() > FOLLOW_UP_QUEUE_NANOS_MAX
-                && !canServe.getAsBoolean();
+                && (queue.size() >= BACKLOG_MAX || !canServe.getAsBoolean());
     }
 
     /** A request that waits for a retransmission or a silent AAA server gives way, so that an outage blocks no others. */
@@ -204,8 +217,12 @@ final class RequestDispatcher {
         if (!needsDecision || request.isDeciding) {
             return;
         }
-        if (isOnlyForUpstream(request)) {
-            drop(DropCause.UNAVAILABLE, request, "this node sees no majority");
+        if (skipsCommit(request)) {
+            drop(
+                    canServe.getAsBoolean() ? DropCause.OVERLOADED : DropCause.UNAVAILABLE,
+                    request,
+                    "the commit was skipped");
+            checkReplica(request);
         } else {
             request.isDeciding = true;
             request.queuedNanos = network.nanos();
@@ -224,7 +241,9 @@ final class RequestDispatcher {
         request.upstreamResponse = response;
         if (response.code() == RadiusMessage.ACCESS_ACCEPT) {
             advance(request);
-        } else if (!request.packet.isAccounting() || request.isCommitted) {
+        } else if (request.packet.isAccounting()) {
+            acknowledgeIfReady(request);
+        } else {
             if (response.code() == RadiusMessage.ACCESS_REJECT) {
                 decisions.onUpstreamReject(request.packet, response);
             }
@@ -249,43 +268,67 @@ final class RequestDispatcher {
         for (int i = 0; i < DECISIONS_PER_TURN && canStartDecision(); i++) {
             PendingRequest request = queue.removeFirst();
             queuedLogins -= request.packet.isAccounting() ? 0 : 1;
-            if (!request.isEnded) {
+            // The BNG will not repeat an acknowledged report, so its commit is still worth a try.
+            if (!request.isEnded
+                    || (request.isDispensable && network.nanos() - request.admittedNanos < LIFETIME_NANOS)) {
                 runningDecisions++;
                 var unused = Futures.guarded(() -> decide(request))
-                        .whenComplete(
-                                (response, thrown) -> network.execute(() -> onDecided(request, response, thrown)));
+                        .whenComplete((response, thrown) -> network.execute(
+                                () -> onDecided(request, thrown == null ? response : Optional.empty(), thrown)));
             }
         }
         scheduleDecisions();
     }
 
-    /** Yields the response of a login, or the acknowledgement that shadow mode sends for a report. */
-    private CompletableFuture<RadiusMessage> decide(PendingRequest request) {
+    /** Yields the response of a login, or nothing for a report. */
+    private CompletableFuture<Optional<RadiusMessage>> decide(PendingRequest request) {
         return request.packet.isAccounting()
-                ? decisions
-                        .account(request.packet)
-                        .thenApply(committed -> withProxyStates(
-                                new RadiusMessage(RadiusMessage.ACCOUNTING_RESPONSE, 0, List.of()), request))
-                : decisions.login(request.packet, Objects.requireNonNull(request.upstreamResponse));
+                ? decisions.account(request.packet).thenApply(committed -> Optional.empty())
+                : decisions
+                        .login(request.packet, Objects.requireNonNull(request.upstreamResponse))
+                        .thenApply(Optional::of);
     }
 
-    private void onDecided(PendingRequest request, @Nullable RadiusMessage response, @Nullable Throwable thrown) {
+    private void onDecided(PendingRequest request, Optional<RadiusMessage> response, @Nullable Throwable thrown) {
         runningDecisions--;
         request.isDeciding = false;
         scheduleDecisions();
         if (thrown != null) {
-            monitor.dropped(
-                    DropCause.UNAVAILABLE,
-                    request.packet.source(),
-                    Problems.of(thrown).message(),
-                    network.nanos());
-        } else if (!request.isEnded) {
-            request.isCommitted = true;
-            if (request.packet.isAccounting() && request.upstreamResponse != null) {
-                respond(request, request.upstreamResponse);
-            } else if (!awaitsUpstream(request)) {
-                respond(request, Objects.requireNonNull(response));
+            Problem failure = Problems.of(thrown);
+            monitor.dropped(DropCause.UNAVAILABLE, request.packet.source(), failure.message(), network.nanos());
+            request.isOverdue = true;
+            if (UncommittedReports.isOutage(failure)) {
+                checkReplica(request);
             }
+        } else if (response.isEmpty()) {
+            request.isCommitted = true;
+            acknowledgeIfReady(request);
+        } else if (!request.isEnded) {
+            respond(request, response.get());
+        }
+    }
+
+    /** Asks whether a report that still lacks its commit may be acknowledged without it. */
+    private void checkReplica(PendingRequest request) {
+        request.isOverdue = true;
+        if (request.packet.isAccounting() && !request.isCommitted && !request.isEnded) {
+            var unused = decisions
+                    .mayAcknowledgeUncommitted(request.packet)
+                    .thenAccept(isDispensable -> network.execute(() -> {
+                        request.isDispensable = isDispensable;
+                        acknowledgeIfReady(request);
+                    }));
+        }
+    }
+
+    private void acknowledgeIfReady(PendingRequest report) {
+        if (!report.isEnded && !awaitsUpstream(report) && (report.isCommitted || report.isDispensable)) {
+            respond(
+                    report,
+                    report.upstreamResponse != null
+                            ? report.upstreamResponse
+                            : withProxyStates(
+                                    new RadiusMessage(RadiusMessage.ACCOUNTING_RESPONSE, 0, List.of()), report));
         }
     }
 
@@ -309,7 +352,7 @@ final class RequestDispatcher {
         }
         byte[] datagram = sign(request, response);
         cache.put(request.key, request.packet.message().authenticator(), datagram, network.nanos());
-        monitor.responded(response);
+        monitor.responded(response, request.isCommitted);
         send(request, datagram);
     }
 
@@ -367,6 +410,14 @@ final class RequestDispatcher {
                 break;
             }
             giveUp(oldest);
+        }
+        for (PendingRequest request : pending.values()) {
+            if (now - request.admittedNanos < COMMIT_LATE_NANOS) {
+                break;
+            }
+            if (!request.isOverdue) {
+                checkReplica(request);
+            }
         }
         cache.evict(now);
         upstreams.closeIdlePorts();

@@ -35,7 +35,7 @@ final class UdpTransport {
     UdpTransport(HttpFixture http) {
         this.http = http;
         caller = new UdpCaller(new ClusterDecisions(
-                http.radius, http.cluster.accessControl(), Duration.ofSeconds(5), http.cluster.meters));
+                http.radius, http.cluster.accessControl(), Duration.ofSeconds(5), http.cluster.meters, "n1"));
     }
 
     Answer post(String path, String body) {

@@ -13,6 +13,7 @@ import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.pool.IspService;
 import io.nexus.api.service.radius.RadiusServices;
+import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.transport.radius.codec.Attribute;
 import io.nexus.api.transport.radius.codec.AttributeDictionary;
 import io.nexus.api.transport.radius.codec.PacketSigner;
@@ -52,7 +53,8 @@ class ClusterDecisionsTest {
                     cluster.radiusCounters),
             access,
             Duration.ofSeconds(5),
-            cluster.meters);
+            cluster.meters,
+            "n1");
     private RadiusClient client = UdpCaller.client(List.of("homes"), "", "", "");
     private int sessions;
 
@@ -306,6 +308,32 @@ class ClusterDecisionsTest {
                         .counter(MetricNames.RADIUS_REFUSALS, "request", "accounting", "reason", "UNAUTHENTICATED")
                         .getCount())
                 .isOne();
+    }
+
+    @Test
+    void uncommittedReport_needsAValidCredentialAndANodeInService() {
+        client = UdpCaller.client(List.of(), "", "", "tenant");
+        ClientPacket outside =
+                UdpCaller.request(client, attributes("Acct-Status-Type=Start", ADDRESS + "=192.0.2.9"), 0);
+        assertThat(decisions.mayAcknowledgeUncommitted(outside).join()).isFalse();
+        cluster.access.key("tenant", Role.READER, Credential.Limits.NONE);
+        assertThat(decisions.mayAcknowledgeUncommitted(outside).join()).isFalse();
+        cluster.access.key("tenant", Role.BNG, Credential.Limits.NONE);
+        assertThat(decisions.mayAcknowledgeUncommitted(outside).join()).isTrue();
+
+        access.shutOffBy(operation -> Problem.of(Reason.NODE_STOPPING, "left"));
+        assertThat(decisions.mayAcknowledgeUncommitted(outside).join()).isFalse();
+        access.shutOffBy(operation -> null);
+        cluster.access.revoke("tenant");
+        assertThat(decisions.mayAcknowledgeUncommitted(outside).join()).isFalse();
+    }
+
+    @Test
+    void report_namesItsPathAndMode() {
+        RadiusPacket report = decisions.reportOf(UdpCaller.request(client, attributes("Acct-Status-Type=Start"), 0));
+
+        assertThat(report.text(RadiusPacket.PATH)).isEqualTo("node n1");
+        assertThat(report.text(RadiusPacket.MODE)).isEqualTo("proxy");
     }
 
     @Test

@@ -52,6 +52,7 @@ final class RequestDispatcherTest {
     private final List<String> refusedLogins = new ArrayList<>();
     private RadiusClients clients = clients(RadiusClient.Mode.PROXY, false);
     private boolean canServe = true;
+    private int replicaChecks;
     /** If positive, a decision takes this much of the endpoint's thread, and the cluster is infinitely fast. */
     private Duration decisionCost = Duration.ZERO;
 
@@ -67,6 +68,12 @@ final class RequestDispatcherTest {
     private final FakeNetwork.FakeSocket accounting = listen(ACCOUNTING_REQUEST);
 
     private final class Cluster implements RadiusDecisions {
+        @Override
+        public CompletableFuture<Boolean> mayAcknowledgeUncommitted(ClientPacket request) {
+            replicaChecks++;
+            return CompletableFuture.completedFuture(request.isInterimUpdate());
+        }
+
         @Override
         public void onUpstreamReject(ClientPacket request, RadiusMessage reject) {
             refusedLogins.add("reject");
@@ -196,6 +203,53 @@ final class RequestDispatcherTest {
         assertThat(failDecision(1)).isEmpty();
         assertThat(send(report(2))).isEmpty();
         assertThat(only(decide(2)).message().code()).isEqualTo(ACCOUNTING_RESPONSE);
+    }
+
+    @Test
+    void dispensableReport_isAcknowledgedOnceItsCommitIsLateOrFails_butNeverBeforeBilling() {
+        assertThat(answer(only(send(update(1))), ACCOUNTING_RESPONSE)).isEmpty();
+        pass(0);
+        assertThat(decide(0)).hasSize(1);
+        assertThat(replicaChecks).isZero();
+
+        answer(only(send(update(2))), ACCOUNTING_RESPONSE);
+        answer(only(send(report(3))), ACCOUNTING_RESPONSE);
+        pass(1);
+        assertThat(only(network.take()).message().identifier()).isEqualTo(2);
+        assertThat(decide(1)).isEmpty();
+
+        Datagram forwarded = only(send(update(4)));
+        assertThat(failDecision(3)).isEmpty();
+        assertThat(only(answer(forwarded, ACCOUNTING_RESPONSE)).to()).isEqualTo(BNG);
+    }
+
+    @Test
+    void rateLimitedReport_isNotAcknowledged() {
+        answer(only(send(update(1))), ACCOUNTING_RESPONSE);
+        decisions
+                .get(0)
+                .completeExceptionally(
+                        Problem.of(Reason.RATE_LIMITED, "Too many.").exception());
+        assertThat(network.take()).isEmpty();
+        pass(1);
+        assertThat(network.take()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void interimUpdateBehindABacklog_isAcknowledged_andCommittedLaterWithAMajority(boolean hasMajority) {
+        clients = clients(RadiusClient.Mode.SHADOW, false);
+        int backlog = RequestDispatcher.DECISIONS_MAX + 1;
+        sendReports(0, backlog);
+        pass(2);
+        canServe = hasMajority;
+
+        accounting.deliver(BNG, signer.signRequest(update(1)));
+        pass(1);
+        assertThat(only(network.take()).to()).isEqualTo(BNG);
+        decide(0);
+        decide(1);
+        assertThat(decisions).hasSize(hasMajority ? backlog + 1 : backlog);
     }
 
     @Test
@@ -538,6 +592,11 @@ final class RequestDispatcherTest {
                 identifier,
                 ByteBuffer.allocate(16).putInt(nonce).array(),
                 List.of(attributes));
+    }
+
+    private static RadiusMessage update(int identifier) {
+        return new RadiusMessage(
+                ACCOUNTING_REQUEST, identifier, List.of(USER, Attribute.integer(Attribute.ACCT_STATUS_TYPE, 3)));
     }
 
     private static RadiusMessage report(int identifier) {

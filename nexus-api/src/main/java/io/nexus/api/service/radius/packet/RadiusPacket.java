@@ -29,6 +29,15 @@ import org.jspecify.annotations.Nullable;
  */
 public record RadiusPacket(
         Map<String, List<String>> attributes, String subscriber, String bngId, long receivedSeconds) {
+    /**
+     * The pseudo-attribute that names a report's <em>path</em>, its way into the cluster: {@code node n1} for the proxy,
+     * {@code node n1 from 10.0.0.5} for shadow mode, and {@code server 10.0.0.7} for rlm_rest. Only the transport sets it.
+     */
+    public static final String PATH = "Nexus-Path";
+
+    /** The pseudo-attribute that is {@code proxy} or {@code shadow} in a report over UDP. Only the transport sets it. */
+    public static final String MODE = "Nexus-Mode";
+
     private static final List<String> BNG_ID_ATTRIBUTES =
             List.of("NAS-Identifier", "NAS-IP-Address", "NAS-IPv6-Address");
     private static final Set<String> UPDATE_TYPES = Set.of("Interim-Update", "Alive", "3");

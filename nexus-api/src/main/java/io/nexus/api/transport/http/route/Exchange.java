@@ -23,6 +23,7 @@ import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Reason;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
@@ -92,6 +93,11 @@ public final class Exchange {
     /** Creates the context for a call of a service. */
     CallContext context() {
         return admission.context(deadlineNanos);
+    }
+
+    /** Returns the address of the HTTP peer. */
+    InetAddress source() {
+        return admission.source();
     }
 
     /** Returns the pools that the caller may see and change. */

@@ -1,6 +1,9 @@
 package io.nexus.api.transport.http.route;
 
+import com.google.common.net.InetAddresses;
+import io.nexus.api.common.concurrent.Scheduler;
 import io.nexus.api.error.Problem;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.radius.LoginOptions;
 import io.nexus.api.service.radius.RadiusAccess;
 import io.nexus.api.service.radius.RadiusAccounting;
@@ -8,6 +11,7 @@ import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.transport.http.json.RadiusJson;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.eclipse.jetty.http.HttpStatus;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +27,9 @@ public final class RadiusRoutes {
     public static final String ACCESS_PATH = "/api/v1/radius/access";
     public static final String ACCOUNTING_PATH = "/api/v1/radius/accounting";
 
+    private static final Pattern SERVER_NAME = Pattern.compile("[\\w.:-]{1,48}");
+
+    private final LateCommits lateCommits = new LateCommits(Scheduler.SYSTEM);
     private final RadiusAccess access;
     private final RadiusAccounting accounting;
 
@@ -57,7 +64,7 @@ public final class RadiusRoutes {
                 choice(exchange, "second_line", "reject", "allow"),
                 choice(exchange, "partial_login", "admit", "reject"));
         boolean isFreeRadius = !exchange.requestHeaders(SECTION_HEADER).isEmpty();
-        exchange.respond(access.accept(packet(exchange, 0), options, exchange.context()), attributes -> {
+        exchange.respond(access.accept(packet(exchange, 0, ""), options, exchange.context()), attributes -> {
             if (attributes.isEmpty() && options.acceptsUnmanaged()) {
                 exchange.empty(204);
             } else {
@@ -79,14 +86,31 @@ public final class RadiusRoutes {
     }
 
     private void accounting(Exchange exchange) {
-        RadiusPacket packet = packet(exchange, exchange.integer("received_at"));
+        RadiusPacket packet = packet(exchange, exchange.integer("received_at"), "server " + serverName(exchange));
+        String space = exchange.queryOrEmpty("space");
+        boolean failsIfLate = Boolean.TRUE.equals(choice(exchange, "late", "fail", "wait"));
+        CallContext context = exchange.context();
         exchange.respond(
-                accounting.report(packet, exchange.queryOrEmpty("space"), exchange.context()),
+                lateCommits.await(
+                        accounting.report(packet, space, context),
+                        () -> accounting.uncommitted().mayAcknowledge(packet, space, context),
+                        failsIfLate),
                 done -> exchange.empty(204));
     }
 
-    private static RadiusPacket packet(Exchange exchange, long receivedSeconds) {
+    private static String serverName(Exchange exchange) {
+        String name = exchange.query("server");
+        if (name != null && !SERVER_NAME.matcher(name).matches()) {
+            throw Problem.field("server", "must be at most 48 letters, digits or characters of _.:-")
+                    .exception();
+        }
+        return name == null ? InetAddresses.toAddrString(exchange.source()) : name;
+    }
+
+    private static RadiusPacket packet(Exchange exchange, long receivedSeconds, String path) {
         Map<String, List<String>> attributes = RadiusJson.parseAttributes(exchange.bodyBytes());
+        attributes.put(RadiusPacket.PATH, List.of(path));
+        attributes.remove(RadiusPacket.MODE);
         String source = exchange.queryOrEmpty("source");
         if (!source.isEmpty()) {
             attributes.put("Packet-Src-IP-Address", List.of(source));

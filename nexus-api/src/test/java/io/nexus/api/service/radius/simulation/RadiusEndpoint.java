@@ -76,7 +76,8 @@ final class RadiusEndpoint {
                         new RadiusServices(access, accounting),
                         node.access,
                         Duration.ofHours(1),
-                        new Meters(MetricNames.base())))
+                        new Meters(MetricNames.base()),
+                        "n1"))
                 : null;
     }
 
