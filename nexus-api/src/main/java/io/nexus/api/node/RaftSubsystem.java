@@ -185,7 +185,9 @@ public final class RaftSubsystem implements AutoCloseable {
                 dependencies.timestamps,
                 dependencies.random,
                 tuning.expiry(),
-                () -> featureLevel() < FeatureLevel.LEVEL_2 ? null : expiryLimits,
+                () -> featureLevel() < FeatureLevel.LEVEL_2
+                        ? null
+                        : expiryLimits.at(featureLevel(), isAnyMemberDown(dependencies)),
                 metrics);
         snapshots = new SnapshotScheduler(groups, tuning.snapshots(), metrics);
         supervisor = new GroupSupervisor(groups, dependencies.topology, fatal, metrics);
@@ -399,5 +401,11 @@ public final class RaftSubsystem implements AutoCloseable {
             return "this node";
         }
         return NodeEntry.nameOf(nodeId, peers.others());
+    }
+
+    /** A node that is out of touch may be acknowledging RADIUS reports that no leader sees. */
+    private static boolean isAnyMemberDown(Dependencies dependencies) {
+        ClusterPlan plan = dependencies.topology.get();
+        return plan != null && plan.nodes().stream().anyMatch(node -> !dependencies.alive.test(node.nodeId()));
     }
 }

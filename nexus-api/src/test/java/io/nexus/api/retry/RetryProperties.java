@@ -106,6 +106,9 @@ final class RetryProperties {
             // Nodes propose these for lease expiry, and a duplicate stores the same values.
             "SetLimits",
             "RelayHeartbeat",
+            "DoubtRestart",
+            // Only wraps an allocation in a pool that RADIUS uses: RadiusSuspectHttpTest.
+            "LastResort",
             // Of the RPCs without a request id.
             "RestoreRows",
             "NoteRecords",

@@ -155,7 +155,9 @@ class RequestHashTest {
         Scope scope = Scope.of(limits, cluster.directory, cluster.catalogueDirectory.catalogueDirectory());
         CallContext limited = cluster.contexts.create(scope, LocalCluster.deadlineNanos());
         check(cluster.pools.unreserve("p", "10.0.0.9", ID, limited), "60a81f08ad55f7f8 1e7daaae");
-        check(cluster.allocations.lineLeases().remember(1, 2, 3, limited), "2c4532758dbbd39c 00000000");
+        check(
+                cluster.allocations.lineLeases().remember(1, 2, new DedupCommand.Pin(List.of(3L)), limited),
+                "2c4532758dbbd39c 00000000");
     }
 
     @Test

@@ -20,10 +20,11 @@ import org.jspecify.annotations.Nullable;
  *   <li>A draining pool, or the pool's limit for one subscriber, refuses the request.
  *   <li>A requested unit is granted or refused, and no other is offered in its place.
  *   <li>The subscriber's reserved unit, unless it is quarantined or another of the subscriber's clients uses it.
- *   <li>The unit that the subscriber had before, so that a redial keeps its address.
+ *   <li>The suspect unit of a login's line, or the unit that the subscriber had before, so that a redial keeps its address.
  *   <li>The next free unit by the pool's policy.
  *   <li>The unit whose soft hold is oldest, once its quarantine is over; then one whose strict hold has ended.
  *   <li>An expired lease that the {@link ExpiryGuard} does not keep, so that late expiry refuses nobody.
+ *   <li>A suspect unit, which a session may still use ({@link SuspectSelector}).
  * </ol>
  *
  * <p>In a pool with {@linkplain io.nexus.statemachine.model.BlockLayout blocks}, a request with a gateway id first tries
@@ -153,6 +154,11 @@ final class AddressSelector {
      * free unit by policy, a unit whose hold may be overridden or has ended, and an expired lease.
      */
     private Selection selectAny(PoolState pool, Request request) {
+        SuspectSelector suspects = transaction.suspectSelector();
+        long own = suspects.own(pool);
+        if (own != UnitBitmap.NONE) {
+            return new Selected(Prospect.RETURNED, own);
+        }
         UnitState previous = request.current;
         if (previous != null
                 && (pool.plan().isWithheld(previous.unit())
@@ -180,13 +186,22 @@ final class AddressSelector {
         if (kept != null && kept.freeAtMillis() <= transaction.clockMillis()) {
             return new Selected(Prospect.YIELDED, keptUnit);
         }
-        long expiredUnit = firstExpired(pool, request.holder);
+        long expiredUnit = firstExpired(pool, request.holder, false);
         if (expiredUnit != UnitBitmap.NONE) {
             return new Selected(Prospect.YIELDED, expiredUnit);
+        }
+        Selection suspect = suspects.last(pool);
+        if (suspect != null) {
+            return suspect;
+        }
+        expiredUnit = firstExpired(pool, request.holder, true);
+        if (expiredUnit != UnitBitmap.NONE) {
+            return suspects.reuse(expiredUnit, transaction.clockMillis());
         }
         long availableAtMillis = Math.min(
                 yielding == null ? Long.MAX_VALUE : yielding.restedAtMillis(),
                 kept == null ? Long.MAX_VALUE : kept.freeAtMillis());
+        availableAtMillis = Math.min(availableAtMillis, suspects.reusableAtMillis(pool));
         return poolFull(pool, availableAtMillis == Long.MAX_VALUE ? 0 : availableAtMillis - transaction.clockMillis());
     }
 
@@ -237,14 +252,18 @@ final class AddressSelector {
     }
 
     /** Returns one of the earliest expired leases whose unit would be available to the subscriber if it ended now. */
-    private long firstExpired(PoolState pool, Identity holder) {
+    private long firstExpired(PoolState pool, Identity holder, boolean acceptsSuspect) {
         for (UnitState lease : transaction.expiredLeases(pool, EXPIRED_CANDIDATES_MAX)) {
             long unit = lease.unit();
             boolean isOnlyExpired = pool.gatewayIds().cutoffOf(lease.row()) == null; // false if a BNG release ended it
             boolean isUnrestricted =
                     !pool.plan().isWithheld(unit) && pool.reservations().claimantOf(unit) == null;
             FormerRow former = Remains.released(lease, transaction.clockMillis(), transaction);
-            if (isOnlyExpired && isUnrestricted && !isKept(lease) && rejection(pool, unit, former, holder) == null) {
+            if (isOnlyExpired
+                    && isUnrestricted
+                    && !isKept(lease)
+                    && (acceptsSuspect || transaction.suspects().inferExpiry(lease) == null)
+                    && rejection(pool, unit, former, holder) == null) {
                 return unit;
             }
         }
@@ -301,6 +320,7 @@ final class AddressSelector {
         }
         return switch (former.kind()) {
             case DECLINED -> Rejections.declined(pool, unit);
+            case SUSPECT -> rejection(pool, unit, former.withoutSuspicion(), holder);
             case RESTING -> Rejections.quarantined(pool, unit);
             case YIELDING ->
                 former.holder().equals(holder) || former.restedAtMillis() <= now

@@ -28,6 +28,7 @@ final class AllocateHandler {
     private final RenewHandler renewHandler;
     private final ReleaseHandler releaseHandler;
     private final AddressSelector selector;
+    private final boolean isForReports;
 
     AllocateHandler(
             BatchTransaction transaction,
@@ -50,6 +51,7 @@ final class AllocateHandler {
         this.bngReleases = bngReleases;
         this.renewHandler = renewHandler;
         this.releaseHandler = releaseHandler;
+        this.isForReports = isForReports;
         this.selector = new AddressSelector(transaction, isForReports);
     }
 
@@ -164,6 +166,9 @@ final class AllocateHandler {
         UnitState target = transaction.unit(pool, selected.unit());
         if (target.isAllocated()) {
             releaseHandler.expire(target); // the selector chose an expired lease
+        }
+        if (!isForReports) {
+            transaction.suspectSelector().taking(target);
         }
         AllocationRow row = newRow(
                 commandId, request, pool.nextCausalLength(), request.isOffer ? offerStage(former) : Stage.ACTIVE);

@@ -5,6 +5,7 @@ import io.nexus.statemachine.command.BlockCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.command.Outcome.Rejected;
@@ -115,7 +116,8 @@ final class BatchDispatcher {
         if (recovering != null) {
             return recovering;
         }
-        return retryHandler.apply(commandId, proposed, inner -> dispatch(commandId, inner));
+        transaction.beginCommand(checked instanceof Command.Allocate || LastResort.isIn(proposed));
+        return retryHandler.apply(commandId, proposed, inner -> dispatch(commandId, command));
     }
 
     void handOverDisputed() {
@@ -156,6 +158,11 @@ final class BatchDispatcher {
             return dispatchSession(commandId, session);
         } else if (command instanceof BlockCommand block) {
             return new BlockHandler(transaction).apply(block, pools.get(block.instance()));
+        } else if (command instanceof ExpiryCommand.DoubtRestart doubt) {
+            PoolState pool = pools.get(doubt.instance());
+            return pool != null && transaction.suspects().doubtRestart(pool, doubt.bng())
+                    ? Accepted.CHANGED
+                    : Accepted.UNCHANGED;
         } else if (command instanceof ExpiryCommand expiryCommand) {
             return state.guard.apply(expiryCommand);
         } else if (command instanceof DedupCommand.Pin pin) {

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator;
 
+import io.nexus.statemachine.allocator.session.RuleListener;
 import io.nexus.statemachine.allocator.session.SessionList;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.EndReason;
@@ -53,6 +54,8 @@ final class BatchTransaction implements AutoCloseable {
     private final List<UnitState> changedInOrder = new ArrayList<>();
     private final PoolUpdates pools;
     private final HistoryUpdates history;
+    private final SuspectAddresses suspects;
+    private SuspectSelector suspectSelector = new SuspectSelector(this, true);
     private final List<DisputedUnit> disputed = new ArrayList<>();
     /** A command asks for its unit several times, and the stored rows do not change during a batch. */
     private @Nullable StoredRow lastRead;
@@ -70,7 +73,9 @@ final class BatchTransaction implements AutoCloseable {
             CrowdedNames crowds,
             long clockMillis,
             int incarnation,
-            long seq) {
+            long seq,
+            RuleListener listener) {
+        this.suspects = new SuspectAddresses(this, listener);
         this.rows = rows;
         this.subscribers = new SubscriberSearch(this, rows.holders(), crowds);
         this.expiry = expiry;
@@ -90,6 +95,18 @@ final class BatchTransaction implements AutoCloseable {
 
     ExpiryGuard guard() {
         return guard;
+    }
+
+    SuspectAddresses suspects() {
+        return suspects;
+    }
+
+    SuspectSelector suspectSelector() {
+        return suspectSelector;
+    }
+
+    void beginCommand(boolean mayReuseSuspects) {
+        suspectSelector = new SuspectSelector(this, mayReuseSuspects);
     }
 
     int incarnation() {

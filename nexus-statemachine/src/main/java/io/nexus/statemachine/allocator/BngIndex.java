@@ -19,9 +19,31 @@ final class BngIndex {
     private static final long UNIT_MAX = 0xffff_ffffL;
 
     private final Map<Bng, RoaringBitmap> units = new HashMap<>();
+    private final Map<Bng, Map<Long, Integer>> sessionsByPath = new HashMap<>(); // never iterated
+
+    /** Counts the BNG's reporting sessions with this {@link SessionTiming#path}. */
+    long sessionsOn(Bng bng, long path) {
+        return sessionsByPath.getOrDefault(bng, Map.of()).getOrDefault(path, 0);
+    }
+
+    private void count(@Nullable UnitRow row, int by) {
+        if (row instanceof AllocationRow lease) {
+            for (AccountingSession session : lease.usage().sessions()) {
+                if (session.isReporting()) {
+                    Map<Long, Integer> paths = sessionsByPath.computeIfAbsent(session.bng(), bng -> new HashMap<>());
+                    paths.merge(session.timing().path(), by, (count, more) -> count + more == 0 ? null : count + more);
+                    if (paths.isEmpty()) {
+                        sessionsByPath.remove(session.bng());
+                    }
+                }
+            }
+        }
+    }
 
     /** Returns true if the unit has joined or left a BNG. */
     boolean changed(long unit, @Nullable UnitRow before, @Nullable UnitRow after) {
+        count(after, 1);
+        count(before, -1);
         List<Bng> was = bngsOf(before);
         List<Bng> is = bngsOf(after);
         if (was.equals(is)) {

@@ -11,6 +11,7 @@ import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.Suspicion;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -66,12 +67,13 @@ final class BngRestartHandler {
                 && row.type() != AllocType.PERMANENT
                 && isBeforeRestart(row.renewedAtMillis(), 0, command);
         if (ends) {
-            writer.end(lease, EndReason.GATEWAY_RELEASED);
+            writer.end(lease, EndReason.GATEWAY_RELEASED, infer(lease, command));
         }
         return ends;
     }
 
     private boolean endSessions(UnitState lease, EndBngSessions command) {
+        Suspicion suspicion = infer(lease, command);
         SessionList sessions = transaction.sessions(lease);
         boolean endsOwnSession = sessions
                 .take(session -> BngIndex.isIndexed(session)
@@ -85,7 +87,7 @@ final class BngRestartHandler {
                     && isBeforeRestart(session, command));
         }
         writer.write(lease, sessions.toUsage(lease.row().usage().binding()));
-        return endsOwnSession && writer.endIfUnused(lease, EndReason.GATEWAY_RELEASED);
+        return endsOwnSession && writer.endIfUnused(lease, EndReason.GATEWAY_RELEASED, suspicion);
     }
 
     private boolean isBeforeRestart(AccountingSession session, EndBngSessions command) {
@@ -102,5 +104,11 @@ final class BngRestartHandler {
         boolean isOld = now - byTimestamp >= EVENT_AGE_MILLIS_MIN;
         return millis < command.restartedAtMillis()
                 && (!isOld || millis < byTimestamp - SessionTracker.CLOCK_SLACK_MILLIS);
+    }
+
+    private @Nullable Suspicion infer(UnitState lease, EndBngSessions command) {
+        Suspicion suspicion =
+                transaction.suspects().infer(Suspicion.Cause.RESTART, command.bng(), lease.pool(), lease.row());
+        return suspicion != null && command.isDoubtful() ? suspicion.reserved() : suspicion;
     }
 }

@@ -4,6 +4,9 @@ import io.nexus.statemachine.allocator.session.SessionLiveness;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.Invariant;
+import io.nexus.statemachine.model.ReportTiming;
+import io.nexus.statemachine.model.SessionTiming;
+import io.nexus.statemachine.rows.BngPaths;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.BngRow.Heard;
 import io.nexus.statemachine.storage.RowUpdate;
@@ -49,7 +52,8 @@ final class BngTable {
     BngRow touch(Bng bng, long requestedMillis, long nowMillis) {
         BngRow row = rows.get(bng);
         if (row == null) {
-            row = new BngRow(bng, null, 0, 0, 0, requestedMillis, 0, new Heard(nowMillis, nowMillis, 0, 0));
+            row = new BngRow(
+                    bng, null, 0, 0, 0, requestedMillis, 0, new Heard(nowMillis, nowMillis, 0, 0), BngPaths.NONE);
         }
         put(row);
         return row;
@@ -77,7 +81,8 @@ final class BngTable {
                     nowMillis,
                     requestedMillis,
                     observedMillis > 0 ? observedMillis : row.observedMillis(),
-                    row.heard()));
+                    row.heard(),
+                    row.paths()));
         }
     }
 
@@ -101,15 +106,18 @@ final class BngTable {
                     row.reportedAtMillis(),
                     row.requestedMillis(),
                     row.observedMillis(),
-                    row.heard()));
+                    row.heard(),
+                    row.paths()));
         }
     }
 
     /** Extends the BNG's heard period. Returns the identities whose silent sessions may have lapsed as a result. */
-    List<Bng> heard(Bng bng, Heartbeat heartbeat, long nowMillis) {
+    List<Bng> heard(Bng bng, Heartbeat heartbeat, @Nullable String path, long nowMillis) {
         List<Bng> proven = new ArrayList<>();
         for (BngRow row : identitiesOf(bng)) {
-            BngRow next = withHeard(row, extended(row, heartbeat, nowMillis - heartbeat.ageMillis()));
+            long atMillis = nowMillis - heartbeat.ageMillis();
+            BngRow next = withHeard(row, extended(row, heartbeat, atMillis))
+                    .withPaths(extendedPath(row, path, heartbeat, atMillis));
             if (!next.equals(row)) {
                 put(next);
                 long heardMillis = next.heard().untilMillis() - next.heard().sinceMillis();
@@ -119,6 +127,38 @@ final class BngTable {
             }
         }
         return proven;
+    }
+
+    private static BngPaths extendedPath(BngRow row, @Nullable String name, Heartbeat heartbeat, long atMillis) {
+        BngPaths.Path path = name == null ? null : row.paths().find(SessionTiming.pathId(name));
+        if (path == null || atMillis - path.untilMillis() < BngRow.PRECISION_MILLIS) {
+            return row.paths();
+        }
+        long interval = Math.max(row.expectedMillis(), heartbeat.intervalMillis());
+        long since = ReportInterval.isWithin(atMillis - path.untilMillis(), interval) ? path.sinceMillis() : atMillis;
+        return row.paths().with(new BngPaths.Path(path.name(), path.sessions(), since, atMillis));
+    }
+
+    /** Records how a report of a touched BNG came. Only a measured session needs its path listed. */
+    void arrived(Bng bng, ReportTiming timing, boolean isMeasured, long nowMillis) {
+        BngRow row = Objects.requireNonNull(rows.get(bng));
+        BngPaths paths = row.paths();
+        if (isMeasured && paths.find(SessionTiming.pathId(timing.path())) == null) {
+            paths = paths.with(new BngPaths.Path(timing.path(), 0, nowMillis, nowMillis));
+        }
+        rows.put(
+                bng,
+                row.withPaths(
+                        new BngPaths(paths.all(), paths.unmeasured(), timing.isCopy(), paths.disprovedAtMillis())));
+    }
+
+    /** Records that a session of the BNG has reported after Nexus had taken it for ended. */
+    void disproved(Bng bng, long nowMillis) {
+        BngRow row = rows.get(bng);
+        if (row != null) {
+            BngPaths paths = row.paths();
+            put(row.withPaths(new BngPaths(paths.all(), paths.unmeasured(), paths.isCopied(), nowMillis)));
+        }
     }
 
     private static Heard extended(BngRow row, Heartbeat heartbeat, long atMillis) {
@@ -184,11 +224,12 @@ final class BngTable {
                 row.reportedAtMillis(),
                 row.requestedMillis(),
                 row.observedMillis(),
-                heard);
+                heard,
+                row.paths());
     }
 
     /** Appends the changes of this batch. A BNG without sessions in the pool loses its row. */
-    void write(int instance, BngIndex index, List<RowUpdate> updates) {
+    void write(int instance, BngIndex index, boolean hasPaths, List<RowUpdate> updates) {
         touched.forEach((bng, stored) -> {
             BngRow row = Invariant.present(rows.remove(bng), "a touched BNG of pool %d has no row", instance);
             withAlias.remove(bng);
@@ -203,7 +244,8 @@ final class BngTable {
                             row.reportedAtMillis(),
                             row.requestedMillis(),
                             row.observedMillis(),
-                            row.heard());
+                            row.heard(),
+                            hasPaths ? row.paths().counted(path -> index.sessionsOn(bng, path)) : row.paths());
             if (next != null) {
                 load(next);
             }

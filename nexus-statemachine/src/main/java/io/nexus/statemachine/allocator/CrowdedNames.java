@@ -64,7 +64,7 @@ final class CrowdedNames {
     }
 
     private void change(PoolState pool, long unit, @Nullable UnitRow row, int by) {
-        if (row != null && SubscriberSearch.belongsTo(row, row.holder())) {
+        if (row != null && SubscriberSearch.isIndexed(row)) {
             names.computeIfPresent(row.holder().subscriber(), (name, byPool) -> {
                 byPool.computeIfAbsent(pool.instance(), instance -> new Lines()).change(unit, row, by);
                 int rows = byPool.values().stream().mapToInt(Lines::rows).sum();

@@ -1,6 +1,6 @@
 package io.nexus.statemachine.allocator;
 
-import io.nexus.statemachine.allocator.legacy.ClockLiveness;
+import io.nexus.statemachine.allocator.legacy.RulesByLevel;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ExpiryCommand;
@@ -8,6 +8,7 @@ import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -24,7 +25,7 @@ import org.roaringbitmap.RoaringBitmap;
 
 /**
  * Keeps a segment's leases past their deadlines while their holders cannot be heard. It is active once the segment has an
- * {@link ExpiryGuardRow}; until then, as in every log of a released feature level, the deadline alone ends a lease.
+ * {@link ExpiryGuardRow}; until then, as below feature level 2, the deadline alone ends a lease.
  *
  * <ul>
  *   <li>A lease with RADIUS sessions stays while {@link SessionLiveness} takes one of them for live.
@@ -33,7 +34,7 @@ import org.roaringbitmap.RoaringBitmap;
  *
  * <p>The log shows an outage as a gap between two entries in which a leader would have proposed something. A lease that
  * stays costs no write: the {@link ExpiryIndex} sets it aside until the evidence changes. An instance lives as long as the
- * engine and is single-threaded, except that any thread may call {@link #row}.
+ * engine and is single-threaded, except that any thread may call {@link #row} and {@link #needed}.
  */
 final class ExpiryGuard {
     /** A leader proposes the expiry of a lease well within this time. */
@@ -50,6 +51,7 @@ final class ExpiryGuard {
     private final Map<Integer, PoolState> touched = new TreeMap<>();
     private @Nullable ExpiryGuardRow stored;
     private volatile @Nullable ExpiryGuardRow row;
+    private volatile boolean hasSeenSessions;
     private long nowMillis;
 
     ExpiryGuard(Map<Integer, PoolState> pools, ExpiryIndex expiry) {
@@ -67,6 +69,15 @@ final class ExpiryGuard {
     @Nullable
     ExpiryGuardRow row() {
         return row;
+    }
+
+    void onBngRowLoaded() {
+        hasSeenSessions = true;
+    }
+
+    /** Returns the limits that a leader should set. A segment without RADIUS sessions has nothing to suspend. */
+    ExpiryLimits needed(ExpiryLimits configured) {
+        return configured.at(configured.featureLevel(), configured.isSuspended() && hasSeenSessions);
     }
 
     /* --------------- outages --------------- */
@@ -87,7 +98,7 @@ final class ExpiryGuard {
         if (isOutage) {
             startGrace(previousMillis);
         } else if (graceEnds != 0 && graceEnds <= clockMillis) {
-            row = new ExpiryGuardRow(current.limits(), current.outageBeganMillis(), current.outageEndedMillis(), 0);
+            row = current.withOutage(current.outageBeganMillis(), current.outageEndedMillis(), 0);
             expiry.resumeAll();
         }
     }
@@ -103,23 +114,25 @@ final class ExpiryGuard {
         if (current != null) {
             long began =
                     current.graceEndsMillis() == 0 ? sinceMillis : Math.min(sinceMillis, current.outageBeganMillis());
-            row = new ExpiryGuardRow(
-                    current.limits(),
-                    began,
-                    nowMillis,
-                    nowMillis + current.limits().graceMillis());
+            row = current.withOutage(
+                    began, nowMillis, nowMillis + current.limits().graceMillis());
         }
     }
 
     /* --------------- commands --------------- */
 
-    /** Activates the guard unless it is active. Every command of feature level 2 does that. */
+    /** Activates the guard, or raises it to this feature level. Every command of level 2 or higher does that. */
     void activate(BatchTransaction transaction, Command command) {
-        if (row != null) {
+        int level = command.requiredFeatureLevel();
+        ExpiryGuardRow current = row;
+        if (current != null) {
+            if (level > current.limits().featureLevel()) {
+                row = current.withLimits(current.limits().at(level, false), nowMillis);
+            }
             return;
         }
         ExpiryLimits limits = command instanceof ExpiryCommand.SetLimits set ? set.limits() : ExpiryLimits.DEFAULT;
-        row = new ExpiryGuardRow(limits, 0, 0, 0);
+        row = new ExpiryGuardRow(limits.at(level, limits.isSuspended()));
         if (expiry.anyBetween(0, nowMillis - PROPOSAL_MILLIS_MAX, this::hasLease)) {
             startGrace(0); // they come from a backup, or the segment has had an outage that it could not record
         }
@@ -137,23 +150,25 @@ final class ExpiryGuard {
             PoolState pool = pools.get(relay.instance());
             BngRow bng = pool == null ? null : pool.bngTable().get(relay.bng());
             if (pool != null && bng != null && bng.acceptsRelays()) {
-                heard(pool, relay.bng(), relay.heartbeat());
+                heard(pool, relay.bng(), relay.heartbeat(), relay.path());
             }
             return Outcome.Accepted.UNCHANGED;
         }
         ExpiryLimits limits = ((ExpiryCommand.SetLimits) command).limits();
-        row = new ExpiryGuardRow(
-                limits, current.outageBeganMillis(), current.outageEndedMillis(), current.graceEndsMillis());
+        row = current.withLimits(limits, nowMillis);
         return limits.equals(current.limits()) ? Outcome.Accepted.UNCHANGED : Outcome.Accepted.CHANGED;
     }
 
     /* --------------- leases --------------- */
 
     SessionLiveness liveness(PoolState pool) {
+        return RulesByLevel.liveness(nowMillis, row, pool.bngTable()::get);
+    }
+
+    /** True from feature level 3 on, where an inference makes an address suspect, and BNG rows have paths. */
+    boolean tracksEvidence() {
         ExpiryGuardRow current = row;
-        return current == null
-                ? new ClockLiveness(nowMillis)
-                : new SessionLiveness(nowMillis, current, pool.bngTable()::get);
+        return current != null && current.limits().featureLevel() >= FeatureLevel.LEVEL_3;
     }
 
     /** True if a lease that has passed its deadline must stay. */
@@ -205,19 +220,20 @@ final class ExpiryGuard {
 
     /** Returns the pool's BNG rows for a change. */
     BngTable bngs(PoolState pool) {
+        hasSeenSessions = true;
         touched.put(pool.instance(), pool);
         return pool.bngTable();
     }
 
-    void heard(PoolState pool, Bng bng, Heartbeat heartbeat) {
-        for (Bng proven : bngs(pool).heard(bng, heartbeat, nowMillis)) {
+    void heard(PoolState pool, Bng bng, Heartbeat heartbeat, @Nullable String path) {
+        for (Bng proven : bngs(pool).heard(bng, heartbeat, path, nowMillis)) {
             expiry.resume(pool.instance(), pool.bngs().unitsOf(proven));
         }
     }
 
     /** Appends this batch's changes to the guard's row and the BNG rows. */
     void write(List<RowUpdate> updates) {
-        touched.forEach((instance, pool) -> pool.bngTable().write(instance, pool.bngs(), updates));
+        touched.forEach((instance, pool) -> pool.bngTable().write(instance, pool.bngs(), tracksEvidence(), updates));
         touched.clear();
         ExpiryGuardRow current = row;
         if (current != null && !current.equals(stored)) {

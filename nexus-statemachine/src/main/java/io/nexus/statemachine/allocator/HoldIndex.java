@@ -1,9 +1,14 @@
 package io.nexus.statemachine.allocator;
 
 import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.model.UnitRange;
 import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.Suspicion;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongPredicate;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -15,7 +20,25 @@ final class HoldIndex {
     private final RoaringBitmap units = new RoaringBitmap();
     private final ReuseQueue yielding = new ReuseQueue();
     private final ReuseQueue kept = new ReuseQueue();
+    private final ReuseQueue suspect = new ReuseQueue();
+    private final Map<Bng, RoaringBitmap> trustedRestarts = new HashMap<>(); // never iterated
     private long count;
+    private long suspectCount;
+
+    long suspectCount() {
+        return suspectCount;
+    }
+
+    /** Returns the suspect unit that another line may get first. */
+    long firstSuspect(LongPredicate isInUse) {
+        return suspect.first(isInUse);
+    }
+
+    /** Returns a unit that a restart of the BNG has made suspect without reserving it, or {@link UnitBitmap#NONE}. */
+    long firstOfRestart(Bng bng) {
+        RoaringBitmap ofBng = trustedRestarts.get(bng);
+        return ofBng == null ? UnitBitmap.NONE : Integer.toUnsignedLong(ofBng.first());
+    }
 
     long count() {
         return count;
@@ -49,6 +72,7 @@ final class HoldIndex {
     void stopSkipping(UnitRange range) {
         yielding.stopSkipping(range);
         kept.stopSkipping(range);
+        suspect.stopSkipping(range);
     }
 
     /** Excludes the units that the plan withholds from {@link #firstYielding} and {@link #firstKept}. */
@@ -59,12 +83,18 @@ final class HoldIndex {
         }
         yielding.withhold(withheld);
         kept.withhold(withheld);
+        suspect.withhold(withheld);
     }
 
     void add(long unit, FormerRow former) {
         Invariant.check(units.checkedAdd((int) unit), "unit %d is already in the hold index", unit);
         count++;
         switch (former.kind()) {
+            case SUSPECT -> {
+                suspect.add(unit, former.reusableAtMillis());
+                suspectCount++;
+                flipRestart(unit, former);
+            }
             case KEPT -> kept.add(unit, former.freeAtMillis());
             case YIELDING, RESTING -> yielding.add(unit, former.restedAtMillis());
             case DECLINED -> {}
@@ -75,9 +105,26 @@ final class HoldIndex {
         Invariant.check(units.checkedRemove((int) unit), "unit %d is not in the hold index", unit);
         count--;
         switch (former.kind()) {
+            case SUSPECT -> {
+                suspect.remove(unit, former.reusableAtMillis());
+                suspectCount--;
+                flipRestart(unit, former);
+            }
             case KEPT -> kept.remove(unit, former.freeAtMillis());
             case YIELDING, RESTING -> yielding.remove(unit, former.restedAtMillis());
             case DECLINED -> {}
+        }
+    }
+
+    /** Adds the unit to those of its restart, or removes it if it is among them. */
+    private void flipRestart(long unit, FormerRow former) {
+        Suspicion suspicion = Objects.requireNonNull(former.suspicion());
+        if (suspicion.trustsRestart()) {
+            RoaringBitmap ofBng = trustedRestarts.computeIfAbsent(suspicion.bng(), bng -> new RoaringBitmap());
+            ofBng.flip((int) unit);
+            if (ofBng.isEmpty()) {
+                trustedRestarts.remove(suspicion.bng());
+            }
         }
     }
 }

@@ -4,6 +4,8 @@ import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.Suspicion;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes changed sessions into a lease's row, and ends the lease when its last session is gone. Lives for one batch.
@@ -15,25 +17,25 @@ record LeaseUsageWriter(BatchTransaction transaction, CommandDeduplicator dedupl
         }
     }
 
-    /** Returns true if the lease ended. */
-    boolean endIfUnused(UnitState lease, EndReason reason) {
-        if (!mayEnd(lease)) {
+    /** Ends the lease by this inference, or with null by proof. Returns true if it ended. */
+    boolean endIfUnused(UnitState lease, EndReason reason, @Nullable Suspicion suspicion) {
+        if (!mayEnd(lease, suspicion != null && suspicion.cause() == Suspicion.Cause.RESTART)) {
             return false;
         }
-        end(lease, reason);
+        end(lease, reason, suspicion);
         return true;
     }
 
-    void end(UnitState lease, EndReason reason) {
+    void end(UnitState lease, EndReason reason, @Nullable Suspicion suspicion) {
         deduplicator.rememberEnd(lease, transaction.clockMillis());
-        transaction.end(lease, Remains.released(lease, transaction.clockMillis(), transaction), reason);
+        transaction.suspects().end(lease, reason, suspicion);
     }
 
     /** Frees an address that no BNG was ever given, so it needs neither a hold nor a quarantine. */
     void discardIfUnused(UnitState lease) {
         if (lease.row().usage().foreignUseUntilMillis() != 0) {
-            endIfUnused(lease, EndReason.UNCONFIRMED);
-        } else if (mayEnd(lease)) {
+            endIfUnused(lease, EndReason.UNCONFIRMED, null);
+        } else if (mayEnd(lease, false)) {
             deduplicator.rememberEnd(lease, transaction.clockMillis());
             transaction.end(lease, null, EndReason.UNCONFIRMED);
         }
@@ -41,15 +43,15 @@ record LeaseUsageWriter(BatchTransaction transaction, CommandDeduplicator dedupl
 
     /**
      * A permanent allocation stays, and so does a lease that an API call has moved to another gateway. A lease with an
-     * imported identity stays until it expires, so that its line gets it back.
+     * imported identity stays until it expires, so that its line gets it back, unless a restart makes it suspect.
      */
-    private boolean mayEnd(UnitState lease) {
+    private boolean mayEnd(UnitState lease, boolean isSuspectRestart) {
         AllocationRow row = lease.row();
         LeaseUsage.Binding binding = row.usage().binding();
         return binding != null
                 && binding.isAt(row.attachment().gateway())
                 && row.type() != AllocType.PERMANENT
-                && !ImportedLeases.hasImportedIdentity(row)
+                && (isSuspectRestart || !ImportedLeases.hasImportedIdentity(row))
                 && !transaction.guard().liveness(lease.pool()).isInUse(row);
     }
 }

@@ -10,6 +10,7 @@ import io.nexus.statemachine.allocator.session.RuleListener;
 import io.nexus.statemachine.allocator.session.SessionList;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
 import io.nexus.statemachine.allocator.session.SessionStates;
+import io.nexus.statemachine.allocator.session.SuspectClaim;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
@@ -31,10 +32,12 @@ import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.LineKeys;
+import io.nexus.statemachine.rows.Suspicion;
 import io.nexus.statemachine.rows.UnitRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -85,6 +88,10 @@ final class LoginHandler {
         if (rejection != null) {
             return rejection;
         }
+        List<UnitState> suspects = filter(rows, unit -> unit.suspicion() != null);
+        boolean hasOthers = leases.size() + suspects.size() > 1
+                || any(targets, pool -> transaction.subscribers().isCrowded(pool, holder.subscriber()));
+        transaction.suspectSelector().forLogin(suspects, unit -> claimOn(unit, holder, rules, hasOthers));
         UnitRow before = rowOf(holder, rows);
         Outcome outcome = engine.apply(command.step());
         if (!(outcome instanceof Accepted accepted)) {
@@ -99,6 +106,13 @@ final class LoginHandler {
         }
         record(lease, before, command.attempt(), rules);
         return Accepted.of(accepted.changed(), lease.allocation());
+    }
+
+    private SuspectClaim claimOn(UnitState unit, Identity holder, LoginRules rules, boolean isNameShared) {
+        Suspicion suspicion = Objects.requireNonNull(unit.suspicion());
+        return suspicion.lease().holder().subscriber().equals(holder.subscriber())
+                ? rules.claimOn(suspicion, isNameShared, transaction.guard().liveness(unit.pool()))
+                : SuspectClaim.OTHER_LINE;
     }
 
     private List<PoolState> openPools(List<CommandScope> scopes) {
@@ -140,7 +154,7 @@ final class LoginHandler {
         UnitRow found = null;
         for (UnitState unitState : rows) {
             UnitRow row = unitState.currentRow();
-            if (row != null && row.holder().equals(holder) && !(found instanceof AllocationRow)) {
+            if (SubscriberSearch.belongsTo(row, holder) && !(found instanceof AllocationRow)) {
                 found = row;
             }
         }
@@ -233,7 +247,9 @@ final class LoginHandler {
                 binding = existingBinding;
             }
         }
-        sessions.add(SessionStates.pending(attempt, before, transaction.clockMillis()));
+        rules.supersede(sessions);
+        sessions.add(SessionStates.pending(
+                attempt, before, transaction.suspectSelector().hasTaken(), transaction.clockMillis()));
         writer.write(lease, sessions.toUsage(binding.at(lease.row().attachment().gateway())));
     }
 
@@ -261,11 +277,14 @@ final class LoginHandler {
                 continue;
             }
             changed = true;
+            // The address may have been suspect before this login.
+            Suspicion suspicion =
+                    transaction.suspects().infer(Suspicion.Cause.NO_START, login.bng(), pool, lease.row());
             writer.write(lease, sessions.toUsage(lease.row().usage().binding()));
             if (login.state() == State.PENDING_CREATOR) {
                 writer.discardIfUnused(lease);
             } else if (login.state() == State.PENDING) {
-                writer.endIfUnused(lease, EndReason.RELEASED);
+                writer.endIfUnused(lease, EndReason.RELEASED, suspicion);
             }
         }
         return changed ? Accepted.CHANGED : Accepted.UNCHANGED;

@@ -386,7 +386,8 @@ final class PoolState {
 
     CountersRow counters() {
         long leaving = ShrinkHandler.countOutside(this);
-        return new CountersRow(floor, cursor, allocated, plan.allocatable(), holds.count(), crossed, leaving);
+        return new CountersRow(
+                floor, cursor, allocated, plan.allocatable(), holds.count(), crossed, leaving, holds.suspectCount());
     }
 
     void setRestoring(boolean isRestoring) { // during a restore, the backup's crossed threshold stays

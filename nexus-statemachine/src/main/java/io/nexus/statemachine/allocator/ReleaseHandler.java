@@ -176,9 +176,7 @@ final class ReleaseHandler {
             return Accepted.UNCHANGED;
         }
         Allocation allocation = unitState.allocation();
-        deduplicator.rememberEnd(unitState, transaction.clockMillis());
-        transaction.end(
-                unitState, Remains.released(unitState, transaction.clockMillis(), transaction), EndReason.UNCONFIRMED);
+        expire(unitState);
         return Accepted.of(true, allocation);
     }
 
@@ -213,7 +211,7 @@ final class ReleaseHandler {
     void expire(UnitState unitState) {
         deduplicator.rememberEnd(unitState, transaction.clockMillis());
         EndReason reason = unitState.row().stage().isOffer() ? EndReason.UNCONFIRMED : EndReason.EXPIRED;
-        transaction.end(unitState, Remains.released(unitState, transaction.clockMillis(), transaction), reason);
+        transaction.suspects().end(unitState, reason, transaction.suspects().inferExpiry(unitState));
     }
 
     /**
@@ -232,12 +230,12 @@ final class ReleaseHandler {
             transaction.setFormer(unitState, former, null);
             return true;
         }
-        boolean isDeclined = former.kind() == FormerRow.Kind.DECLINED;
-        FormerRow last = isDeclined ? Remains.quarantineOnly(former, transaction) : former;
-        if (isDeclined) {
+        boolean joinsLruOrder = former.kind() == FormerRow.Kind.DECLINED || former.suspicion() != null;
+        FormerRow last = joinsLruOrder ? Remains.quarantineOnly(former, transaction) : former;
+        if (joinsLruOrder) {
             transaction.setFormer(unitState, former, last);
         }
         transaction.stopTrackingHold(unitState, last); // the row records the last use
-        return isDeclined;
+        return joinsLruOrder;
     }
 }

@@ -9,6 +9,7 @@ import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.CutoffsRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.FormerRow.Kind;
+import io.nexus.statemachine.rows.Suspicion;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,10 +80,26 @@ public final class Remains {
         if (!needsFormerRow || row.stage() == Stage.OFFERED) {
             return null;
         }
-        boolean isKept = row.type() == AllocType.STICKY
+        return former(
+                isKept(terms, row) ? Kind.KEPT : Kind.YIELDING,
+                row,
+                end,
+                terms.holdSeconds(),
+                terms.quarantineSeconds());
+    }
+
+    /** True if no other subscriber may get the address during its hold. */
+    static boolean isKept(PoolTerms terms, AllocationRow row) {
+        return row.type() == AllocType.STICKY
                 || row.stage() == Stage.OFFERED_KEPT
                 || terms.holdPolicy() == HoldPolicy.STRICT;
-        return former(isKept ? Kind.KEPT : Kind.YIELDING, row, end, terms.holdSeconds(), terms.quarantineSeconds());
+    }
+
+    static FormerRow suspect(UnitState lease, Suspicion suspicion, BatchTransaction transaction) {
+        PoolTerms terms = lease.pool().terms();
+        End now = End.of(transaction, transaction.clockMillis());
+        return former(Kind.YIELDING, lease.row(), now, terms.holdSeconds(), terms.quarantineSeconds())
+                .withSuspicion(suspicion);
     }
 
     /**

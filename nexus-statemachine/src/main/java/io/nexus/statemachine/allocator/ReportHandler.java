@@ -1,6 +1,7 @@
 package io.nexus.statemachine.allocator;
 
 import static io.nexus.statemachine.allocator.session.Loops.any;
+import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.statemachine.allocator.legacy.RulesByLevel;
 import io.nexus.statemachine.allocator.session.DisplacedSessions;
@@ -33,12 +34,15 @@ import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.LineKeys;
 import io.nexus.statemachine.rows.RecentRow;
+import io.nexus.statemachine.rows.Suspicion;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +57,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>If the lease is the session's ({@link ReportMatcher}), a Start or Interim-Update extends it and a Stop ends the
  *       session. A Stop of an earlier session with the same id changes nothing, because the address is in use again.
+ *   <li>If the session's lease has ended by inference, the report resumes it, and a Stop confirms the end.
  *   <li>If the packet does not name the address, nothing happens.
  *   <li>If the address has no lease, the report gets one, so that no other line gets the address. A report that is older
  *       than a lease time, or follows its Stop, shows no use and gets none.
@@ -85,6 +90,9 @@ final class ReportHandler {
     private final List<LeaseMatch> matches = new ArrayList<>();
     private final List<AddressConflict> conflicts = new ArrayList<>();
     private @Nullable Rejected rejection;
+    /** A lease of the pool is the session's. */
+    private boolean isKnown;
+
     private boolean isPortShared;
     /** A lease of the pool lists the session as open. */
     private boolean isSessionOpen;
@@ -140,7 +148,7 @@ final class ReportHandler {
             UnitState unitState = transaction.unit(pool, unit);
             return unitState.isAllocated() ? matcher.refine(unitState.row(), reference) : reference;
         });
-        boolean isKnown = any(
+        isKnown = any(
                 candidates.entrySet(),
                 candidate -> isOfSession(transaction.unit(pool, candidate.getKey()), candidate.getValue()));
         Rejected recovering = isKnown ? null : context.recovery.rejectionForPool(pool.instance());
@@ -180,6 +188,10 @@ final class ReportHandler {
             List<UnitState> leases = rules.readsAllLines()
                     ? transaction.subscribers().rowsOf(pool, report.subscriber())
                     : transaction.subscribers().rowsLike(pool, report.subscriber(), () -> LineKeys.of(report));
+            Reference ofSuspect =
+                    isReplaced ? Reference.REPLACED : leases.size() == 1 ? Reference.ONLY_LEASE : Reference.UNNAMED;
+            filter(leases, unit -> unit.suspicion() != null)
+                    .forEach(unit -> candidates.putIfAbsent(unit.unit(), ofSuspect));
             leases.removeIf(unitState -> !isLineLease(unitState));
             boolean isOnly = leases.size() == 1
                     && (rules.readsAllLines()
@@ -246,6 +258,12 @@ final class ReportHandler {
                         new SessionList(row.usage(), transaction.guard().liveness(pool)),
                         reference);
             }
+        } else if (isOfEndedLease(unitState.former(), reference)) {
+            if (report.is(Flag.STOP)) {
+                stopSuspect(unitState, reference);
+            } else {
+                resumeSuspect(commandId, unitState, reference);
+            }
         } else if (reference != Reference.NAMED) {
             return;
         } else if (!unitState.isAllocated()) {
@@ -289,11 +307,14 @@ final class ReportHandler {
         if (isStop && timer.isOlderThanLogin(result)) {
             matches.add(new LeaseMatch(subscriber, binding, result.session().login(), false, true));
         } else if (isStop) {
+            Suspicion suspicion = rules.provesEnd(reference)
+                    ? null
+                    : transaction.suspects().infer(Suspicion.Cause.PARTIAL_STOP, report.bng(), pool, row);
             tracker.close(result.session());
             context.writer.write(lease, sessions.toUsage(binding));
             boolean isInUse = lease.row().usage().isInUse(sessions::isLive);
             if (wasInUse) {
-                context.writer.endIfUnused(lease, EndReason.RELEASED);
+                context.writer.endIfUnused(lease, EndReason.RELEASED, suspicion);
             }
             matches.add(
                     new LeaseMatch(subscriber, binding, result.session().login(), result.previous() == null, isInUse));
@@ -384,6 +405,52 @@ final class ReportHandler {
                 && session.related().isEmpty();
     }
 
+    /* --------------- a suspect address of the session's line --------------- */
+
+    private boolean isOfEndedLease(@Nullable FormerRow former, Reference reference) {
+        return former != null
+                && former.suspicion() != null
+                && rules.isOfEndedLease(former.suspicion().lease(), former.endedAtMillis(), reference, isKnown);
+    }
+
+    private void stopSuspect(UnitState unit, Reference reference) {
+        LeaseUsage usage = Objects.requireNonNull(unit.suspicion()).lease().usage();
+        Binding binding = usage.binding();
+        if (binding == null || hasStopped || !rules.provesEnd(reference)) {
+            return;
+        }
+        SessionList sessions =
+                new SessionList(usage, transaction.guard().liveness(pool).withoutInference());
+        SessionTracker tracker =
+                new SessionTracker(rules, sessions, binding, command.leaseSeconds(), transaction.clockMillis());
+        boolean isEarlier = tracker.isOfEarlierLogin();
+        SessionTracker.Result result = tracker.open(true);
+        if (isEarlier || timer.isOlderThanLogin(result)) {
+            return;
+        }
+        tracker.close(result.session());
+        LeaseUsage rest = sessions.toUsage(binding);
+        if (rest.isInUse(sessions::isLive)) {
+            transaction.suspects().update(unit, suspicion -> suspicion.withUsage(rest));
+        } else {
+            transaction.suspects().confirm(unit, timer.sentAtMillis());
+        }
+    }
+
+    private void resumeSuspect(long commandId, UnitState unit, Reference reference) {
+        FormerRow ended = Objects.requireNonNull(unit.former());
+        Suspicion suspicion = Objects.requireNonNull(ended.suspicion());
+        UnitState lease =
+                allocate(commandId, unit, report.resolved(ended.holder().subscriber(), report.line(), 0, true));
+        if (lease != null) {
+            transaction.suspects().resume(lease, ended);
+            trackReclaimed(lease, reference);
+            if (suspicion.isDisprovedBy(timer.sentAtMillis(), ended.endedAtMillis())) {
+                transaction.suspects().disproved(lease, suspicion);
+            }
+        }
+    }
+
     /* --------------- an address that is not the line's --------------- */
 
     /** Allocates the reported address, whose lease ended during the session or never existed. */
@@ -391,26 +458,36 @@ final class ReportHandler {
         if (rules.protectsUnavailableAddresses() && report.is(Flag.STOP) && !hasStopped && !command.isOutdated()) {
             context.reclaimer.stopped(unit, report, command.leaseSeconds());
         }
-        if (report.is(Flag.STOP) || command.isOutdated() || rules.isLate(hasStopped, beganAfterStop)) {
-            return;
+        boolean isWholeUnit = named.contains(pool.plan().prefix(unit.unit()));
+        UnitState lease = isWholeUnit && !report.is(Flag.STOP) ? allocate(commandId, unit, report) : null;
+        if (lease != null) {
+            trackReclaimed(lease, Reference.NAMED);
         }
-        Prefix prefix = pool.plan().prefix(unit.unit());
-        if (!named.contains(prefix) || pool.plan().isWithheld(unit.unit())) {
-            return; // a part of a prefix, or a static address that the pool leaves out
+    }
+
+    /** Returns the new lease, or null if the report shows no use, or the pool leaves the address out or refuses it. */
+    private @Nullable UnitState allocate(long commandId, UnitState unit, SessionReport ofHolder) {
+        if (command.isOutdated()
+                || rules.isLate(hasStopped, beganAfterStop)
+                || pool.plan().isWithheld(unit.unit())) {
+            return null;
         }
         long leaseSeconds = timer.reclaimSeconds(unit.unit(), command.leaseSeconds());
-        Rejected refused = context.reclaimer.reclaim(commandId, unit, report, leaseSeconds, rules);
+        Rejected refused = context.reclaimer.reclaim(commandId, unit, ofHolder, leaseSeconds, rules);
         if (refused != null) {
             rejection = refused;
-            return;
+            return null;
         }
-        UnitState lease = transaction.unit(pool, unit.unit());
+        return transaction.unit(pool, unit.unit());
+    }
+
+    private void trackReclaimed(UnitState lease, Reference reference) {
         SessionList sessions = transaction.sessions(lease);
-        if (!UnboundLeases.mayHaveUnrecordedSession(lease.row())) {
+        if (lease.row().usage().binding() == null && !UnboundLeases.mayHaveUnrecordedSession(lease.row())) {
             sessions.add(SessionStates.inherited(
                     "", transaction.clockMillis(), lease.row().expiresAtMillis()));
         }
-        track(lease, lease.row(), sessions, Reference.NAMED);
+        track(lease, lease.row(), sessions, reference);
     }
 
     /** Lists the other line's session, so that the address is given to no third line when its lease ends. */

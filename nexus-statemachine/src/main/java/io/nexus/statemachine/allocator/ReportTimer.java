@@ -126,19 +126,23 @@ final class ReportTimer implements SessionTimer {
         BngRow row = bngs.touch(bng, requestedMillis, nowMillis);
         filter(result.replaced(), BngIndex::isIndexed).forEach(entry -> bngs.alias(entry.bng(), bng));
 
-        long sentAt = Math.max(0, nowMillis - timing.ageMillis());
+        long sentAt = sentAtMillis();
         long measuredAt = previous == null ? sentAt : ReportInterval.measuredAtMillis(previous);
         long interval = before.intervalMillis();
+        boolean isOnTime = false;
         if (previous != null && timing.isUpdate()) {
             ReportInterval measured = ReportInterval.of(previous, sentAt, row.expectedMillis());
             if (measured.kind() != ReportInterval.Kind.TOO_SHORT) {
                 measuredAt = sentAt;
                 interval = measured.millis();
             }
+            isOnTime = measured.kind() == ReportInterval.Kind.ON_TIME;
             record(measured, previous);
         } else {
             measuredAt = Math.max(measuredAt, sentAt);
         }
+        boolean isMeasured = rules.tracksPath() && timing.isUpdate() && (isOnTime || before.isMeasured());
+        bngs.arrived(bng, timing, isMeasured, nowMillis);
         long loginAt = loginAtMillis(result);
         // Only a report right after the login is known to be new, so that its timestamp shows the BNG's clock.
         // A session without a login, such as a service, has only its Start.
@@ -160,7 +164,8 @@ final class ReportTimer implements SessionTimer {
                         timing.isUpdate() || before.hasUpdated(),
                         before.hasTwin(),
                         Math.max(spannedBits, before.spannedBits()),
-                        null));
+                        null,
+                        isMeasured ? SessionTiming.pathId(timing.path()) : SessionTiming.UNMEASURED));
     }
 
     private void record(ReportInterval measured, AccountingSession previous) {
@@ -171,7 +176,7 @@ final class ReportTimer implements SessionTimer {
                         measured.millis(),
                         !ReportInterval.isAbout(measured.millis(), requestedMillis),
                         previous.timing().intervalMillis() == 0);
-                guard.heard(pool, bng, heartbeat);
+                guard.heard(pool, bng, heartbeat, rules.tracksPath() ? timing.path() : null);
                 observedMillis = nowMillis - previous.seenAtMillis();
             }
             case TOO_SHORT -> observedMillis = previous.timing().hasUpdated() ? nowMillis - previous.seenAtMillis() : 0;
@@ -198,5 +203,10 @@ final class ReportTimer implements SessionTimer {
     public @Nullable Heartbeat finish(int conflicts) {
         guard.bngs(pool).reported(bng, requestedMillis, observedMillis, conflicts, nowMillis);
         return heartbeat;
+    }
+
+    @Override
+    public long sentAtMillis() {
+        return Math.max(0, nowMillis - timing.ageMillis());
     }
 }

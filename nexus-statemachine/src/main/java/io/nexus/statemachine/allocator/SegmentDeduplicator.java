@@ -97,7 +97,7 @@ final class SegmentDeduplicator {
     }
 
     private Outcome once(long commandId, Once once, Function<Command, Outcome> engine) {
-        Command command = once.command();
+        Command command = DedupCommand.unwrap(once);
         RecentRow.Entry recorded = deduplicator.find(commandId);
         if (recorded instanceof RecentRow.Answered answered) {
             return answered.receipt().replay(once);
@@ -117,7 +117,7 @@ final class SegmentDeduplicator {
     }
 
     private void remember(long commandId, Once once, Outcome outcome) {
-        Command command = once.command();
+        Command command = DedupCommand.unwrap(once);
         // The caller opens a pool that the segment does not know, and then sends the same id again.
         boolean isUnopened = outcome instanceof Rejected rejected && rejected.reason() == Reason.NO_SUCH_POOL;
         if (command instanceof Command.Tick || isUnopened || !Receipt.isFinal(outcome)) {

@@ -115,8 +115,8 @@ public final class SegmentEngine implements Engine {
         long previousMillis = clockMillis;
         clockMillis = Math.max(clockMillis, batch.stampMillis());
         state.guard.advance(previousMillis, clockMillis);
-        try (BatchTransaction transaction =
-                new BatchTransaction(stored, state.expiry, state.guard, state.crowds, clockMillis, incarnation, seq)) {
+        try (BatchTransaction transaction = new BatchTransaction(
+                stored, state.expiry, state.guard, state.crowds, clockMillis, incarnation, seq, listener)) {
             BatchDispatcher dispatcher = new BatchDispatcher(state, stored, transaction, releasedPerBatch, listener);
             List<Outcome> outcomes = new ArrayList<>(batch.commands().size());
             for (Envelope envelope : batch.commands()) {
@@ -133,8 +133,8 @@ public final class SegmentEngine implements Engine {
      */
     public List<RowUpdate> hold(List<LeaseHold> leases, int incarnation, long seq) {
         Rows stored = Invariant.present(rows, "segment %d is not loaded", segment);
-        try (BatchTransaction transaction =
-                new BatchTransaction(stored, state.expiry, state.guard, state.crowds, clockMillis, incarnation, seq)) {
+        try (BatchTransaction transaction = new BatchTransaction(
+                stored, state.expiry, state.guard, state.crowds, clockMillis, incarnation, seq, listener)) {
             for (LeaseHold lease : leases) {
                 PoolState pool = state.pools.get(lease.instance());
                 if (pool != null) {
@@ -161,10 +161,11 @@ public final class SegmentEngine implements Engine {
 
     @Override
     @Internal
-    public List<Command> due(long nowMillis, int limit, ExpiryLimits limits) {
+    public List<Command> due(long nowMillis, int limit, ExpiryLimits configured) {
+        ExpiryLimits limits = state.guard.needed(configured);
         ExpiryGuardRow guarded = state.guard.row();
-        boolean isOutdated =
-                state.hasPools && (guarded == null || !guarded.limits().equals(limits));
+        boolean isOutdated = state.hasPools
+                && (guarded == null || !guarded.withLimits(limits, nowMillis).equals(guarded));
         return isOutdated ? List.of(new ExpiryCommand.SetLimits(limits)) : due(nowMillis, limit);
     }
 

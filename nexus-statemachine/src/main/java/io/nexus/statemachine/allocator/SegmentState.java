@@ -84,7 +84,10 @@ final class SegmentState {
             }
             case RowKeys.HISTORY, RowKeys.PAST_RESERVATION, RowKeys.SEAT -> {} // no derived state
             case RowKeys.RECENT -> recent.add(RowKeys.seq(key), RecentRow.decode(value));
-            case RowKeys.BNG -> poolOf(key).bngTable().load(BngRow.decode(value));
+            case RowKeys.BNG -> {
+                poolOf(key).bngTable().load(BngRow.decode(value));
+                guard.onBngRowLoaded();
+            }
             case RowKeys.BLOCK -> poolOf(key).blocks().load(RowKeys.unit(key), BlockRow.decode(value));
             case RowKeys.BLOCK_SUMMARY -> poolOf(key).blocks().load(BlockSummaryRow.decode(value));
             case RowKeys.EXPIRY_GUARD -> guard.load(value);

@@ -78,6 +78,11 @@ final class SubscriberSearch {
         return findStored(pool, holder, hash);
     }
 
+    /** True if the subscriber index lists the row. A suspect row is listed, but leaves its identity free. */
+    static boolean isIndexed(UnitRow row) {
+        return row.suspicion() != null || belongsTo(row, row.holder());
+    }
+
     /** True if the row is an allocation of the identity, or gives it a right to return. */
     static boolean belongsTo(@Nullable UnitRow row, Identity holder) {
         boolean isIndexed = row instanceof AllocationRow
@@ -91,7 +96,7 @@ final class SubscriberSearch {
             // If the batch changed a unit and it still belongs to the identity, the caller has found it already.
             if (RowKeys.instance(key) == pool.instance() && !transaction.hasChanged(pool, RowKeys.unit(key))) {
                 UnitRow row = UnitRow.decode(value);
-                if (row.holder().equals(holder)) {
+                if (belongsTo(row, holder)) {
                     found.add(BatchTransaction.stored(pool, RowKeys.unit(key), value.clone(), row));
                 }
             }
@@ -124,7 +129,7 @@ final class SubscriberSearch {
     }
 
     /**
-     * The subscriber's allocations and rights to return in the pool, under any DUID and IAID, in order of their units.
+     * The subscriber's allocations, rights to return and suspect units in the pool, under any DUID and IAID, in order of their units.
      */
     List<UnitState> rowsOf(PoolState pool, String subscriber) {
         CrowdedNames.Lines lines = crowds.of(pool, subscriber);
@@ -154,7 +159,7 @@ final class SubscriberSearch {
         }
         return units(
                 pool,
-                LongStream.of(keys.get().toArray())
+                LongStream.of(keys.get().withSuspects())
                         .map(lines::unitOf)
                         .filter(unit -> unit >= 0)
                         .distinct()
@@ -201,7 +206,7 @@ final class SubscriberSearch {
             return unitState.pool() != pool
                     || row == null
                     || !row.holder().subscriber().equals(subscriber)
-                    || !belongsTo(row, row.holder());
+                    || !isIndexed(row);
         });
         found.sort(Comparator.comparingLong(UnitState::unit));
         return found;

@@ -181,6 +181,7 @@ final class UnitRestorer {
                 transaction.seq(),
                 imported.endedAtMillis(),
                 imported.heldMillis(),
-                imported.restMillis());
+                imported.restMillis(),
+                imported.suspicion());
     }
 }

@@ -5,6 +5,7 @@ import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.RecentRow;
+import io.nexus.statemachine.rows.Suspicion;
 import io.nexus.statemachine.rows.UnitRow;
 import org.jspecify.annotations.Nullable;
 
@@ -75,5 +76,10 @@ final class UnitState {
 
     Allocation allocation() {
         return row().toAllocation(pool.entry(), unit);
+    }
+
+    @Nullable
+    Suspicion suspicion() {
+        return currentRow == null ? null : currentRow.suspicion();
     }
 }

@@ -27,6 +27,7 @@ import io.nexus.statemachine.command.Command.UpdatePool;
 import io.nexus.statemachine.command.CredentialCommand;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Claimant;
@@ -86,6 +87,8 @@ public final class CommandCodec {
             DedupCodec.write(writer, dedup);
         } else if (command instanceof SessionCommand session) {
             SessionCommandCodec.write(writer, session);
+        } else if (command instanceof LastResort last) {
+            write(writer.u8(DedupCodec.LAST_RESORT), last.command());
         } else if (command instanceof ExpiryCommand expiry) {
             ExpiryCommandCodec.write(writer, expiry);
         } else if (command instanceof BlockCommand block) {
@@ -188,6 +191,7 @@ public final class CommandCodec {
         return switch (type) {
             case DedupCodec.ONCE, DedupCodec.RETRY, DedupCodec.CALLER_RETRY, DedupCodec.PIN ->
                 DedupCodec.read(type, reader);
+            case DedupCodec.LAST_RESORT -> DedupCodec.readLastResort(reader);
             case SessionCommandCodec.LOGIN,
                     SessionCommandCodec.ROLL_BACK_LOGIN,
                     SessionCommandCodec.REPORT,
@@ -197,9 +201,13 @@ public final class CommandCodec {
                     SessionCommandCodec.LOGIN_3,
                     SessionCommandCodec.REPORT_3,
                     SessionCommandCodec.REPORT_2,
-                    SessionCommandCodec.END_BNG_SESSIONS_2 -> SessionCommandCodec.read(type, reader);
-            case ExpiryCommandCodec.SET_LIMITS, ExpiryCommandCodec.RELAY_HEARTBEAT ->
-                ExpiryCommandCodec.read(type, reader);
+                    SessionCommandCodec.END_BNG_SESSIONS_2,
+                    SessionCommandCodec.END_BNG_SESSIONS_3 -> SessionCommandCodec.read(type, reader);
+            case ExpiryCommandCodec.SET_LIMITS,
+                    ExpiryCommandCodec.RELAY_HEARTBEAT,
+                    ExpiryCommandCodec.SET_LIMITS_3,
+                    ExpiryCommandCodec.RELAY_HEARTBEAT_3,
+                    ExpiryCommandCodec.DOUBT_RESTART -> ExpiryCommandCodec.read(type, reader);
             case BlockCommandCodec.BIND, BlockCommandCodec.RELEASE -> BlockCommandCodec.read(type, reader);
             case OPEN_POOL -> new OpenPool(PoolEntryCodec.read(reader));
             case SEAL_POOL -> new SealPool(reader.vint31());

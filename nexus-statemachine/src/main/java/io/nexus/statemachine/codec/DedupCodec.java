@@ -5,6 +5,7 @@ import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.DedupCommand.Once;
 import io.nexus.statemachine.command.DedupCommand.Pin;
 import io.nexus.statemachine.command.DedupCommand.Retry;
+import io.nexus.statemachine.command.LastResort;
 import java.util.List;
 
 /** Encodes {@link DedupCommand}. A wrapper writes its own fields, then the wrapped command. */
@@ -13,6 +14,7 @@ final class DedupCodec {
     static final int RETRY = 71;
     static final int PIN = 72;
     static final int CALLER_RETRY = 118;
+    static final int LAST_RESORT = 120;
 
     private DedupCodec() {}
 
@@ -55,5 +57,13 @@ final class DedupCodec {
 
     static List<Long> readTargets(ByteReader reader) {
         return ListCodec.read(reader, Long.BYTES, ByteReader::u64);
+    }
+
+    static Command readLastResort(ByteReader reader) {
+        int inner = reader.u8();
+        if (isRetry(inner) || inner == ONCE || inner == LAST_RESORT) { // bounds the recursion
+            throw reader.malformed("LastResort cannot wrap type " + inner);
+        }
+        return new LastResort(CommandCodec.read(inner, reader));
     }
 }

@@ -5,31 +5,56 @@ import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.ExpiryCommand.RelayHeartbeat;
 import io.nexus.statemachine.command.ExpiryCommand.SetLimits;
 import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Heartbeat;
 
 /** Encodes {@link ExpiryCommand}. */
 final class ExpiryCommandCodec {
     static final int SET_LIMITS = 108;
     static final int RELAY_HEARTBEAT = 109;
+    static final int SET_LIMITS_3 = 121;
+    static final int RELAY_HEARTBEAT_3 = 122;
+    static final int DOUBT_RESTART = 123;
 
     private ExpiryCommandCodec() {}
 
     static void write(ByteWriter writer, ExpiryCommand command) {
         if (command instanceof SetLimits set) {
-            writer.u8(SET_LIMITS)
+            boolean isLevel2 = set.requiredFeatureLevel() == FeatureLevel.LEVEL_2;
+            writer.u8(isLevel2 ? SET_LIMITS : SET_LIMITS_3)
                     .vint(set.limits().silenceMillis())
                     .vint(set.limits().graceMillis());
+            if (!isLevel2) {
+                writer.bool(set.limits().isSuspended());
+            }
+        } else if (command instanceof ExpiryCommand.DoubtRestart doubt) {
+            LeaseUsageCodec.writeBng(writer.u8(DOUBT_RESTART).vint31(doubt.instance()), doubt.bng());
         } else {
             RelayHeartbeat relay = (RelayHeartbeat) command;
-            LeaseUsageCodec.writeBng(writer.u8(RELAY_HEARTBEAT).vint31(relay.instance()), relay.bng());
+            LeaseUsageCodec.writeBng(
+                    writer.u8(relay.path() == null ? RELAY_HEARTBEAT : RELAY_HEARTBEAT_3)
+                            .vint31(relay.instance()),
+                    relay.bng());
             writeHeartbeat(writer, relay.heartbeat());
+            if (relay.path() != null) {
+                writer.string(relay.path());
+            }
         }
     }
 
     static Command read(int type, ByteReader reader) {
-        return type == SET_LIMITS
-                ? new SetLimits(new ExpiryLimits(reader.vint(), reader.vint()))
-                : new RelayHeartbeat(reader.vint31(), LeaseUsageCodec.readBng(reader), readHeartbeat(reader));
+        return switch (type) {
+            case SET_LIMITS -> new SetLimits(new ExpiryLimits(reader.vint(), reader.vint()));
+            case SET_LIMITS_3 ->
+                new SetLimits(new ExpiryLimits(reader.vint(), reader.vint(), FeatureLevel.LEVEL_3, reader.bool()));
+            case DOUBT_RESTART -> new ExpiryCommand.DoubtRestart(reader.vint31(), LeaseUsageCodec.readBng(reader));
+            default ->
+                new RelayHeartbeat(
+                        reader.vint31(),
+                        LeaseUsageCodec.readBng(reader),
+                        readHeartbeat(reader),
+                        type == RELAY_HEARTBEAT ? null : reader.string());
+        };
     }
 
     static void writeHeartbeat(ByteWriter writer, Heartbeat heartbeat) {

@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * line     | mask of known components: vint | each known component: u64 |
  * session  | flags: u8 | [bng] | id | related | [login: u64] | [attempt: u64] | links | seen at | expires - seen | [timing] |
  *          flags: bits 0-3 state, bit 4 same BNG as the previous session, bit 5 has login, bit 6 has attempt, bit 7 has timing
- * timing   | flags: u8 | login at | clock offset: svint | seen at - measured at: svint | interval | [spanned bits] | [line] |
- *          flags: bit 0 names the address, bit 1 has updated, bit 2 has a twin, bit 3 has spanned bits, bit 4 is displaced
+ * timing   | flags: u8 | login at | clock offset: svint | seen at - measured at: svint | interval | [spanned bits] | [line] | [path] |
+ *          flags: bit 0 names the address, bit 1 has updated, bit 2 has a twin, bit 3 has spanned bits, bit 4 is displaced,
+ *          bit 5 has a path
  * bng      | name | IPv4 | IPv6 | source |
  * </pre>
  */
@@ -36,6 +37,7 @@ public final class LeaseUsageCodec {
     private static final int HAS_TWIN = 0x04;
     private static final int HAS_SPAN = 0x08;
     private static final int IS_DISPLACED = 0x10;
+    private static final int HAS_PATH = 0x20;
     private static final int LINE_COMPONENTS = 9;
     private static final State[] STATES = State.values();
 
@@ -93,6 +95,7 @@ public final class LeaseUsageCodec {
                             | (timing.hasUpdated() ? HAS_UPDATED : 0)
                             | (timing.hasTwin() ? HAS_TWIN : 0)
                             | (timing.spannedBits() != 0 ? HAS_SPAN : 0)
+                            | (timing.path() != 0 ? HAS_PATH : 0)
                             | (session.isDisplaced() ? IS_DISPLACED : 0))
                     .vint(timing.loginAtMillis())
                     .svint(timing.clockOffsetMillis())
@@ -105,11 +108,14 @@ public final class LeaseUsageCodec {
             if (displaced != null) {
                 writeLine(writer, displaced);
             }
+            if (timing.path() != 0) {
+                writer.vint(timing.path());
+            }
         }
     }
 
     private static SessionTiming readTiming(ByteReader reader, long seenAtMillis) {
-        int flags = reader.vint(NAMES_ADDRESS | HAS_UPDATED | HAS_TWIN | HAS_SPAN | IS_DISPLACED);
+        int flags = reader.vint(NAMES_ADDRESS | HAS_UPDATED | HAS_TWIN | HAS_SPAN | IS_DISPLACED | HAS_PATH);
         return new SessionTiming(
                 reader.vint(),
                 reader.svint(),
@@ -119,7 +125,8 @@ public final class LeaseUsageCodec {
                 (flags & HAS_UPDATED) != 0,
                 (flags & HAS_TWIN) != 0,
                 (flags & HAS_SPAN) != 0 ? reader.vint(SessionTiming.SPANNED_BITS_MAX) : 0,
-                (flags & IS_DISPLACED) != 0 ? readLine(reader) : null);
+                (flags & IS_DISPLACED) != 0 ? readLine(reader) : null,
+                (flags & HAS_PATH) != 0 ? reader.vint() : 0);
     }
 
     private static AccountingSession readSession(ByteReader reader, @Nullable Bng previous) {

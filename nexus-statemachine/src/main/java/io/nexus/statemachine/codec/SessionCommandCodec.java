@@ -29,9 +29,10 @@ final class SessionCommandCodec {
     static final int REPORT_2 = 106;
     static final int END_BNG_SESSIONS_2 = 107;
 
-    // The forms of feature level 3 have the fields of level 2, and select other rules.
+    // The forms of feature level 3.
     static final int LOGIN_3 = 116;
     static final int REPORT_3 = 117;
+    static final int END_BNG_SESSIONS_3 = 119;
 
     // The types by feature level, from level 1.
     private static final List<Integer> LOGINS = List.of(LOGIN, LOGIN_2, LOGIN_3);
@@ -59,6 +60,9 @@ final class SessionCommandCodec {
                     report.report());
             if (timing != null) {
                 writer.vint(timing.ageMillis()).vint(timing.eventMillis()).bool(timing.isUpdate());
+                if (timing.featureLevel() >= FeatureLevel.LEVEL_3) {
+                    writer.string(timing.path()).bool(timing.isCopy());
+                }
             }
             ListCodec.write(writer, report.named(), PrefixCodec::write);
             writer.svint(report.taggedUnit())
@@ -70,7 +74,9 @@ final class SessionCommandCodec {
         } else {
             EndBngSessions end = (EndBngSessions) command;
             LeaseUsageCodec.writeBng(
-                    writer.u8(isLevel1 ? END_BNG_SESSIONS : END_BNG_SESSIONS_2).vint31(end.instance()), end.bng());
+                    writer.u8(isLevel1 ? END_BNG_SESSIONS : end.isDoubtful() ? END_BNG_SESSIONS_3 : END_BNG_SESSIONS_2)
+                            .vint31(end.instance()),
+                    end.bng());
             writer.bool(end.isUnbound()).vint(end.restartedAtMillis()).vint(end.fromUnit());
             if (!isLevel1) {
                 writer.vint(end.eventMillis());
@@ -99,7 +105,8 @@ final class SessionCommandCodec {
                         reader.bool(),
                         reader.vint(),
                         reader.vint(),
-                        type == END_BNG_SESSIONS_2 ? reader.vint() : 0);
+                        type == END_BNG_SESSIONS ? 0 : reader.vint(),
+                        type == END_BNG_SESSIONS_3);
         };
     }
 
@@ -124,7 +131,10 @@ final class SessionCommandCodec {
                 reader.bool(),
                 featureLevel);
         int step = reader.u8();
-        if (LOGINS.contains(step) || step == DedupCodec.ONCE || DedupCodec.isRetry(step)) { // bounds the recursion
+        if (LOGINS.contains(step)
+                || step == DedupCodec.ONCE
+                || DedupCodec.isRetry(step)
+                || step == DedupCodec.LAST_RESORT) { // bounds the recursion
             throw reader.malformed("A login cannot wrap command type " + step);
         }
         return new Login(CommandCodec.read(step, reader), attempt);
@@ -167,8 +177,11 @@ final class SessionCommandCodec {
                 reader.vint31(),
                 reader.vint(),
                 reader.u64(),
-                featureLevel == FeatureLevel.LEVEL_1
-                        ? null
-                        : new ReportTiming(reader.vint(), reader.vint(), reader.bool(), featureLevel));
+                featureLevel == FeatureLevel.LEVEL_1 ? null : readTiming(reader, featureLevel));
+    }
+
+    private static ReportTiming readTiming(ByteReader reader, int featureLevel) {
+        ReportTiming timing = new ReportTiming(reader.vint(), reader.vint(), reader.bool(), featureLevel);
+        return featureLevel < FeatureLevel.LEVEL_3 ? timing : timing.via(reader.string(), reader.bool());
     }
 }

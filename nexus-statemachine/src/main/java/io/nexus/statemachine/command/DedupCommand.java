@@ -19,7 +19,8 @@ public sealed interface DedupCommand extends Command.Further {
     /** The command inside all wrappers. */
     static Command unwrap(Command command) {
         Command inner = command instanceof Retry retry ? retry.command() : command;
-        return inner instanceof Once once ? once.command() : inner;
+        inner = inner instanceof Once once ? once.command() : inner;
+        return inner instanceof LastResort last ? last.command() : inner;
     }
 
     /**
@@ -74,6 +75,7 @@ public sealed interface DedupCommand extends Command.Further {
         public static boolean dependsOnWindow(Command command) {
             return command instanceof Once
                     || command instanceof Retry
+                    || command instanceof LastResort
                     || command instanceof SessionCommand
                     || command instanceof Command.Allocate
                     || command instanceof Command.Offer

@@ -5,6 +5,7 @@ import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Heartbeat;
+import org.jspecify.annotations.Nullable;
 
 /** Commands that decide when a lease that has passed its deadline may end. */
 @Internal
@@ -15,8 +16,41 @@ public sealed interface ExpiryCommand extends Command.Further {
     }
 
     /** Sets the segment's limits. Only the leader proposes it, whenever its configuration differs from them. */
-    record SetLimits(ExpiryLimits limits) implements ExpiryCommand {}
+    record SetLimits(ExpiryLimits limits) implements ExpiryCommand {
+        @Override
+        public int requiredFeatureLevel() {
+            return limits.featureLevel();
+        }
+    }
 
-    /** Tells a pool that a session of the BNG has reported on time in another pool. A duplicate does no harm. */
-    record RelayHeartbeat(int instance, Bng bng, Heartbeat heartbeat) implements ExpiryCommand {}
+    /**
+     * Tells a pool that a session of the BNG has reported on time in another pool. A duplicate does no harm.
+     *
+     * @param path the path of that report; null at feature level 2
+     */
+    record RelayHeartbeat(
+            int instance,
+            Bng bng,
+            Heartbeat heartbeat,
+            @Nullable String path) implements ExpiryCommand {
+        public RelayHeartbeat(int instance, Bng bng, Heartbeat heartbeat) {
+            this(instance, bng, heartbeat, null);
+        }
+
+        @Override
+        public int requiredFeatureLevel() {
+            return path == null ? FeatureLevel.LEVEL_2 : FeatureLevel.LEVEL_3;
+        }
+    }
+
+    /**
+     * Reserves the addresses that a restart of the BNG has made suspect for their own lines, because a report has disproved
+     * it. The sender repeats the command while it changes something.
+     */
+    record DoubtRestart(int instance, Bng bng) implements ExpiryCommand {
+        @Override
+        public int requiredFeatureLevel() {
+            return FeatureLevel.LEVEL_3;
+        }
+    }
 }

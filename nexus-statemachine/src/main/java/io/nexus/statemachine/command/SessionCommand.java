@@ -102,17 +102,29 @@ public sealed interface SessionCommand extends Command.Further {
      * @param isUnbound instead, ends the leases without a line whose gateway id is the name of {@code bng}
      * @param eventMillis the packet's Event-Timestamp, which spares the sessions that reported later; 0 for none. It needs
      *     feature level 2.
+     * @param isDoubtful the sessions may go on, so each address is reserved for its line for a while; needs feature level 3
      */
     record EndBngSessions(
-            int instance, Bng bng, boolean isUnbound, long restartedAtMillis, long fromUnit, long eventMillis)
+            int instance,
+            Bng bng,
+            boolean isUnbound,
+            long restartedAtMillis,
+            long fromUnit,
+            long eventMillis,
+            boolean isDoubtful)
             implements SessionCommand {
+        public EndBngSessions(
+                int instance, Bng bng, boolean isUnbound, long restartedAtMillis, long fromUnit, long eventMillis) {
+            this(instance, bng, isUnbound, restartedAtMillis, fromUnit, eventMillis, false);
+        }
+
         public EndBngSessions(int instance, Bng bng, boolean isUnbound, long restartedAtMillis, long fromUnit) {
             this(instance, bng, isUnbound, restartedAtMillis, fromUnit, 0);
         }
 
         @Override
         public int requiredFeatureLevel() {
-            return eventMillis == 0 ? FeatureLevel.LEVEL_1 : FeatureLevel.LEVEL_2;
+            return isDoubtful ? FeatureLevel.LEVEL_3 : eventMillis == 0 ? FeatureLevel.LEVEL_1 : FeatureLevel.LEVEL_2;
         }
 
         public EndBngSessions {

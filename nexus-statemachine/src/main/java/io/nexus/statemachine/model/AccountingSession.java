@@ -83,6 +83,12 @@ public record AccountingSession(
         return state != State.STOPPED && state != State.FOREIGN;
     }
 
+    /** True for an open or foreign session, from which further reports are due. */
+    @Internal
+    public boolean isReporting() {
+        return state == State.OPEN || state == State.FOREIGN;
+    }
+
     /** True once the deadline has passed. From feature level 2 on, that alone does not end the session. */
     public boolean hasLapsed(long nowMillis) {
         return expiresAtMillis <= nowMillis;

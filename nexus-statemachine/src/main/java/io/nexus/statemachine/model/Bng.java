@@ -1,5 +1,6 @@
 package io.nexus.statemachine.model;
 
+import io.nexus.crdt.Internal;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
@@ -125,6 +126,12 @@ public record Bng(String name, String ipv4, String ipv6, String source) implemen
     @Override
     public int compareTo(Bng other) {
         return ORDER.compare(this, other);
+    }
+
+    /** True if the packet came from its NAS address, and that is no loopback address, which unconfigured BNGs share. */
+    @Internal
+    public boolean isSentFromNasAddress() {
+        return isAddressTheSource() && !source.startsWith("127.") && !source.equals("::1");
     }
 
     private boolean isAddressTheSource() {

@@ -8,16 +8,32 @@ import java.time.Duration;
  *
  * @param silenceMillis how long after its deadline a RADIUS session is kept while its BNG is silent
  * @param graceMillis how long after an outage a lease is kept that ran out during the outage
+ * @param featureLevel selects the rules of expiry: 2 or 3
+ * @param isSuspended silence ends no session, because a node that is out of touch may be acknowledging its reports
  */
 @Internal
-public record ExpiryLimits(long silenceMillis, long graceMillis) {
+public record ExpiryLimits(long silenceMillis, long graceMillis, int featureLevel, boolean isSuspended) {
     public static final long MILLIS_MAX = Duration.ofDays(365).toMillis();
     public static final ExpiryLimits DEFAULT = new ExpiryLimits(
             Duration.ofDays(7).toMillis(), Duration.ofMinutes(5).toMillis());
 
+    public ExpiryLimits(long silenceMillis, long graceMillis) {
+        this(silenceMillis, graceMillis, FeatureLevel.LEVEL_2, false);
+    }
+
     public ExpiryLimits {
+        if (featureLevel != FeatureLevel.LEVEL_3 && (featureLevel != FeatureLevel.LEVEL_2 || isSuspended)) {
+            throw new IllegalArgumentException("The feature level does not fit the limits: " + featureLevel);
+        }
         if (silenceMillis < 0 || silenceMillis > MILLIS_MAX || graceMillis < 0 || graceMillis > MILLIS_MAX) {
             throw new IllegalArgumentException("An expiry limit must be between 0 and 365 days");
         }
+    }
+
+    /** Returns these limits for a cluster or segment at this feature level. Level 2 suspends nothing. */
+    public ExpiryLimits at(int level, boolean suspends) {
+        return level < FeatureLevel.LEVEL_3
+                ? this
+                : new ExpiryLimits(silenceMillis, graceMillis, FeatureLevel.LEVEL_3, suspends);
     }
 }

@@ -87,13 +87,14 @@ public record LeaseUsage(@Nullable Binding binding, List<AccountingSession> sess
 
     /** The lowest feature level at which a row may store this. */
     public int requiredFeatureLevel() {
-        if (hasDisplacedSession()) {
-            return FeatureLevel.LEVEL_3;
+        int level = binding == null ? FeatureLevel.LEVEL_1 : binding.line().requiredFeatureLevel();
+        for (AccountingSession session : sessions) {
+            if (session.isDisplaced() || session.timing().path() != SessionTiming.UNMEASURED) {
+                return FeatureLevel.LEVEL_3;
+            }
+            level = session.timing().equals(SessionTiming.NONE) ? level : FeatureLevel.LEVEL_2;
         }
-        if (sessions.stream().anyMatch(session -> !session.timing().equals(SessionTiming.NONE))) {
-            return FeatureLevel.LEVEL_2;
-        }
-        return binding == null ? FeatureLevel.LEVEL_1 : binding.line().requiredFeatureLevel();
+        return level;
     }
 
     /** True if a session of the line has not reached its deadline. */

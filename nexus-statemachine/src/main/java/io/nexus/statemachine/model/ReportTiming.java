@@ -10,9 +10,14 @@ import java.time.Duration;
  * @param eventMillis Event-Timestamp, by the BNG's clock; 0 if absent
  * @param isUpdate the packet is an Interim-Update
  * @param featureLevel selects the rules that apply the report: 2 or 3
+ * @param path the name of the node or RADIUS server that received the packet; empty at feature level 2
+ * @param isCopy an AAA server has copied the packet, so its source is not the BNG's; false at feature level 2
  */
 @Internal
-public record ReportTiming(long ageMillis, long eventMillis, boolean isUpdate, int featureLevel) {
+public record ReportTiming(
+        long ageMillis, long eventMillis, boolean isUpdate, int featureLevel, String path, boolean isCopy) {
+    public static final int PATH_BYTES_MAX = 128;
+
     /** An Event-Timestamp that is older than this comes from a clock that is not set, as is usual after a boot. */
     private static final long EVENT_AGE_MILLIS_MAX = Duration.ofDays(30).toMillis();
 
@@ -24,7 +29,12 @@ public record ReportTiming(long ageMillis, long eventMillis, boolean isUpdate, i
         this(ageMillis, eventMillis, isUpdate, FeatureLevel.LEVEL_2);
     }
 
+    public ReportTiming(long ageMillis, long eventMillis, boolean isUpdate, int featureLevel) {
+        this(ageMillis, eventMillis, isUpdate, featureLevel, "", false);
+    }
+
     public ReportTiming {
+        TextLimit.require("path", path, PATH_BYTES_MAX);
         if (featureLevel < FeatureLevel.LEVEL_2 || featureLevel > FeatureLevel.LEVEL_3) {
             throw new IllegalArgumentException("The feature level does not fit the report: " + featureLevel);
         }
@@ -49,5 +59,12 @@ public record ReportTiming(long ageMillis, long eventMillis, boolean isUpdate, i
 
     public ReportTiming atLevel(int level) {
         return new ReportTiming(ageMillis, eventMillis, isUpdate, level);
+    }
+
+    /** Returns the timing with its path, if its feature level has paths. */
+    public ReportTiming via(String name, boolean isCopied) {
+        return featureLevel < FeatureLevel.LEVEL_3
+                ? this
+                : new ReportTiming(ageMillis, eventMillis, isUpdate, featureLevel, name, isCopied);
     }
 }

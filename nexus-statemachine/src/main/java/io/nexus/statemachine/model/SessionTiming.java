@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *     prefixes; 0 if it reports only the lease's own
  * @param displacedLine the session's line, if the lease has been bound to another line since; otherwise null. A pending login
  *     may have it too. It needs feature level 3.
+ * @param path the {@link #pathId} of the latest report, {@link #UNMEASURED} or {@link #SUPERSEDED}; needs feature level 3
  */
 @Internal
 public record SessionTiming(
@@ -28,9 +29,15 @@ public record SessionTiming(
         boolean hasUpdated,
         boolean hasTwin,
         int spannedBits,
-        @Nullable AccessLine displacedLine) {
+        @Nullable AccessLine displacedLine,
+        long path) {
+    /** No Interim-Update has come on time yet, so the session's silence shows nothing. */
+    public static final long UNMEASURED = 0;
+    /** The line has logged in again since the session's last report, so reports on any path count against it. */
+    public static final long SUPERSEDED = 1;
+
     public static final int SPANNED_BITS_MAX = 32;
-    public static final SessionTiming NONE = new SessionTiming(0, 0, 0, 0, false, false, false, 0, null);
+    public static final SessionTiming NONE = new SessionTiming(0, 0, 0, 0, false, false, false, 0, null, UNMEASURED);
 
     public SessionTiming {
         if (loginAtMillis < 0 || measuredAtMillis < 0 || intervalMillis < 0) {
@@ -48,7 +55,8 @@ public record SessionTiming(
                 hasUpdated,
                 true,
                 spannedBits,
-                displacedLine);
+                displacedLine,
+                path);
     }
 
     public SessionTiming spanning(int bits) {
@@ -61,7 +69,8 @@ public record SessionTiming(
                 hasUpdated,
                 hasTwin,
                 Math.max(bits, spannedBits),
-                displacedLine);
+                displacedLine,
+                path);
     }
 
     public SessionTiming withDisplacedLine(@Nullable AccessLine line) {
@@ -74,6 +83,30 @@ public record SessionTiming(
                 hasUpdated,
                 hasTwin,
                 spannedBits,
-                line);
+                line,
+                path);
+    }
+
+    public SessionTiming superseded() {
+        return new SessionTiming(
+                loginAtMillis,
+                clockOffsetMillis,
+                measuredAtMillis,
+                intervalMillis,
+                namesAddress,
+                hasUpdated,
+                hasTwin,
+                spannedBits,
+                displacedLine,
+                SUPERSEDED);
+    }
+
+    public boolean isMeasured() {
+        return path > SUPERSEDED;
+    }
+
+    /** Returns the short form of a path's name. */
+    public static long pathId(String name) {
+        return SUPERSEDED + 1 + Integer.toUnsignedLong(name.hashCode());
     }
 }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * | version | bng | has alias: bool | [alias] | leases | conflicts | reported at | requested interval | observed interval |
  * | heard since | heard until | longest wait | longest wait at |          numbers are vints, times in ms
+ * version 2 appends the {@link BngPaths}
  * </pre>
  *
  * @param bng exactly as the sessions store it, so a BNG behind two proxies has two rows
@@ -35,10 +36,12 @@ public record BngRow(
         long reportedAtMillis,
         long requestedMillis,
         long observedMillis,
-        Heard heard) {
+        Heard heard,
+        BngPaths paths) {
     public static final long PRECISION_MILLIS = 5_000;
 
     private static final int VERSION = 1;
+    private static final int VERSION_PATHS = 2;
     private static final int RELAY_LEASES_MAX = 32;
 
     /**
@@ -49,6 +52,11 @@ public record BngRow(
      * @param longestWaitAtMillis when a wait of about that length was last seen
      */
     public record Heard(long sinceMillis, long untilMillis, long longestWaitMillis, long longestWaitAtMillis) {}
+
+    public BngRow withPaths(BngPaths next) {
+        return new BngRow(
+                bng, alias, leases, conflicts, reportedAtMillis, requestedMillis, observedMillis, heard, next);
+    }
 
     /** The time within which a live session of the pool is expected to report. */
     public long expectedMillis() {
@@ -82,13 +90,14 @@ public record BngRow(
     }
 
     public byte[] encode() {
-        ByteWriter out = new ByteWriter().u8(VERSION);
+        boolean hasPaths = !paths.equals(BngPaths.NONE);
+        ByteWriter out = new ByteWriter().u8(hasPaths ? VERSION_PATHS : VERSION);
         LeaseUsageCodec.writeBng(out, bng);
         out.bool(alias != null);
         if (alias != null) {
             LeaseUsageCodec.writeBng(out, alias);
         }
-        return out.vint(leases)
+        out.vint(leases)
                 .vint(conflicts)
                 .vint(reportedAtMillis)
                 .vint(requestedMillis)
@@ -96,15 +105,18 @@ public record BngRow(
                 .vint(heard.sinceMillis)
                 .vint(heard.untilMillis)
                 .vint(heard.longestWaitMillis)
-                .vint(heard.longestWaitAtMillis)
-                .toByteArray();
+                .vint(heard.longestWaitAtMillis);
+        if (hasPaths) {
+            paths.write(out);
+        }
+        return out.toByteArray();
     }
 
     /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if the value is invalid. */
     public static BngRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
-        if (version != VERSION) {
+        if (version != VERSION && version != VERSION_PATHS) {
             throw in.malformed("BNG row has unknown version " + version);
         }
         BngRow row = new BngRow(
@@ -115,7 +127,8 @@ public record BngRow(
                 in.vint(),
                 in.vint(),
                 in.vint(),
-                new Heard(in.vint(), in.vint(), in.vint(), in.vint()));
+                new Heard(in.vint(), in.vint(), in.vint(), in.vint()),
+                version == VERSION ? BngPaths.NONE : BngPaths.read(in));
         in.end();
         return row;
     }

@@ -13,7 +13,7 @@ import io.nexus.statemachine.codec.ByteWriter;
  * +---------+------------+-------------+----------------+-----------+--------------+--------------+--------------+
  * </pre>
  *
- * <p>The last two fields are omitted when they are trailing zeros.
+ * <p>The number of suspect units follows, which needs feature level 3. The last three fields are omitted when they are trailing zeros.
  *
  * @param floor the causal length assumed for every free unit; it is even, and a new allocation takes the next odd
  *     number
@@ -25,14 +25,21 @@ import io.nexus.statemachine.codec.ByteWriter;
  * @param resting unallocated units that are on hold, quarantined or declined
  * @param crossed the highest usage threshold that the pool has crossed, in percent, or 0 for none
  * @param leaving the number of allocations outside the range to which the pool is shrinking
+ * @param suspect those of the resting units whose leases ended by inference
  */
-public record CountersRow(int floor, long cursor, long allocated, long size, long resting, int crossed, long leaving) {
+public record CountersRow(
+        int floor, long cursor, long allocated, long size, long resting, int crossed, long leaving, long suspect) {
     private static final int VERSION = 2;
     private static final int CROSSED_MAX = 100;
 
     /** Creates counters for a pool that has crossed no threshold and is not shrinking. */
     public CountersRow(int floor, long cursor, long allocated, long size, long resting) {
         this(floor, cursor, allocated, size, resting, 0, 0);
+    }
+
+    /** Creates counters for a pool without suspect units. */
+    public CountersRow(int floor, long cursor, long allocated, long size, long resting, int crossed, long leaving) {
+        this(floor, cursor, allocated, size, resting, crossed, leaving, 0);
     }
 
     public CountersRow {
@@ -46,6 +53,8 @@ public record CountersRow(int floor, long cursor, long allocated, long size, lon
                 || size < 0
                 || crossed < 0
                 || crossed > CROSSED_MAX
+                || suspect < 0
+                || suspect > resting
                 || leaving < 0
                 || leaving > allocated) {
             throw new IllegalArgumentException(
@@ -56,11 +65,14 @@ public record CountersRow(int floor, long cursor, long allocated, long size, lon
     public byte[] encode() {
         ByteWriter out = new ByteWriter(24).u8(VERSION);
         out.vint(floor).vint(cursor).vint(allocated).vint(size).vint(resting);
-        if (crossed != 0 || leaving != 0) {
+        if (crossed != 0 || leaving != 0 || suspect != 0) {
             out.vint(crossed);
         }
-        if (leaving != 0) {
+        if (leaving != 0 || suspect != 0) {
             out.vint(leaving);
+        }
+        if (suspect != 0) {
+            out.vint(suspect);
         }
         return out.toByteArray();
     }
@@ -83,8 +95,11 @@ public record CountersRow(int floor, long cursor, long allocated, long size, lon
         boolean hasCrossed = in.remaining() > 0;
         int crossed = hasCrossed ? in.vint(CROSSED_MAX) : 0;
         boolean hasLeaving = in.remaining() > 0;
-        CountersRow row = new CountersRow(floor, cursor, allocated, size, resting, crossed, hasLeaving ? in.vint() : 0);
-        if (hasLeaving ? row.leaving == 0 : hasCrossed && crossed == 0) {
+        long leaving = hasLeaving ? in.vint() : 0;
+        boolean hasSuspect = in.remaining() > 0;
+        CountersRow row =
+                new CountersRow(floor, cursor, allocated, size, resting, crossed, leaving, hasSuspect ? in.vint() : 0);
+        if (hasSuspect ? row.suspect == 0 : hasLeaving ? row.leaving == 0 : hasCrossed && crossed == 0) {
             throw in.malformed("counters row has a trailing zero field");
         }
         in.end();

@@ -4,6 +4,7 @@ import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.FeatureLevel;
 
 /**
  * Value of a segment's EXPIRY_GUARD row. The segment's first command of feature level 2 creates the row. From then on, the
@@ -11,37 +12,63 @@ import io.nexus.statemachine.model.ExpiryLimits;
  *
  * <pre>
  * | version | silence limit | grace | outage began | outage ended | grace ends |          vints, in ms
+ * version 2, of feature level 3, adds | is suspended: bool | resumed at |
  * </pre>
  *
  * @param outageBeganMillis the last log entry before the segment's latest outage
  * @param outageEndedMillis the first log entry after that outage; 0 if the segment has had none
  * @param graceEndsMillis until when the leases that ran out during the outage are kept; 0 once that time is over
+ * @param resumedMillis when the latest suspension of expiry by silence ended; 0 if there was none
  */
 @Internal
 public record ExpiryGuardRow(
-        ExpiryLimits limits, long outageBeganMillis, long outageEndedMillis, long graceEndsMillis) {
+        ExpiryLimits limits, long outageBeganMillis, long outageEndedMillis, long graceEndsMillis, long resumedMillis) {
     private static final int VERSION = 1;
+    private static final int VERSION_LEVEL_3 = 2;
+
+    public ExpiryGuardRow(ExpiryLimits limits) {
+        this(limits, 0, 0, 0, 0);
+    }
+
+    public ExpiryGuardRow withOutage(long beganMillis, long endedMillis, long graceEnds) {
+        return new ExpiryGuardRow(limits, beganMillis, endedMillis, graceEnds, resumedMillis);
+    }
+
+    /** Returns the row with other limits. Its feature level never goes down, although a leader may lag. */
+    public ExpiryGuardRow withLimits(ExpiryLimits given, long nowMillis) {
+        ExpiryLimits next = given.featureLevel() < limits.featureLevel()
+                ? given.at(limits.featureLevel(), limits.isSuspended())
+                : given;
+        long resumed = limits.isSuspended() && !next.isSuspended() ? nowMillis : resumedMillis;
+        return new ExpiryGuardRow(next, outageBeganMillis, outageEndedMillis, graceEndsMillis, resumed);
+    }
 
     public byte[] encode() {
-        return new ByteWriter()
-                .u8(VERSION)
+        boolean isLevel2 = limits.featureLevel() == FeatureLevel.LEVEL_2;
+        ByteWriter out = new ByteWriter()
+                .u8(isLevel2 ? VERSION : VERSION_LEVEL_3)
                 .vint(limits.silenceMillis())
                 .vint(limits.graceMillis())
                 .vint(outageBeganMillis)
                 .vint(outageEndedMillis)
-                .vint(graceEndsMillis)
-                .toByteArray();
+                .vint(graceEndsMillis);
+        return (isLevel2 ? out : out.bool(limits.isSuspended()).vint(resumedMillis)).toByteArray();
     }
 
     /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if the value is invalid. */
     public static ExpiryGuardRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
-        if (version != VERSION) {
+        if (version != VERSION && version != VERSION_LEVEL_3) {
             throw in.malformed("expiry guard row has unknown version " + version);
         }
-        ExpiryGuardRow row =
-                new ExpiryGuardRow(new ExpiryLimits(in.vint(), in.vint()), in.vint(), in.vint(), in.vint());
+        ExpiryLimits limits = new ExpiryLimits(in.vint(), in.vint());
+        long began = in.vint();
+        long ended = in.vint();
+        long graceEnds = in.vint();
+        ExpiryGuardRow row = version == VERSION
+                ? new ExpiryGuardRow(limits, began, ended, graceEnds, 0)
+                : new ExpiryGuardRow(limits.at(FeatureLevel.LEVEL_3, in.bool()), began, ended, graceEnds, in.vint());
         in.end();
         return row;
     }

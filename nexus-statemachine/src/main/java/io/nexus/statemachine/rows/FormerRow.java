@@ -1,8 +1,11 @@
 package io.nexus.statemachine.rows;
 
+import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.model.Identity;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Value of an ALLOCATION row for a unit that is unallocated but on hold or quarantined. It takes 34 bytes for a
@@ -17,6 +20,7 @@ import io.nexus.statemachine.model.Identity;
  * | ended at: vint | held ms: vint   | rest ms: vint       |
  * +----------------+-----------------+---------------------+
  * flags: bits 0-1 are 0, bit 3 has duid, bit 4 has iaid, bits 5-6 {@link Kind}; the rest 0. Times in ms.
+ * Version 8 appends a {@link Suspicion}. Its kind bits are 0, so the subscriber index lists it.
  * </pre>
  *
  * @param owner the previous holder
@@ -25,6 +29,7 @@ import io.nexus.statemachine.model.Identity;
  * @param seq the seq of the change set that ended the allocation
  * @param heldMillis the hold time, during which the previous holder has priority
  * @param restMillis the quarantine time after the hold, during which no new holder gets the unit
+ * @param suspicion null unless the kind is SUSPECT
  */
 public record FormerRow(
         Kind kind,
@@ -34,7 +39,8 @@ public record FormerRow(
         long seq,
         long endedAtMillis,
         long heldMillis,
-        long restMillis)
+        long restMillis,
+        @Internal @Nullable Suspicion suspicion)
         implements UnitRow {
     private static final int HAS_DUID = 0x08;
     private static final int HAS_IAID = 0x10;
@@ -51,7 +57,9 @@ public record FormerRow(
         /** The previous holder has another address; the unit is only quarantined. */
         RESTING,
         /** The previous holder declined the address because it was in use. */
-        DECLINED;
+        DECLINED,
+        /** A session may still use the address, so it goes last. Its line may return, whatever its identity. */
+        SUSPECT;
 
         /** Returns true if the previous holder gets the unit back on request. */
         public boolean isForItsOwner() {
@@ -59,7 +67,24 @@ public record FormerRow(
         }
     }
 
+    /** Creates a row that is not suspect. */
+    public FormerRow(
+            Kind kind,
+            Identity owner,
+            int causalLength,
+            int incarnation,
+            long seq,
+            long endedAtMillis,
+            long heldMillis,
+            long restMillis) {
+        this(kind, owner, causalLength, incarnation, seq, endedAtMillis, heldMillis, restMillis, null);
+    }
+
+    @Internal
     public FormerRow {
+        if ((kind == Kind.SUSPECT) != (suspicion != null)) {
+            throw new IllegalArgumentException("a former allocation has a suspicion that contradicts its kind");
+        }
         if ((causalLength & 1) != 0 || causalLength < 0 || incarnation < 0 || seq < 0) {
             throw new IllegalArgumentException("a former allocation has an invalid causal length, incarnation or seq");
         }
@@ -75,7 +100,30 @@ public record FormerRow(
 
     /** Returns the time at which the unit becomes free for any subscriber. */
     public long freeAtMillis() {
-        return saturatedAdd(heldUntilMillis(), restMillis);
+        long suspectMillis = suspicion == null ? 0 : Math.max(suspicion.millis(), suspicion.reservedMillis());
+        return Math.max(saturatedAdd(heldUntilMillis(), restMillis), saturatedAdd(endedAtMillis, suspectMillis));
+    }
+
+    /** Returns the time from which a pool without another address may give this suspect one to another line. */
+    @Internal
+    public long reusableAtMillis() {
+        Suspicion known = Objects.requireNonNull(suspicion);
+        return Math.max(
+                known.hasStrictHold() ? withoutSuspicion().freeAtMillis() : restedAtMillis(),
+                saturatedAdd(endedAtMillis, known.reservedMillis()));
+    }
+
+    @Internal
+    public FormerRow withSuspicion(Suspicion next) {
+        return new FormerRow(
+                Kind.SUSPECT, owner, causalLength, incarnation, seq, endedAtMillis, heldMillis, restMillis, next);
+    }
+
+    /** Returns the hold that a suspect row would be after a proven end. */
+    @Internal
+    public FormerRow withoutSuspicion() {
+        Kind hold = Objects.requireNonNull(suspicion).hasStrictHold() ? Kind.KEPT : Kind.YIELDING;
+        return new FormerRow(hold, owner, causalLength, incarnation, seq, endedAtMillis, heldMillis, restMillis);
     }
 
     /** Returns the end of the quarantine if the hold is ignored. */
@@ -89,11 +137,11 @@ public record FormerRow(
 
     @Override
     public byte[] encode() {
-        int flags = kind.ordinal() << KIND_SHIFT
+        int flags = (suspicion == null ? kind.ordinal() << KIND_SHIFT : 0)
                 | (owner.duid().length > 0 ? HAS_DUID : 0)
                 | (owner.iaid() != 0 ? HAS_IAID : 0);
         ByteWriter out = new ByteWriter(48);
-        out.u8(VERSION).u8(flags).string(owner.subscriber());
+        out.u8(suspicion == null ? VERSION : VERSION_SUSPECT).u8(flags).string(owner.subscriber());
         if ((flags & HAS_DUID) != 0) {
             out.u8(owner.duid().length).raw(owner.duid());
         }
@@ -102,6 +150,9 @@ public record FormerRow(
         }
         out.vint(causalLength).vint(incarnation).vint(seq);
         out.vint(endedAtMillis).vint(heldMillis).vint(restMillis);
+        if (suspicion != null) {
+            suspicion.write(out);
+        }
         return out.toByteArray();
     }
 
@@ -112,11 +163,11 @@ public record FormerRow(
     public static FormerRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
-        if (version != VERSION) {
+        if (version != VERSION && version != VERSION_SUSPECT) {
             throw in.malformed("former allocation row has unknown version " + version);
         }
         int flags = in.u8();
-        if ((flags & ~FLAGS_KNOWN) != 0) {
+        if ((flags & ~FLAGS_KNOWN) != 0 || (version == VERSION_SUSPECT && flags >>> KIND_SHIFT != 0)) {
             throw in.malformed("former allocation row has unknown flags " + flags);
         }
         String subscriber = in.string(AllocationRow.SUBSCRIBER_BYTES_MAX);
@@ -131,6 +182,7 @@ public record FormerRow(
                 in.vint(),
                 in.vint(),
                 in.vint());
+        row = version == VERSION_SUSPECT ? row.withSuspicion(Suspicion.read(in)) : row;
         in.end();
         return row;
     }

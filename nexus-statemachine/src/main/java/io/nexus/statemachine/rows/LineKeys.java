@@ -42,8 +42,12 @@ public final class LineKeys {
 
     private final Set<Long> keys = new LinkedHashSet<>();
 
-    /** Returns the keys of a row. */
+    /** Returns the keys of a row. A suspect row has their complements, so that it never shares a key with a lease. */
     public static long[] of(UnitRow row) {
+        Suspicion suspicion = row.suspicion();
+        if (suspicion != null) {
+            return LongStream.of(of(suspicion.lease())).map(key -> ~key).toArray();
+        }
         LineKeys keys = new LineKeys().identity(row.holder());
         if (row instanceof AllocationRow lease) {
             LeaseUsage.Binding binding = lease.usage().binding();
@@ -102,7 +106,21 @@ public final class LineKeys {
     }
 
     public long[] toArray() {
-        return keys.stream().mapToLong(Long::longValue).toArray();
+        long[] array = new long[keys.size()];
+        int i = 0;
+        for (long key : keys) {
+            array[i++] = key;
+        }
+        return array;
+    }
+
+    /** Returns the keys, and those that find suspect rows. */
+    public long[] withSuspects() {
+        long[] both = Arrays.copyOf(toArray(), 2 * keys.size());
+        for (int i = 0; i < keys.size(); i++) {
+            both[keys.size() + i] = ~both[i];
+        }
+        return both;
     }
 
     private LineKeys add(Kind kind, long value) {

@@ -1,7 +1,9 @@
 package io.nexus.statemachine.rows;
 
+import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.model.Identity;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Value of an ALLOCATION row: the state of one unit, which is either allocated or not yet free after a release. A free
@@ -29,8 +31,10 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
     /** The format version of a lease whose line or sessions need feature level 2. */
     int VERSION_TIMING = 6;
 
-    /** An allocation in which a session stores its own access line. Needs feature level 3. */
+    /** An allocation in which a session stores its own access line or its path. Needs feature level 3. */
     int VERSION_DISPLACED = 7;
+    /** A former row with a {@link Suspicion}. Needs feature level 3. */
+    int VERSION_SUSPECT = 8;
 
     int TYPE_MASK = 0x03;
     int HAS_ATTACHMENT = 0x80;
@@ -51,6 +55,12 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
     /** Returns the same as {@link #generation()}. */
     int causalLength();
 
+    /** Returns null unless the unit is suspect. */
+    @Internal
+    default @Nullable Suspicion suspicion() {
+        return null;
+    }
+
     byte[] encode();
 
     /**
@@ -65,7 +75,7 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
     static byte[] subscriberBytes(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
-        if (version < VERSION || version > VERSION_DISPLACED) {
+        if (version < VERSION || version > VERSION_SUSPECT) {
             throw in.malformed("unit row has unknown version " + version);
         }
         in.u8();

@@ -96,7 +96,7 @@ final class EngineValidator {
         formersOfPool.merge(pool.instance(), 1L, Long::sum);
         assertThat(isFound(RowKeys.allocation(pool.instance(), unit), left.owner()))
                 .as("%s leads to unit %d", left.owner(), unit)
-                .isEqualTo(left.kind().isForItsOwner());
+                .isEqualTo(left.kind().isForItsOwner() || left.suspicion() != null);
         if (left.kind().isForItsOwner()) {
             assertThat(ownersOfPool
                             .computeIfAbsent(pool.instance(), i -> new HashSet<>())

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -53,6 +54,7 @@ final class SessionRulesTest {
             SAME_IMSI           | up imsi=1; login imsi=1 static
             ABANDONED_LOGIN     | login port=1; wait seconds=30; login port=2 static
             OTHER_DEVICE        | up mac=1; login mac=2
+            OTHER_REMOTE_ID     | up mac=1 remote=1; login mac=1 remote=2
             OTHER_PORT          | up mac=1 portId=1; login mac=1 portId=2
             TWIN_DEVICES        | up mac=1 id=s; wait seconds=9; up mac=1 id=t; wait seconds=60; update mac=1 id=t; update mac=1 id=s; login mac=1
             NO_PROOF            | up mac=1; login mac=1 bng=b
@@ -118,6 +120,21 @@ final class SessionRulesTest {
         assertThat(decided).filteredOn(rule.getDeclaringClass()::isInstance).containsExactly(rule);
         assertThat(Files.readString(Path.of("../docs/reference/session-rules.md")))
                 .contains("| `" + rule + "` |");
+    }
+
+    @Test
+    void onlyLineThatReportsAfterATakeover_keepsItsAddress() {
+        List<Enum<?>> decided = new ArrayList<>();
+        segment.engine.withListener((each, subscriber, session, address) -> decided.add(each));
+        for (String step : List.of(
+                "login mac=1 id=s static",
+                "wait seconds=30",
+                "login mac=2 bng=b static",
+                "update mac=1 id=s",
+                "login mac=1")) {
+            run(step.split(" ", -1));
+        }
+        assertThat(decided).endsWith(LineRule.SAME_MAC, LoginRule.REDIAL);
     }
 
     private void run(String[] words) {

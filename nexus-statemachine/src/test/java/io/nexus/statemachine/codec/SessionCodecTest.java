@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.RestoreCommand;
 import io.nexus.statemachine.command.SessionCommand;
@@ -16,7 +18,9 @@ import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeaseMatch;
 import io.nexus.statemachine.model.LeaseUsage;
@@ -141,13 +145,13 @@ final class SessionCodecTest {
                         step, new LoginAttempt(BINDING, BNG, "i", 5, 6, 9, true, FeatureLevel.LEVEL_3)),
                 "74" + BINDING_BYTES + BNG_BYTES + "0169" + "0000000000000005" + "0000000000000006" + "0901"
                         + HEX.formatHex(CommandCodec.encode(step)).substring(2));
-        ReportTiming timing = new ReportTiming(3, 4, true, FeatureLevel.LEVEL_3);
+        ReportTiming timing = new ReportTiming(3, 4, true, FeatureLevel.LEVEL_3).via("n", true);
         SessionReport report =
                 new SessionReport(Set.of(), "u", BNG, LINE, new Attachment("g", "c"), "i", "p", 5, 2, 7, 8, timing);
         assertBytes(
                 new SessionCommand.Report(1, report, List.of(), -1, true, false, 9),
                 "7501" + "00" + "0175" + BNG_BYTES + LINE_BYTES + "01670163" + "01690170" + "0000000000000005" + "0207"
-                        + "0000000000000008" + "030401" + "00" + "01" + "0100" + "09");
+                        + "0000000000000008" + "030401" + "016e01" + "00" + "01" + "0100" + "09");
     }
 
     @Test
@@ -163,5 +167,16 @@ final class SessionCodecTest {
     private static Command restore(AllocationRow row) {
         RowChange change = new RowChange(RowKeys.allocation(1, 2), row.encode());
         return new RestoreCommand.RestoreRows(1, 1, 0, 1, List.of(change), Restoration.Stage.SERVING);
+    }
+
+    @Test
+    void inferenceCommandsOfLevelThree() {
+        assertBytes(new SessionCommand.EndBngSessions(1, BNG, false, 2, 3, 4, true), "7701" + BNG_BYTES + "00020304");
+        assertBytes(new LastResort(new Command.Tick()), "7807");
+        assertBytes(new ExpiryCommand.SetLimits(new ExpiryLimits(1, 2, FeatureLevel.LEVEL_3, true)), "79010201");
+        assertBytes(
+                new ExpiryCommand.RelayHeartbeat(1, BNG, new Heartbeat(2, 3, true, false), "n"),
+                "7a01" + BNG_BYTES + "02030100016e");
+        assertBytes(new ExpiryCommand.DoubtRestart(1, BNG), "7b01" + BNG_BYTES);
     }
 }

@@ -29,6 +29,7 @@ import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.api.v1.RenewRequest;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Reason;
@@ -198,8 +199,17 @@ public final class AllocationService {
                     long commandId = commandId(spec, group.isPresent(), context);
                     AllocationSpec resolved = spec.withHolder(holder);
                     return group.isPresent()
-                            ? PoolGroupAllocator.allocate(groupAccess, group.get(), resolved, commandId, context)
+                            ? PoolGroupAllocator.allocate(groupAccess, group.get(), resolved, null, commandId, context)
                             : commands.submit(spec.poolId(), commandId, spec.idempotency(), resolved::command, context)
+                                    .exceptionallyCompose(
+                                            thrown -> PoolGroupAllocator.hasOnlySuspects(Problems.of(thrown))
+                                                    ? commands.submit(
+                                                            spec.poolId(),
+                                                            commandId,
+                                                            spec.idempotency(),
+                                                            pool -> new LastResort(resolved.command(pool)),
+                                                            context)
+                                                    : CompletableFuture.failedFuture(thrown))
                                     .thenApply(Granted::of);
                 }));
     }

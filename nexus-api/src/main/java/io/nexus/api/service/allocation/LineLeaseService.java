@@ -80,8 +80,15 @@ public final class LineLeaseService {
      *
      * @param poolId the id of a pool or a pool group
      * @param ip the requested address; empty for any
+     * @param firstPoolId the pool of the group that has a suspect address of the login's line, or null
      */
-    public record Request(String poolId, String ip, String mac, Attachment attachment, LoginAttempt attempt) {}
+    public record Request(
+            String poolId,
+            String ip,
+            String mac,
+            Attachment attachment,
+            LoginAttempt attempt,
+            @Nullable String firstPoolId) {}
 
     /** False until the cluster's upgrade is finalized. */
     public boolean isAvailable() {
@@ -166,7 +173,7 @@ public final class LineLeaseService {
                 request.attempt);
         long commandId = context.ids().next();
         CompletableFuture<Granted> granted = group.isPresent()
-                ? PoolGroupAllocator.allocate(access, group.get(), spec, commandId, context)
+                ? PoolGroupAllocator.allocate(access, group.get(), spec, request.firstPoolId, commandId, context)
                 : access.commands()
                         .submit(request.poolId, commandId, spec::command, context)
                         .thenApply(Granted::of);
@@ -193,14 +200,38 @@ public final class LineLeaseService {
                         : CompletableFuture.failedFuture(problem.exception()));
     }
 
-    /** Stores a value under a key in a Raft group's log. Within the deduplication window, returns the first value stored. */
-    public CompletableFuture<Long> remember(int segment, long key, long value, CallContext context) {
-        Command command = new DedupCommand.Once(new DedupCommand.Pin(List.of(value)), 0);
+    /**
+     * Returns the first time that was given for this key in the last ten minutes. A quiet Raft group keeps its last receipts
+     * for ever, so from feature level 3 on, each period of ten minutes has its own key.
+     */
+    public CompletableFuture<Long> firstSeen(int segment, long key, long millis, long nowMillis, CallContext context) {
+        if (featureLevel() < FeatureLevel.LEVEL_3) {
+            return remember(segment, key, new DedupCommand.Pin(List.of(millis)), context);
+        }
+        long periodKey = key + nowMillis / DedupCommand.WINDOW_MILLIS_MAX;
+        return remember(segment, periodKey - 1, new Command.Tick(), context).thenCompose(earlier -> {
+            // The meta group's time may be that of the earlier period, and must not outlast it here.
+            boolean isEarlier = millis / DedupCommand.WINDOW_MILLIS_MAX < nowMillis / DedupCommand.WINDOW_MILLIS_MAX;
+            return nowMillis - earlier < DedupCommand.WINDOW_MILLIS_MAX
+                    ? CompletableFuture.completedFuture(earlier)
+                    : remember(
+                                    segment,
+                                    isEarlier ? periodKey - 1 : periodKey,
+                                    new DedupCommand.Pin(List.of(millis)),
+                                    context)
+                            .thenApply(stored -> nowMillis - stored < DedupCommand.WINDOW_MILLIS_MAX ? stored : millis);
+        });
+    }
+
+    /** Returns the value of the first Pin under this key. A Tick only reads it, and gives 0 if there is none. */
+    public CompletableFuture<Long> remember(int segment, long key, Command pinOrTick, CallContext context) {
+        Command command = new DedupCommand.Once(pinOrTick, 0);
         // The key derives from the packet, so a limited caller could otherwise forge another tenant's.
         long commandId = context.scope().isUnlimited() ? key : context.ids().of("remember", "", Long.toString(key));
         return Futures.guarded(() -> access.router().submit(segment, commandId, command, context))
-                .thenApply(result ->
-                        ((Outcome.Pinned) Outcomes.accepted(result)).targets().get(0));
+                .thenApply(result -> Outcomes.accepted(result) instanceof Outcome.Pinned pinned
+                        ? pinned.targets().get(0)
+                        : 0L);
     }
 
     /** Counts the conflict and logs both sessions. */

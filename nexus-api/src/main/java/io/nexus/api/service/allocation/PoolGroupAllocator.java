@@ -12,6 +12,7 @@ import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.command.SeatCommand.LeaveSeat;
 import io.nexus.statemachine.model.Allocation;
@@ -21,8 +22,11 @@ import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -57,6 +61,7 @@ import org.jspecify.annotations.Nullable;
  * tryPool, at home    a binding in the home segment     done
  *                     a claim                           confirmClaim
  *                     the pool is full or draining      tryPool with the next pool
+ *                     so were all pools                 tryPool, for suspect addresses
  * tryPool, elsewhere  (checkHome first) an offer        claim
  * claim               the claim is stored               confirmClaim
  *                     another binding exists            withdrawOffer, then that binding
@@ -89,6 +94,11 @@ final class PoolGroupAllocator {
     /** The index of the first pool to try. The search wraps around. */
     private int firstPool;
 
+    private @Nullable String firstPoolId;
+    /** The pools that have only suspect addresses left, with the time since which the first has been suspect. */
+    private final Map<Integer, Long> suspectSince = new HashMap<>();
+
+    private boolean isLastResort;
     private int attempts;
     private boolean homeAsked;
     private boolean triedHolds;
@@ -114,9 +124,15 @@ final class PoolGroupAllocator {
     }
 
     static CompletableFuture<Granted> allocate(
-            PoolGroupAccess access, GroupEntry group, AllocationSpec spec, long commandId, CallContext context) {
+            PoolGroupAccess access,
+            GroupEntry group,
+            AllocationSpec spec,
+            @Nullable String firstPoolId,
+            long commandId,
+            CallContext context) {
         return access.resolve(group, context).thenCompose(found -> {
             PoolGroupAllocator allocator = new PoolGroupAllocator(access, found, spec, commandId, context);
+            allocator.firstPoolId = firstPoolId;
             allocator.choosePools();
             return allocator.start();
         });
@@ -128,6 +144,7 @@ final class PoolGroupAllocator {
             pools = withFullPoolsLast(pools);
         }
         firstPool = 0;
+        isLastResort = false;
     }
 
     /** Asking a full pool costs a command and a round trip. The local replica may lag, so such pools are still tried last. */
@@ -135,7 +152,11 @@ final class PoolGroupAllocator {
         List<PoolEntry> ordered = new ArrayList<>(candidates.size());
         List<PoolEntry> full = new ArrayList<>();
         for (PoolEntry pool : candidates) {
-            (isFull(pool) ? full : ordered).add(pool);
+            if (pool.spec().id().equals(firstPoolId)) {
+                ordered.add(0, pool);
+            } else {
+                (isFull(pool) ? full : ordered).add(pool);
+            }
         }
         ordered.addAll(full);
         return ordered;
@@ -389,7 +410,7 @@ final class PoolGroupAllocator {
 
     private CompletableFuture<Granted> tryPool(int index) {
         if (index == pools.size()) {
-            return CompletableFuture.failedFuture(exhausted());
+            return isLastResort || suspectSince.isEmpty() ? CompletableFuture.failedFuture(exhausted()) : trySuspects();
         }
         PoolEntry pool = pools.get((firstPool + index) % pools.size());
         if (group.isHome(pool)) {
@@ -399,7 +420,7 @@ final class PoolGroupAllocator {
                             .submit(
                                     pool.spec().id(),
                                     commandId,
-                                    found -> deduplicated(spec.allocateInHome(group.view(), found)),
+                                    found -> deduplicated(inRound(spec.allocateInHome(group.view(), found))),
                                     context),
                     this::onHomeAllocation,
                     problem -> onPoolRejected(problem, index));
@@ -478,7 +499,7 @@ final class PoolGroupAllocator {
                         .submit(
                                 pool.spec().id(),
                                 context.ids().next(), // a fresh id is safe: no caller sees an unclaimed offer
-                                spec::provisionalOffer,
+                                found -> inRound(spec.provisionalOffer(found)),
                                 context),
                 result -> claim(null, recordCreated(result)),
                 problem -> onPoolRejected(problem, index));
@@ -488,8 +509,29 @@ final class PoolGroupAllocator {
         if (!TRY_NEXT_POOL.contains(problem.reason())) {
             return restartIfGroupChanged(problem);
         }
+        if (hasOnlySuspects(problem)) {
+            suspectSince.put(pools.get((firstPool + index) % pools.size()).instance(), Long.valueOf(problem.field()));
+        }
         onlyDraining &= problem.reason() == Reason.POOL_DRAINING;
         return tryPool(index + 1);
+    }
+
+    /** True if the pool would serve the command as a {@link LastResort}. */
+    static boolean hasOnlySuspects(Problem problem) {
+        return problem.reason() == Reason.POOL_EXHAUSTED && problem.field() != null;
+    }
+
+    /** Starts a second round, in which the pool with the oldest suspect address comes first. */
+    private CompletableFuture<Granted> trySuspects() {
+        isLastResort = true;
+        pools = new ArrayList<>(pools);
+        pools.sort(Comparator.comparingLong(pool -> suspectSince.getOrDefault(pool.instance(), Long.MAX_VALUE)));
+        firstPool = 0;
+        return tryPool(0);
+    }
+
+    private Command inRound(Command command) {
+        return isLastResort ? new LastResort(command) : command;
     }
 
     private RuntimeException exhausted() {

@@ -162,6 +162,7 @@ public final class BngSurvey {
                 reportedAtMillis,
                 row.requestedMillis(),
                 row.observedMillis(),
-                row.heard());
+                row.heard(),
+                row.paths());
     }
 }

@@ -38,7 +38,8 @@ final class BngDirectory {
                 row.reportedAtMillis(),
                 row.requestedMillis(),
                 row.observedMillis(),
-                row.heard());
+                row.heard(),
+                row.paths());
     }
 
     void forget(int instance) {

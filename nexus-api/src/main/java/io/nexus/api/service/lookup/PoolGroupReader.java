@@ -77,7 +77,7 @@ public final class PoolGroupReader {
                 rows.holdings(SubscriberHash.of(subscriber), visitor);
                 return new StoredUnits(units, false);
             }
-            return new StoredUnits(units, !rows.holdings(SubscriberHash.of(subscriber), keys.toArray(), visitor));
+            return new StoredUnits(units, !rows.holdings(SubscriberHash.of(subscriber), keys.withSuspects(), visitor));
         });
     }
 

@@ -10,12 +10,14 @@ import io.nexus.api.service.radius.packet.PacketIdentity;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.packet.RestartScope;
 import io.nexus.api.service.radius.packet.RestartTime;
+import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.SessionCommand.EndBngSessions;
 import io.nexus.statemachine.command.SessionCommand.FindBngs;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.rows.BngRow;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -94,9 +96,10 @@ final class BngRestarts {
                 identity.sessionId(),
                 Boolean.toString(packet.receivedSeconds() != 0),
                 Integer.toString(pool.instance()));
-        CompletableFuture<Long> firstSeen = leases.remember(META_SEGMENT, key, time.latestMillis(), metaStep)
+        CompletableFuture<Long> firstSeen = leases.firstSeen(
+                        META_SEGMENT, key, time.latestMillis(), clock.millis(), metaStep)
                 .exceptionally(thrown -> time.latestMillis())
-                .thenCompose(inMeta -> leases.remember(pool.segment(), key, inMeta, context)
+                .thenCompose(inMeta -> leases.firstSeen(pool.segment(), key, inMeta, clock.millis(), context)
                         .thenApply(inSegment -> Math.min(inMeta, inSegment)));
         return leases.submit(pool.spec().id(), found -> new FindBngs(found.instance(), identity.bng()), context)
                 .thenCombine(
@@ -114,20 +117,25 @@ final class BngRestarts {
     private CompletableFuture<Boolean> endSessions(
             Survey survey, RestartScope scope, RadiusPacket packet, CallContext context) {
         List<CompletableFuture<Boolean>> parts = new ArrayList<>();
+        boolean isUndated = leases.featureLevel() >= FeatureLevel.LEVEL_3 && !RestartTime.isIn(packet, clock.millis());
         for (Bng bng : survey.bngs) {
+            BngRow row = context.directory().poolsOf(bng).get(survey.pool.instance());
             if (scope.includes(bng)) {
-                parts.add(endSessionsFrom(survey, bng, false, 0, context));
+                parts.add(endSessionsFrom(survey, bng, false, isUndated, 0, context));
+            } else if (row != null && row.paths().isCopied() && scope.includesCopied(bng)) {
+                parts.add(endSessionsFrom(
+                        survey, bng, false, isUndated || !scope.reported().isSentFromNasAddress(), 0, context));
             }
         }
         if (scope.includesUnboundLeases() && !packet.bngId().isEmpty()) {
-            parts.add(endSessionsFrom(survey, Bng.named(packet.bngId()), true, 0, context));
+            parts.add(endSessionsFrom(survey, Bng.named(packet.bngId()), true, isUndated, 0, context));
         }
         return Futures.all(parts).thenApply(done -> true);
     }
 
     /** Ends the sessions in chunks, so that no command delays other requests for long. */
     private CompletableFuture<Boolean> endSessionsFrom(
-            Survey survey, Bng bng, boolean isUnbound, long fromUnit, CallContext context) {
+            Survey survey, Bng bng, boolean isUnbound, boolean isDoubtful, long fromUnit, CallContext context) {
         return leases.submit(
                         survey.pool.spec().id(),
                         pool -> new EndBngSessions(
@@ -136,15 +144,31 @@ final class BngRestarts {
                                 isUnbound,
                                 survey.restartedAtMillis,
                                 fromUnit,
-                                survey.eventMillis),
+                                survey.eventMillis,
+                                isDoubtful),
                         context)
                 .thenCompose(outcome -> {
                     long next = outcome.map(part -> ((Outcome.ReleasedPart) part).nextUnit())
                             .orElse(0L);
                     return next == 0
                             ? CompletableFuture.completedFuture(true)
-                            : endSessionsFrom(survey, bng, isUnbound, next, context);
+                            : endSessionsFrom(survey, bng, isUnbound, isDoubtful, next, context);
                 });
+    }
+
+    /**
+     * Tells all pools that a report has disproved the BNG's restart. The report does not wait, because the next one in a pool
+     * that this misses has the same effect.
+     */
+    void doubt(Bng bng, CallContext context) {
+        var unused = throttled(context.directory().all(), PoolEntry::segment, pool -> doubt(pool, bng, context));
+    }
+
+    private CompletableFuture<Boolean> doubt(PoolEntry pool, Bng bng, CallContext context) {
+        return leases.submit(pool.spec().id(), found -> new ExpiryCommand.DoubtRestart(found.instance(), bng), context)
+                .thenCompose(outcome -> outcome.orElse(null) instanceof Outcome.Accepted accepted && accepted.changed()
+                        ? doubt(pool, bng, context)
+                        : CompletableFuture.completedFuture(true));
     }
 
     /** Starts a bounded number of calls for each segment, so that a segment without a leader holds up no other. */

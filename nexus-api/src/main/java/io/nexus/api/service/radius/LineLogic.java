@@ -10,6 +10,7 @@ import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.radius.level1.Level1ReportPlan;
+import io.nexus.api.service.radius.packet.AttributeText;
 import io.nexus.api.service.radius.packet.ClassAttribute;
 import io.nexus.api.service.radius.packet.PacketIdentity;
 import io.nexus.api.service.radius.packet.RadiusPacket;
@@ -26,6 +27,7 @@ import io.nexus.api.service.radius.session.SessionLogic;
 import io.nexus.api.service.radius.session.SessionLogic.Policy;
 import io.nexus.api.service.read.StoredUnit;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Ids;
@@ -107,8 +109,13 @@ final class LineLogic implements SessionLogic {
         ReportedAddresses addresses = ReportedAddresses.of(packet);
         ClassAttribute classAttribute = ClassAttribute.in(packet);
         boolean isLevel1 = level == FeatureLevel.LEVEL_1;
-        ReportTiming timing =
-                isLevel1 ? null : packet.timing(records.nowMillis()).atLevel(level);
+        ReportTiming timing = isLevel1
+                ? null
+                : packet.timing(records.nowMillis())
+                        .atLevel(level)
+                        .via(
+                                AttributeText.abbreviate(packet.text("Nexus-Path"), ReportTiming.PATH_BYTES_MAX),
+                                packet.text("Nexus-Mode").equals("shadow"));
         String nameProblem = Ids.subscriberProblem(packet.subscriber());
         boolean isNamed = nameProblem == null;
         if (nameProblem != null
@@ -141,6 +148,10 @@ final class LineLogic implements SessionLogic {
                     ? new Level1ReportPlan(delivered, context.directory())
                     : new ReportPlan(delivered, context.directory());
             NamedLeases named = new NamedLeases(delivered, subscriber, space, pools, observer::tooWide, context);
+            Bng disproved = isStop ? null : plan.disprovedRestart(subscriber, records.nowMillis());
+            if (disproved != null) {
+                restarts.doubt(disproved, context);
+            }
             return new ReportDelivery(leases, lookups, pools, records, plan, named, observer, context)
                     .deliver(subscriber, space)
                     .thenCompose(outcomes -> finish(packet, identity, report, outcomes, showsOtherSession, context));

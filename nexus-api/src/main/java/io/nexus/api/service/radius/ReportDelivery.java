@@ -198,7 +198,7 @@ final class ReportDelivery {
             Heartbeat heartbeat = reported.heartbeat();
             if (heartbeat != null) {
                 records.heartbeats()
-                        .relay(leases, pool.instance(), plan.report().bng(), heartbeat, records.nowMillis(), context);
+                        .relay(leases, pool.instance(), plan.report(), heartbeat, records.nowMillis(), context);
             }
         }
         return reported;

@@ -5,6 +5,7 @@ import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.Suspicion;
 import io.nexus.statemachine.rows.UnitRow;
 import org.jspecify.annotations.Nullable;
 
@@ -17,5 +18,11 @@ public record StoredUnit(PoolEntry pool, long unit, UnitRow row) {
     /** The allocation, unless the row is only a right to return or only a DHCPv6 client may use it. */
     public @Nullable AllocationRow lineLease() {
         return row instanceof AllocationRow lease && ImportedLeases.isOpenToRadius(lease) ? lease : null;
+    }
+
+    /** Like {@link #lineLease}, but for a suspect address it returns the lease that has ended. */
+    public @Nullable AllocationRow lastLease() {
+        Suspicion suspicion = row.suspicion();
+        return suspicion == null ? lineLease() : suspicion.lease();
     }
 }

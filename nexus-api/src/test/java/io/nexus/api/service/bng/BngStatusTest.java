@@ -24,6 +24,7 @@ import io.nexus.api.v1.BngStatus;
 import io.nexus.api.v1.ListBngsResponse;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.rows.BngPaths;
 import io.nexus.statemachine.rows.BngRow;
 import java.lang.reflect.Proxy;
 import java.time.Instant;
@@ -270,7 +271,16 @@ final class BngStatusTest {
 
     private static BngRow row(
             Bng bng, @Nullable Bng alias, long leases, long reportedAt, long heardUntil, long observed) {
-        return new BngRow(bng, alias, leases, 0, reportedAt, MINUTE, observed, new BngRow.Heard(0, heardUntil, 0, 0));
+        return new BngRow(
+                bng,
+                alias,
+                leases,
+                0,
+                reportedAt,
+                MINUTE,
+                observed,
+                new BngRow.Heard(0, heardUntil, 0, 0),
+                BngPaths.NONE);
     }
 
     private void report(String pool, Bng bng) {

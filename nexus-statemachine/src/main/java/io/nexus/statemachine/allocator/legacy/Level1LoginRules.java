@@ -21,6 +21,11 @@ public final class Level1LoginRules extends Level2LoginRules {
     public Level1LoginRules(LoginAttempt login, Attachment attachment) {
         super(new LineMatcher(login, attachment) {
             @Override
+            protected LineRule matchLapsed(AllocationRow lease, boolean isNameShared, SessionLiveness liveness) {
+                return LineRule.UNUSED;
+            }
+
+            @Override
             protected LineRule matchInUse(
                     AllocationRow lease, boolean isNameShared, boolean acceptsLikely, SessionLiveness liveness) {
                 List<AccountingSession> users = liveness.ownSessions(lease);

@@ -19,6 +19,11 @@ final class Level1ReportRules extends Level2ReportRules implements SessionTimer 
     Level1ReportRules(SessionReport report) {
         super(new ReportMatcher(report) {
             @Override
+            protected boolean hasChangedNasAddress(AccountingSession session) {
+                return false;
+            }
+
+            @Override
             protected boolean mayHaveNumberOf(AccountingSession login) {
                 return false;
             }
@@ -84,5 +89,10 @@ final class Level1ReportRules extends Level2ReportRules implements SessionTimer 
     @Override
     public @Nullable Heartbeat finish(int conflicts) {
         return null;
+    }
+
+    @Override
+    public long sentAtMillis() {
+        return 0;
     }
 }

@@ -1,6 +1,7 @@
 package io.nexus.statemachine.allocator.legacy;
 
 import io.nexus.statemachine.allocator.session.LineMatcher;
+import io.nexus.statemachine.allocator.session.LineRule;
 import io.nexus.statemachine.allocator.session.LoginRules;
 import io.nexus.statemachine.allocator.session.SessionList;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
@@ -20,6 +21,11 @@ class Level2LoginRules extends LoginRules {
     Level2LoginRules(LoginAttempt login, Attachment attachment) {
         this(new LineMatcher(login, attachment) {
             @Override
+            protected LineRule matchLapsed(AllocationRow lease, boolean isNameShared, SessionLiveness liveness) {
+                return LineRule.UNUSED;
+            }
+
+            @Override
             protected boolean isAttachedToLoginBng(AllocationRow lease, List<AccountingSession> users) {
                 return login.bng().hasLabel(lease.attachment().gateway());
             }
@@ -35,4 +41,7 @@ class Level2LoginRules extends LoginRules {
     public boolean keepsBoundLine(AccessLine bound, SessionList sessions) {
         return continuesSession(sessions);
     }
+
+    @Override
+    public void supersede(SessionList sessions) {}
 }

@@ -14,6 +14,11 @@ class Level2ReportRules extends ReportRules {
     Level2ReportRules(SessionReport report) {
         this(new ReportMatcher(report) {
             @Override
+            protected boolean hasChangedNasAddress(AccountingSession session) {
+                return false;
+            }
+
+            @Override
             protected boolean mayHaveNumberOf(AccountingSession login) {
                 return login.login() == 0;
             }
@@ -28,5 +33,10 @@ class Level2ReportRules extends ReportRules {
     @Override
     public long lastKnownUpMillis(long sentAtMillis, long arrivedAtMillis) {
         return arrivedAtMillis;
+    }
+
+    @Override
+    public boolean tracksPath() {
+        return false;
     }
 }

@@ -5,11 +5,17 @@ import io.nexus.statemachine.allocator.session.LineMatcher;
 import io.nexus.statemachine.allocator.session.LoginRules;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.allocator.session.ReportRules;
+import io.nexus.statemachine.allocator.session.SessionLiveness;
 import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionReport;
+import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.ExpiryGuardRow;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Selects the rules of the feature level at which a command was proposed. */
 @Internal
@@ -31,5 +37,16 @@ public final class RulesByLevel {
             case FeatureLevel.LEVEL_2 -> new Level2ReportRules(report);
             default -> new ReportRules(new ReportMatcher(report));
         };
+    }
+
+    /** Selects by the segment's guard row, which exists from feature level 2 on. */
+    public static SessionLiveness liveness(
+            long nowMillis, @Nullable ExpiryGuardRow guard, Function<Bng, @Nullable BngRow> bngs) {
+        if (guard == null) {
+            return new ClockLiveness(nowMillis);
+        }
+        return guard.limits().featureLevel() == FeatureLevel.LEVEL_2
+                ? new Level2Liveness(nowMillis, guard, bngs)
+                : new SessionLiveness(nowMillis, guard, bngs);
     }
 }

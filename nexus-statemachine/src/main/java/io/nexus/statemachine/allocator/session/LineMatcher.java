@@ -17,7 +17,7 @@ import java.util.List;
 
 /**
  * Decides whether a login comes from the line that uses a lease of its user name. A <em>line</em> is one device's
- * connection to a BNG, and its <em>label</em> is a Calling-Station-Id that is no MAC address. The engine decides by this
+ * connection to a BNG, and its <em>label</em> is a Calling-Station-Id that is no MAC address, IP address or placeholder. The engine decides by this
  * class, and a node uses it as a hint. Pure.
  *
  * <p>The first {@link LineRule} that applies decides:
@@ -29,8 +29,11 @@ import java.util.List;
  *   <li>A <b>likely</b> match: EQUAL_REQUEST, MAC_AND_CIRCUIT, MAC_AT_OTHER_BNG, SAME_PORT, SAME_IMSI, ABANDONED_LOGIN.
  *       A dynamic address skips these, because the login can have a second address instead. They count for a fixed
  *       address and for the one-line policy, where doubt would lock the subscriber out.
- *   <li>Another line: OTHER_DEVICE, OTHER_PORT, TWIN_DEVICES, NO_PROOF.
+ *   <li>Another line: OTHER_DEVICE, OTHER_REMOTE_ID, OTHER_PORT, TWIN_DEVICES, NO_PROOF.
  * </ol>
+ *
+ * <p>Another MAC address or IMSI defeats every match but ABANDONED_LOGIN. Another remote id or label, and twin devices,
+ * also defeat the last four proofs.
  */
 @Internal
 public class LineMatcher {
@@ -73,7 +76,20 @@ public class LineMatcher {
         if (lease.usage().binding() == null) {
             return UnboundLeases.match(lease, login, attachment, isNameShared);
         }
-        return liveness.isInUse(lease) ? matchInUse(lease, isNameShared, acceptsLikely, liveness) : LineRule.UNUSED;
+        return liveness.isInUse(lease)
+                ? matchInUse(lease, isNameShared, acceptsLikely, liveness)
+                : acceptsLikely ? LineRule.UNUSED : matchLapsed(lease, isNameShared, liveness);
+    }
+
+    /** Sessions lapse by inference, so a dynamic lease that still lists one is unused only for its own line. */
+    protected LineRule matchLapsed(AllocationRow lease, boolean isNameShared, SessionLiveness liveness) {
+        if (!any(
+                lease.usage().sessions(),
+                session -> session.isPending() || session.state() == AccountingSession.State.OPEN)) {
+            return LineRule.UNUSED;
+        }
+        LineRule rule = matchInUse(lease, isNameShared, false, liveness.withoutInference());
+        return rule.isSameLine() ? LineRule.UNUSED : rule;
     }
 
     protected LineRule matchInUse(
@@ -124,6 +140,7 @@ public class LineMatcher {
                 isPossible && !isSameMac && agree(line.imsi(), other.imsi()) && !differ(line.bearer(), other.bearer());
             case ABANDONED_LOGIN -> isAbandoned(use.lease, use.liveness);
             case OTHER_DEVICE -> isOtherDevice;
+            case OTHER_REMOTE_ID -> isOtherRemote;
             case OTHER_PORT -> isRelabelled || isOtherPort;
             case TWIN_DEVICES -> use.isBarredByTwin;
             case UNUSED, IMPORTED_SAME_LINE, IMPORTED_OTHER_LINE, NO_PROOF, SIMILAR_LINE ->
@@ -150,7 +167,7 @@ public class LineMatcher {
         List<AccountingSession> users = use.users;
         AccessLine other = login.line();
         if (login.login() == 0 && login.sessionId().isEmpty()) {
-            // Nothing tells a retransmission of such a request from an equal request.
+            // Without a session id or Request Authenticator, a retransmission looks like any equal request.
             return isEqualToWaitingLogins(use) && all(users, this::isAtLoginBng);
         }
         // A restarted BNG reuses session ids, and BNGs with factory settings look alike.
@@ -164,18 +181,18 @@ public class LineMatcher {
         boolean isSameCircuit = agree(line.agentCircuit(), other.agentCircuit())
                 && line.hasSameDevice(other)
                 && !differ(line.portId(), other.portId());
-        return mayBeLine
-                && any(
-                        users,
-                        session -> session.isUser()
-                                && session.isAt(login.bng())
-                                && (!isSuperseded(session, users)
-                                        || (isSameCircuit
-                                                && (line.isSameButForRemoteId(other)
-                                                        || hasReportedSinceAllLogins(session, users))))
-                                && (login.sessionId().isEmpty()
-                                        ? session.login() == login.login()
-                                        : session.id().equals(login.sessionId())));
+        for (AccountingSession session : users) {
+            boolean isSameRequest = login.sessionId().isEmpty()
+                    ? session.login() == login.login()
+                    : session.id().equals(login.sessionId());
+            boolean isCurrent = !isSuperseded(session, users)
+                    || (isSameCircuit
+                            && (line.isSameButForRemoteId(other) || hasReportedSinceAllLogins(session, users)));
+            if (isSameRequest && isCurrent && session.isUser() && session.isAt(login.bng())) {
+                return mayBeLine;
+            }
+        }
+        return false;
     }
 
     /**

@@ -39,7 +39,9 @@ public enum LineRule {
     ABANDONED_LOGIN(Verdict.LIKELY),
     /** The MAC address or the IMSI differs. */
     OTHER_DEVICE(Verdict.OTHER),
-    /** The remote id differs, or at the same BNG NAS-Port-Id or the line label. */
+    /** The remote ids differ. */
+    OTHER_REMOTE_ID(Verdict.OTHER),
+    /** At the same BNG, NAS-Port-Id or the line label differs. */
     OTHER_PORT(Verdict.OTHER),
     /** Two sessions that look like this line have reported the address in turns. */
     TWIN_DEVICES(Verdict.OTHER),

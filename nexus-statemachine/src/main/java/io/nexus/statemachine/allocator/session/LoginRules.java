@@ -10,6 +10,7 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.Suspicion;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -122,7 +123,9 @@ public class LoginRules {
 
     private static boolean isDisputed(Lease lease) {
         return lease.row.type() != AllocType.PERMANENT
-                && !lease.liveness.foreignSessions(lease.row).isEmpty();
+                && any(
+                        lease.row.usage().sessions(),
+                        session -> session.reportsFromOtherLine() && lease.liveness.isLive(session));
     }
 
     /**
@@ -172,6 +175,34 @@ public class LoginRules {
      */
     public boolean keepsBoundLine(AccessLine bound, SessionList sessions) {
         return continuesSession(sessions) && !bound.equals(new AccessLine(0, 0, 0, 0, 0, bound.nasPort()));
+    }
+
+    /** A redial shows that the line's earlier sessions have probably ended, even if their intervals are unknown. */
+    public void supersede(SessionList sessions) {
+        for (AccountingSession earlier : sessions.matching(session -> session.state() == AccountingSession.State.OPEN
+                && !hasOwnId(session)
+                && session.timing().measuredAtMillis() != 0)) {
+            sessions.replace(earlier, earlier.withTiming(earlier.timing().superseded()));
+        }
+    }
+
+    /**
+     * Decides how the login stands to a suspect address of its user name.
+     *
+     * @param isNameShared the name has a lease or another suspect address
+     */
+    public final SuspectClaim claimOn(Suspicion suspicion, boolean isNameShared, SessionLiveness liveness) {
+        AllocationRow lease = suspicion.lease();
+        LineRule rule = matcher.match(lease, isNameShared, false, liveness.withoutInference());
+        boolean isOnlyLine = !isNameShared && lease.holder().iaid() == 0;
+        if (rule.isSameLine()
+                || (rule == LineRule.NO_PROOF && isOnlyLine && suspicion.cause() == Suspicion.Cause.PARTIAL_STOP)) {
+            return SuspectClaim.OWN_LINE;
+        }
+        return rule == LineRule.NO_PROOF
+                        || ((rule == LineRule.OTHER_PORT || rule == LineRule.OTHER_REMOTE_ID) && isOnlyLine)
+                ? SuspectClaim.POSSIBLY_OWN
+                : SuspectClaim.OTHER_LINE;
     }
 
     protected final boolean continuesSession(SessionList sessions) {

@@ -148,13 +148,25 @@ public class ReportMatcher {
 
     /** True if the entry is the reporting session itself, or its login under the same id. */
     public boolean isSameSession(AccountingSession session) {
-        if (!session.id().equals(report.sessionId()) || !session.bng().mayBe(report.bng())) {
+        if (!session.id().equals(report.sessionId())
+                || !(session.bng().mayBe(report.bng()) || hasChangedNasAddress(session))) {
             return false;
         }
         if (report.sessionId().isEmpty()) {
             return session.state() == State.OPEN;
         }
         return session.state() != State.FOREIGN;
+    }
+
+    /**
+     * True if the session goes on with its Class at a BNG of the same name, whose address has changed with its route. A Stop
+     * does not count, because it may come from a BNG whose standby has taken the session over.
+     */
+    protected boolean hasChangedNasAddress(AccountingSession session) {
+        return report.login() != 0
+                && session.login() == report.login()
+                && session.bng().name().equals(report.bng().name())
+                && !report.is(Flag.STOP);
     }
 
     /** True if the entry is the parent of the reporting session. */

@@ -8,6 +8,7 @@ import io.nexus.statemachine.model.LeaseUsage.Binding;
 import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
+import io.nexus.statemachine.rows.AllocationRow;
 import java.util.Objects;
 import java.util.function.Function;
 
@@ -83,5 +84,31 @@ public class ReportRules {
     /** A replayed report shows that its session was up when it was sent, not when it arrived. */
     public long lastKnownUpMillis(long sentAtMillis, long arrivedAtMillis) {
         return sentAtMillis;
+    }
+
+    /** A session that has reported on time stores the path of each report. */
+    public boolean tracksPath() {
+        return true;
+    }
+
+    /** True if a Stop shows that the address is unused. Otherwise it may have ended only another family, link or service. */
+    public final boolean provesEnd(Reference reference) {
+        boolean isWhole =
+                report.parentId().isEmpty() || report.parentId().equals(report.sessionId()) || report.links() > 0;
+        return reference == Reference.NAMED && isWhole && !report.is(Flag.SERVICE);
+    }
+
+    /**
+     * True if the report comes from a session of a lease that has ended by inference. Without the address or a known id,
+     * the session must be older than that end, and have no other lease in the pool.
+     */
+    public final boolean isOfEndedLease(
+            AllocationRow lease, long endedAtMillis, Reference reference, boolean hasOtherLease) {
+        Reference refined = matcher.refine(lease, reference);
+        ReportRule rule = matcher.match(lease, refined);
+        boolean isOld = rule == ReportRule.SAME_CLASS
+                || rule == ReportRule.SAME_SESSION_ID
+                || report.beganAtMillis() + SessionTracker.CLOCK_SLACK_MILLIS < endedAtMillis;
+        return rule.matches() && (refined.isNamed() || (refined != Reference.REPLACED && isOld && !hasOtherLease));
     }
 }

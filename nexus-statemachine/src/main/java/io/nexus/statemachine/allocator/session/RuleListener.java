@@ -2,6 +2,7 @@ package io.nexus.statemachine.allocator.session;
 
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.rows.Suspicion;
 import org.jspecify.annotations.Nullable;
 
 /** Hears which rule decided. It runs while a command is applied, so it must not block or throw. */
@@ -17,4 +18,16 @@ public interface RuleListener {
      * @param address of the lease that the rule looked at; null if there is none
      */
     void decided(Enum<?> rule, String subscriber, String sessionId, @Nullable Prefix address);
+
+    /** What has happened to a suspect address. */
+    enum SuspectEvent {
+        /** Its lease has ended by inference. */
+        INFERRED,
+        /** A request that did not prove its line has got it. */
+        REUSED,
+        /** Its session has reported again. */
+        DISPROVED
+    }
+
+    default void onSuspect(SuspectEvent event, Suspicion suspicion, String poolId, Prefix address) {}
 }

@@ -6,7 +6,9 @@ import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.BngPaths;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.ExpiryGuardRow;
 import java.util.ArrayList;
@@ -22,16 +24,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Interim-Updates of its BNG have arrived without an outage for 2.5 intervals since the session's last report. A
- *       live session would have reported twice in that time.
+ *       live session would have reported twice in that time. The session must have reported on time once, and the
+ *       other reports must have come by the <em>path</em> of its last one: the same node or RADIUS server.
  *   <li>The deadline is longer ago than {@link ExpiryLimits#silenceMillis}, so that the addresses of a dead BNG return.
  * </ul>
+ *
+ * <p>No session lapses while a node is out of touch, or for a lease time afterwards.
  */
 @Internal
 public class SessionLiveness {
     public static final int REPORTS_PER_LEASE = 3;
-
-    private static final ExpiryGuardRow UNLIMITED =
-            new ExpiryGuardRow(new ExpiryLimits(ExpiryLimits.MILLIS_MAX, 0), 0, 0, 0);
 
     private final long nowMillis;
     private final ExpiryGuardRow guard;
@@ -42,11 +44,6 @@ public class SessionLiveness {
         this.nowMillis = nowMillis;
         this.guard = guard;
         this.bngs = bngs;
-    }
-
-    /** Creates the estimate of a node, which knows the BNG rows but not the leader's limits. */
-    public SessionLiveness(long nowMillis, Function<Bng, @Nullable BngRow> bngs) {
-        this(nowMillis, UNLIMITED, bngs);
     }
 
     public long nowMillis() {
@@ -62,19 +59,44 @@ public class SessionLiveness {
         }
         BngRow bng = bngs.apply(session.bng());
         long leaseMillis = session.expiresAtMillis() - session.seenAtMillis();
-        boolean isOverLimit =
-                nowMillis - session.expiresAtMillis() >= guard.limits().silenceMillis()
-                        && nowMillis - guard.outageEndedMillis() >= leaseMillis;
-        return !isOverLimit && (bng == null || !hasMissedReports(session, bng, leaseMillis));
+        if (guard.limits().isSuspended()
+                || (guard.resumedMillis() != 0 && nowMillis - guard.resumedMillis() < leaseMillis)) {
+            return true;
+        }
+        boolean hasWaitedEnough = isOverLimit(session) && nowMillis - guard.outageEndedMillis() >= leaseMillis;
+        return !hasWaitedEnough && (bng == null || !hasMissedReports(session, bng, leaseMillis));
     }
 
-    private static boolean hasMissedReports(AccountingSession session, BngRow bng, long leaseMillis) {
+    public boolean isOverLimit(AccountingSession session) {
+        return nowMillis - session.expiresAtMillis() >= guard.limits().silenceMillis();
+    }
+
+    /** Returns the view in which every recorded session of a lease may be up, whatever Nexus has inferred. */
+    public SessionLiveness withoutInference() {
+        return new SessionLiveness(nowMillis, guard, bngs) {
+            @Override
+            public boolean isLive(AccountingSession session) {
+                return true;
+            }
+        };
+    }
+
+    private boolean hasMissedReports(AccountingSession session, BngRow bng, long leaseMillis) {
         BngRow.Heard heard = bng.heard();
         // A service extends its parent's deadline without a report of the parent.
         boolean isHeardUpToDeadline = heard.untilMillis() >= session.expiresAtMillis() - bng.expectedMillis() / 2;
         long heardMillis = heard.untilMillis() - Math.max(heard.sinceMillis(), session.seenAtMillis());
-        return isHeardUpToDeadline
-                && heardMillis >= evidenceMillis(Math.max(bng.expectedMillis(), leaseMillis / REPORTS_PER_LEASE));
+        long needed = evidenceMillis(Math.max(bng.expectedMillis(), leaseMillis / REPORTS_PER_LEASE));
+        return isHeardUpToDeadline && heardMillis >= needed && wasPathHeard(session, bng, needed);
+    }
+
+    /** True if the session's path has delivered reports for this long since its last one. A login has no path. */
+    protected boolean wasPathHeard(AccountingSession session, BngRow bng, long millis) {
+        if (!session.isReporting() || session.timing().path() == SessionTiming.SUPERSEDED) {
+            return true;
+        }
+        BngPaths.Path path = bng.paths().find(session.timing().path());
+        return path != null && path.untilMillis() - Math.max(path.sinceMillis(), session.seenAtMillis()) >= millis;
     }
 
     /** How long a BNG must be heard before the silence of one session counts. */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * From        Event                                            To
- * (none)      a login creates the lease                        PENDING_CREATOR
+ * (none)      a login leases a free address                    PENDING_CREATOR
  *             a login finds a lease made without RADIUS        PENDING_ADOPTER
  *             any other login                                  PENDING
  *             the lease may have sessions that no row records  INHERITED
@@ -45,9 +45,11 @@ public final class SessionStates {
     private SessionStates() {}
 
     /** Returns the entry of a login, given the row that its identity had before. */
-    public static AccountingSession pending(LoginAttempt login, @Nullable UnitRow before, long nowMillis) {
+    public static AccountingSession pending(
+            LoginAttempt login, @Nullable UnitRow before, boolean wasSuspect, long nowMillis) {
         boolean adopts = before instanceof AllocationRow lease && lease.usage().binding() == null;
-        State state = before == null ? State.PENDING_CREATOR : adopts ? State.PENDING_ADOPTER : State.PENDING;
+        State state =
+                before == null && !wasSuspect ? State.PENDING_CREATOR : adopts ? State.PENDING_ADOPTER : State.PENDING;
         long deadline = nowMillis + TimeUnit.SECONDS.toMillis(login.leaseSeconds());
         return new AccountingSession(
                 state, login.bng(), login.sessionId(), "", login.login(), login.attempt(), 0, nowMillis, deadline);
@@ -66,7 +68,9 @@ public final class SessionStates {
         long login = report.login();
         int links = report.links();
         for (AccountingSession entry : replaced) {
-            bng = entry.state() == State.INHERITED ? bng : entry.bng().completedBy(bng);
+            bng = entry.state() == State.INHERITED || !entry.isAt(report.bng())
+                    ? bng
+                    : entry.bng().completedBy(bng);
             id = id.isEmpty() ? entry.id() : id;
             related = related.isEmpty() ? entry.related() : related;
             login = entry.login() == 0 ? login : entry.login();

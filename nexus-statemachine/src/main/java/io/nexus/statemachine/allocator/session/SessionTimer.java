@@ -23,4 +23,7 @@ public interface SessionTimer {
     /** Records the report in its BNG's row. Returns what the report shows to the BNG's other pools, or null. */
     @Nullable
     Heartbeat finish(int conflicts);
+
+    /** Returns when the BNG sent the report, at the latest. */
+    long sentAtMillis();
 }

@@ -33,4 +33,15 @@ public record RestartScope(Bng reported, Set<Bng> known, boolean isComplete) {
         return (reported.name().isEmpty() || !reported.hasAddress())
                 && known.stream().allMatch(other -> known.stream().allMatch(other::mayBe));
     }
+
+    /**
+     * Decides on a BNG that only copied reports have shown, so that its own source is unknown. Unless the packet comes from
+     * its NAS address, a sender that has sessions of its own may be a look-alike.
+     */
+    public boolean includesCopied(Bng candidate) {
+        Bng fromAnywhere = new Bng(reported.name(), reported.ipv4(), reported.ipv6(), "");
+        return candidate.isIdenticalTo(fromAnywhere)
+                && (reported.isSentFromNasAddress()
+                        || (isComplete && known.stream().noneMatch(reported::isIdenticalTo)));
+    }
 }

@@ -20,8 +20,10 @@ import io.nexus.statemachine.allocator.session.LineRule;
 import io.nexus.statemachine.allocator.session.LoginRules;
 import io.nexus.statemachine.allocator.session.RuleListener;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
+import io.nexus.statemachine.allocator.session.SuspectClaim;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.LeaseUsage;
@@ -30,6 +32,8 @@ import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.RadiusAttribute;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.ExpiryGuardRow;
+import io.nexus.statemachine.rows.FormerRow;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -245,7 +249,29 @@ public class LoginPlan {
     /** Returns the request for a lease of the source, addressed to this pool or group. */
     public LineLeaseService.Request ask(LeaseSource source, String poolId) {
         return new LineLeaseService.Request(
-                poolId, source.ip(), identity.mac(), identity.attachment(), newAttempt(source.leaseSeconds()));
+                poolId,
+                source.ip(),
+                identity.mac(),
+                identity.attachment(),
+                newAttempt(source.leaseSeconds()),
+                poolOfOwnSuspect(source));
+    }
+
+    private @Nullable String poolOfOwnSuspect(LeaseSource source) {
+        List<StoredUnit> units = filter(subscriber.units(), unit -> unit.lastLease() != null && isIn(source, unit));
+        String poolId = null;
+        long latest = -1;
+        for (StoredUnit unit : units) {
+            if (unit.row() instanceof FormerRow ended
+                    && ended.suspicion() != null
+                    && ended.endedAtMillis() > latest
+                    && rules.claimOn(ended.suspicion(), isNameShared || units.size() > 1, liveness(unit))
+                            == SuspectClaim.OWN_LINE) {
+                poolId = unit.pool().spec().id();
+                latest = ended.endedAtMillis();
+            }
+        }
+        return poolId;
     }
 
     private LoginAttempt newAttempt(long leaseSeconds) {
@@ -279,8 +305,11 @@ public class LoginPlan {
     }
 
     protected SessionLiveness liveness(StoredUnit unit) {
-        return new SessionLiveness(
+        // A node knows the BNG rows, but not the limits of the leader.
+        ExpiryLimits unlimited = new ExpiryLimits(ExpiryLimits.MILLIS_MAX, 0).at(request.featureLevel, false);
+        return RulesByLevel.liveness(
                 request.nowMillis,
+                new ExpiryGuardRow(unlimited),
                 bng -> request.directory.poolsOf(bng).get(unit.pool().instance()));
     }
 

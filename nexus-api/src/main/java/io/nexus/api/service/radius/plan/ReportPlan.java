@@ -10,8 +10,10 @@ import io.nexus.api.service.radius.packet.ReportedAddresses;
 import io.nexus.api.service.radius.packet.Subscriber;
 import io.nexus.api.service.radius.session.RadiusLease;
 import io.nexus.api.service.read.StoredUnit;
+import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.command.SessionCommand.Report;
 import io.nexus.statemachine.model.AccessLine;
+import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.LeaseMatch;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
@@ -19,12 +21,15 @@ import io.nexus.statemachine.model.RadiusAttribute;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.Suspicion;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -61,9 +66,9 @@ public class ReportPlan {
         return packet.report;
     }
 
-    /** True if the session is up, and may use a pool that this node does not know yet. */
+    /** True if the session may use a pool that this node does not know yet. A Stop too must reach it, or its late Start would win. */
     public boolean isNewSession() {
-        return !packet.report.is(Flag.STOP) && packet.sessionSeconds < NEW_SESSION_SECONDS;
+        return packet.sessionSeconds < NEW_SESSION_SECONDS;
     }
 
     /**
@@ -106,7 +111,7 @@ public class ReportPlan {
                         == 1);
     }
 
-    /** Returns the report for each pool in which the replica shows a lease that may be the line's. */
+    /** Returns the report for each pool in which the replica shows a lease or suspect address that may be the line's. */
     public Map<String, SessionReport> otherLeases(Subscriber holder, List<LeaseMatch> anchors) {
         Map<String, SessionReport> reportsByPool = new LinkedHashMap<>();
         Set<String> poolsOfLine = new HashSet<>();
@@ -125,8 +130,42 @@ public class ReportPlan {
                 }
             }
         }
-        return restrictClaims(
+        Map<String, SessionReport> reports = restrictClaims(
                 reportsByPool, poolId -> poolsOfLine.contains(poolId) && isOnlyOfItsKind(poolId, poolsOfLine));
+        for (StoredUnit unit : holder.units()) {
+            Suspicion suspicion = unit.row().suspicion();
+            SessionReport report = suspicion == null
+                    ? null
+                    : reportFor(suspicion.lease().usage().lines().get(0), anchors);
+            if (report != null
+                    && !packet.report.is(Flag.STOP)
+                    && !any(holder.leases(), lease -> areOfOneKind(lease.pool(), unit.pool()) && listsSession(lease))) {
+                reports.putIfAbsent(unit.pool().spec().id(), report.continued());
+            }
+        }
+        return reports;
+    }
+
+    private boolean listsSession(StoredUnit unit) {
+        return any(
+                Objects.requireNonNull(unit.lastLease()).usage().sessions(),
+                new ReportMatcher(packet.report)::isSameSession);
+    }
+
+    /** Returns the BNG whose restart this report disproves, as far as the replica shows; null if there is none. */
+    public @Nullable Bng disprovedRestart(Subscriber holder, long nowMillis) {
+        long sentAt = nowMillis - TimeUnit.SECONDS.toMillis(packet.delaySeconds);
+        for (StoredUnit unit : holder.units()) {
+            if (unit.row() instanceof FormerRow ended
+                    && ended.suspicion() != null
+                    && ended.suspicion().trustsRestart()
+                    && ended.suspicion().isDisprovedBy(sentAt, ended.endedAtMillis())
+                    && packet.report.beganAtMillis() <= ended.endedAtMillis()
+                    && listsSession(unit)) {
+                return ended.suspicion().bng();
+            }
+        }
+        return null;
     }
 
     /** True if the line may have leases that the replica does not show, given those that the report has reached. */

@@ -2,16 +2,22 @@ package io.nexus.api.service.radius.session;
 
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.LineLeaseService;
+import io.nexus.statemachine.allocator.legacy.RulesByLevel;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.SessionReport;
+import io.nexus.statemachine.model.SessionTiming;
+import io.nexus.statemachine.rows.BngPaths;
 import io.nexus.statemachine.rows.BngRow;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Passes the {@link Heartbeat} of a BNG on to the pools that have sessions of that BNG but have not heard it lately. A lost
@@ -26,14 +32,23 @@ public final class HeartbeatRelay {
     private static final int ORIGINS_MAX = 65_536;
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private record Origin(int instance, Bng bng) {}
+    private record Origin(int instance, Bng bng, @Nullable String path) {}
 
     private final Map<Origin, Long> checkedAtMillis = new ConcurrentHashMap<>();
 
     /** Relays the heartbeat of a report that was on time in the pool with this instance number. */
     public void relay(
-            LineLeaseService leases, int instance, Bng bng, Heartbeat heartbeat, long nowMillis, CallContext context) {
-        Origin origin = new Origin(instance, bng);
+            LineLeaseService leases,
+            int instance,
+            SessionReport report,
+            Heartbeat heartbeat,
+            long nowMillis,
+            CallContext context) {
+        Bng bng = report.bng();
+        String path = RulesByLevel.of(report).tracksPath()
+                ? Objects.requireNonNull(report.timing()).path()
+                : null;
+        Origin origin = new Origin(instance, bng, path);
         if (Math.abs(nowMillis - checkedAtMillis.getOrDefault(origin, 0L)) < BngRow.PRECISION_MILLIS) {
             return;
         }
@@ -42,10 +57,10 @@ public final class HeartbeatRelay {
         }
         checkedAtMillis.put(origin, nowMillis);
         Map<Integer, BngRow> rows = context.directory().poolsOf(bng);
-        send(leases, instance, rows, heartbeat, nowMillis, context);
+        send(leases, origin, rows, heartbeat, nowMillis, context);
         BngRow own = rows.get(instance);
         if (own != null && own.alias() != null) {
-            send(leases, instance, rowsOfSameTenant(own.alias(), instance, context), heartbeat, nowMillis, context);
+            send(leases, origin, rowsOfSameTenant(own.alias(), instance, context), heartbeat, nowMillis, context);
         }
     }
 
@@ -71,22 +86,24 @@ public final class HeartbeatRelay {
 
     private static void send(
             LineLeaseService leases,
-            int instance,
+            Origin origin,
             Map<Integer, BngRow> rows,
             Heartbeat heartbeat,
             long nowMillis,
             CallContext context) {
         rows.forEach((other, row) -> {
             PoolEntry pool = context.directory().byInstance(other);
-            long unheardMillis = nowMillis - heartbeat.ageMillis() - row.heard().untilMillis();
-            if (other != instance
+            BngPaths.Path path = origin.path == null ? null : row.paths().find(SessionTiming.pathId(origin.path));
+            long heardAt = Math.min(row.heard().untilMillis(), path == null ? Long.MAX_VALUE : path.untilMillis());
+            long unheardMillis = nowMillis - heartbeat.ageMillis() - heardAt;
+            if (other != origin.instance
                     && pool != null
                     && row.acceptsRelays()
                     && unheardMillis >= row.requestedMillis() / RELAYS_PER_INTERVAL) {
                 // A failure only keeps leases longer, so the report does not wait for the relay.
                 var unused = leases.submit(
                         pool.spec().id(),
-                        found -> new ExpiryCommand.RelayHeartbeat(other, row.bng(), heartbeat),
+                        found -> new ExpiryCommand.RelayHeartbeat(other, row.bng(), heartbeat, origin.path),
                         context.withDeadline(System.nanoTime() + TIMEOUT_NANOS));
             }
         });

@@ -1,0 +1,178 @@
+package io.nexus.statemachine.allocator;
+
+import static io.nexus.statemachine.allocator.session.Loops.filter;
+
+import io.nexus.statemachine.allocator.session.RuleListener;
+import io.nexus.statemachine.allocator.session.RuleListener.SuspectEvent;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.EndReason;
+import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.Stage;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.ExpiryGuardRow;
+import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.Suspicion;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ends leases by inference, and settles those inferences. Such a lease leaves a <em>suspect</em> address, which a session
+ * may still use. Lives for one batch.
+ *
+ * <pre>
+ * Event                               Method        The address is then
+ * a lease ends by inference           end           suspect; below feature level 3, as after any release
+ * its session reports                 resume        leased, without a gap in the history
+ * its session's Stop names it         confirm       as after any release
+ * a report disproves the restart      doubtRestart  suspect, and reserved for its line
+ * a login selects it                  see {@link SuspectSelector}
+ * silent_bng_max passes               see {@link ReleaseHandler}
+ * </pre>
+ */
+final class SuspectAddresses {
+    /** Bounds the size of a batch's change set. */
+    private static final int RESERVATIONS_PER_BATCH = 1_024;
+
+    private final BatchTransaction transaction;
+    private final RuleListener listener;
+    private int reservations;
+
+    SuspectAddresses(BatchTransaction transaction, RuleListener listener) {
+        this.transaction = transaction;
+        this.listener = listener;
+    }
+
+    /** Describes an inference about the sessions of this row. Returns null if the segment keeps no suspect addresses. */
+    @Nullable
+    Suspicion infer(Suspicion.Cause cause, Bng bng, PoolState pool, AllocationRow lease) {
+        ExpiryGuardRow guard = transaction.guard().row();
+        return guard == null || !transaction.guard().tracksEvidence()
+                ? null
+                : new Suspicion(
+                        cause, bng, lease, guard.limits().silenceMillis(), 0, Remains.isKept(pool.terms(), lease));
+    }
+
+    /** Returns the inference behind an expiry; null for a lease of the API, or a new offer that no BNG was given. */
+    @Nullable
+    Suspicion inferExpiry(UnitState lease) {
+        AllocationRow row = lease.row();
+        List<AccountingSession> own =
+                filter(row.usage().sessions(), session -> session.state() != AccountingSession.State.FOREIGN);
+        if (own.isEmpty() || (row.stage().isOffer() && own.get(0).state() == AccountingSession.State.PENDING_CREATOR)) {
+            return null;
+        }
+        AccountingSession last = own.get(own.size() - 1);
+        Suspicion.Cause cause = transaction.guard().liveness(lease.pool()).isOverLimit(last)
+                ? Suspicion.Cause.SILENCE_LIMIT
+                : last.isPending() ? Suspicion.Cause.NO_START : Suspicion.Cause.MISSING_REPORTS;
+        return infer(cause, last.bng(), lease.pool(), row);
+    }
+
+    /** Ends a lease by this inference, or with null by proof. */
+    void end(UnitState lease, EndReason reason, @Nullable Suspicion suspicion) {
+        FormerRow former = Remains.released(lease, transaction.clockMillis(), transaction);
+        // A reservation or a quarantine keeps the address from other subscribers anyway.
+        if (suspicion != null
+                && lease.pool().reservations().claimantOf(lease.unit()) == null
+                && (former == null || former.kind() != FormerRow.Kind.DECLINED)) {
+            former = Remains.suspect(lease, suspicion, transaction);
+            announce(SuspectEvent.INFERRED, suspicion, lease);
+        }
+        transaction.end(lease, former, reason);
+    }
+
+    /** Makes the lease that a report has just created continue the one that had ended. */
+    void resume(UnitState lease, FormerRow ended) {
+        Suspicion suspicion = Objects.requireNonNull(ended.suspicion());
+        boolean haveStopped = suspicion.cause() == Suspicion.Cause.PARTIAL_STOP;
+        LeaseUsage usage = suspicion.lease().usage();
+        LeaseUsage.Binding binding = usage.binding();
+        usage = haveStopped || binding == null
+                ? LeaseUsage.NONE
+                : new LeaseUsage(binding.at(lease.row().attachment().gateway()), usage.sessions());
+        transaction.replace(lease, continuing(lease.row(), lease.row().generation(), ended, usage));
+    }
+
+    /** Records that the session of a resumed lease was up after the inference. */
+    void disproved(UnitState lease, Suspicion suspicion) {
+        announce(SuspectEvent.DISPROVED, suspicion, lease);
+        for (AccountingSession session : lease.row().usage().sessions()) {
+            transaction.guard().bngs(lease.pool()).disproved(session.bng(), transaction.clockMillis());
+        }
+        if (suspicion.trustsRestart()) {
+            doubtRestart(lease.pool(), suspicion.bng());
+        }
+    }
+
+    /** Reserves the next addresses that a restart of the BNG has made suspect. Returns false if none was left. */
+    boolean doubtRestart(PoolState pool, Bng bng) {
+        long unit = pool.isSealed() ? UnitBitmap.NONE : pool.holds().firstOfRestart(bng);
+        boolean hasAny = unit != UnitBitmap.NONE;
+        while (unit != UnitBitmap.NONE && reservations++ < RESERVATIONS_PER_BATCH) {
+            update(transaction.unit(pool, unit), Suspicion::reserved);
+            unit = pool.holds().firstOfRestart(bng);
+        }
+        return hasAny;
+    }
+
+    void update(UnitState unit, UnaryOperator<Suspicion> change) {
+        FormerRow former = Objects.requireNonNull(unit.former());
+        transaction.setFormer(
+                unit, former, former.withSuspicion(change.apply(Objects.requireNonNull(former.suspicion()))));
+    }
+
+    /** Lifts the suspicion, and adds the time until the Stop to the history. */
+    void confirm(UnitState unit, long stoppedAtMillis) {
+        PoolState pool = unit.pool();
+        FormerRow ended = Objects.requireNonNull(unit.former());
+        if (!pool.hasCausalLengthLeft()) {
+            return;
+        }
+        boolean hasOtherUnit = transaction.subscribers().findIncludingHold(pool, ended.holder()) != null;
+        AllocationRow row = continuing(
+                Objects.requireNonNull(ended.suspicion()).lease(), pool.nextCausalLength(), ended, LeaseUsage.NONE);
+        UnitState lease = transaction.allocate(pool, unit.unit(), row, false);
+        long endedAt = Math.max(stoppedAtMillis, ended.endedAtMillis());
+        FormerRow hold = Remains.released(lease, endedAt, transaction);
+        transaction.end(
+                lease,
+                hold != null && hasOtherUnit ? Remains.withoutRightToReturn(hold, transaction) : hold,
+                EndReason.RELEASED,
+                endedAt);
+    }
+
+    /** Returns the row as a lease that began when the former one ended. */
+    private AllocationRow continuing(AllocationRow row, int generation, FormerRow ended, LeaseUsage usage) {
+        long began = ended.endedAtMillis();
+        long now = Math.max(began, transaction.clockMillis());
+        AllocType type = Objects.requireNonNull(ended.suspicion()).lease().type();
+        return new AllocationRow(
+                type,
+                generation,
+                transaction.incarnation(),
+                transaction.seq(),
+                row.commandId(),
+                row.holder(),
+                row.mac(),
+                began,
+                now,
+                Math.max(now, row.expiresAtMillis()),
+                Stage.ACTIVE,
+                row.attachment(),
+                began,
+                row.leaseMillis(),
+                usage);
+    }
+
+    void announce(SuspectEvent event, Suspicion suspicion, UnitState unit) {
+        listener.onSuspect(
+                event,
+                suspicion,
+                unit.pool().entry().spec().id(),
+                unit.pool().plan().prefix(unit.unit()));
+    }
+}

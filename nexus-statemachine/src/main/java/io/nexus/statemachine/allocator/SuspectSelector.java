@@ -1,0 +1,106 @@
+package io.nexus.statemachine.allocator;
+
+import static io.nexus.statemachine.allocator.session.Loops.filter;
+
+import io.nexus.statemachine.allocator.session.RuleListener;
+import io.nexus.statemachine.allocator.session.SuspectClaim;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.Prospect;
+import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.Suspicion;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Tells the {@link AddressSelector} which {@linkplain SuspectAddresses suspect addresses} the current command may take. */
+final class SuspectSelector {
+    private final BatchTransaction transaction;
+    private final boolean mayReuse;
+    private List<UnitState> ofName = List.of();
+    private Function<UnitState, SuspectClaim> claims = unit -> SuspectClaim.OTHER_LINE;
+    private boolean hasTaken;
+
+    /** @param mayReuse no other pool could serve the command; see {@link LastResort} */
+    SuspectSelector(BatchTransaction transaction, boolean mayReuse) {
+        this.transaction = transaction;
+        this.mayReuse = mayReuse;
+    }
+
+    /** Gives a login its claims on the suspect units, of which its user name has these. */
+    void forLogin(List<UnitState> units, Function<UnitState, SuspectClaim> claimOn) {
+        ofName = new ArrayList<>(units);
+        ofName.sort(Comparator.comparingLong(unit -> former(unit).endedAtMillis()));
+        claims = claimOn;
+    }
+
+    /** Returns the latest suspect unit of the login's line, or {@link UnitBitmap#NONE}. */
+    long own(PoolState pool) {
+        List<UnitState> own = claimed(pool, SuspectClaim.OWN_LINE);
+        return own.isEmpty() ? UnitBitmap.NONE : own.get(own.size() - 1).unit();
+    }
+
+    /** Selects in a pool without another address: one that may be the line's, or else the oldest. Null if there is none. */
+    AddressSelector.@Nullable Selection last(PoolState pool) {
+        List<UnitState> possible = claimed(pool, SuspectClaim.POSSIBLY_OWN);
+        if (!possible.isEmpty()) {
+            return reuse(possible.get(0).unit(), 0);
+        }
+        UnitState first = first(pool);
+        return first != null
+                        && (former(first).reusableAtMillis() <= transaction.clockMillis()
+                                || claims.apply(first) != SuspectClaim.OTHER_LINE)
+                ? reuse(first.unit(), former(first).endedAtMillis())
+                : null;
+    }
+
+    AddressSelector.Selection reuse(long unit, long sinceMillis) {
+        return mayReuse
+                ? new AddressSelector.Selected(Prospect.YIELDED, unit)
+                : new AddressSelector.NotSelected(
+                        new Outcome.Rejected(
+                                Reason.POOL_EXHAUSTED,
+                                Long.toString(sinceMillis),
+                                "The pool has only suspect addresses left."),
+                        true);
+    }
+
+    long reusableAtMillis(PoolState pool) {
+        UnitState first = first(pool);
+        return first == null ? Long.MAX_VALUE : former(first).reusableAtMillis();
+    }
+
+    /** Notes that the command is about to allocate this unit. */
+    void taking(UnitState unit) {
+        Suspicion suspicion = unit.suspicion();
+        hasTaken |= suspicion != null;
+        if (suspicion != null && claims.apply(unit) != SuspectClaim.OWN_LINE) {
+            transaction.suspects().announce(RuleListener.SuspectEvent.REUSED, suspicion, unit);
+        }
+    }
+
+    boolean hasTaken() {
+        return hasTaken;
+    }
+
+    private List<UnitState> claimed(PoolState pool, SuspectClaim claim) {
+        return filter(
+                ofName,
+                unit -> unit.pool() == pool
+                        && !pool.plan().isWithheld(unit.unit())
+                        && !pool.widePrefixes().covers(unit.unit())
+                        && claims.apply(unit) == claim);
+    }
+
+    private @Nullable UnitState first(PoolState pool) {
+        long unit = pool.holds().firstSuspect(pool.widePrefixes()::covers);
+        return unit == UnitBitmap.NONE ? null : transaction.unit(pool, unit);
+    }
+
+    private static FormerRow former(UnitState unit) {
+        return Objects.requireNonNull(unit.former());
+    }
+}

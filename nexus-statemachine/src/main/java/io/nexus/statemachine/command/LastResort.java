@@ -1,0 +1,29 @@
+package io.nexus.statemachine.command;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.model.FeatureLevel;
+
+/**
+ * Lets an offer or a pool group's step take a suspect address of another line. Without this wrapper, such a command is
+ * rejected with POOL_EXHAUSTED, so that a node can try the group's other pools first. That rejection's field has the time,
+ * in milliseconds, since which the address has been suspect.
+ */
+@Internal
+public record LastResort(Command command) implements Command.Further {
+    public LastResort {
+        if (command instanceof DedupCommand || command instanceof LastResort) {
+            throw new IllegalArgumentException("LastResort cannot wrap another wrapper");
+        }
+    }
+
+    /** True if the command, inside its deduplication, has this wrapper. */
+    public static boolean isIn(Command command) {
+        Command inner = command instanceof DedupCommand.Retry retry ? retry.command() : command;
+        return (inner instanceof DedupCommand.Once once ? once.command() : inner) instanceof LastResort;
+    }
+
+    @Override
+    public int requiredFeatureLevel() {
+        return FeatureLevel.LEVEL_3;
+    }
+}

@@ -1,0 +1,82 @@
+package io.nexus.statemachine.rows;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.codec.ByteReader;
+import io.nexus.statemachine.codec.ByteWriter;
+import io.nexus.statemachine.codec.LeaseUsageCodec;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.SessionTiming;
+
+/**
+ * What a {@link FormerRow} remembers of a lease that ended by inference, so that its session may still use the address.
+ * Needs feature level 3.
+ *
+ * @param bng the BNG whose session Nexus took for ended
+ * @param lease the lease with the sessions that it had
+ * @param millis how long the address stays suspect
+ * @param reservedMillis how long it goes only to its own line, even if the pool has no other
+ * @param hasStrictHold the pool or the lease promises the address to its holder for the hold time
+ */
+@Internal
+public record Suspicion(
+        Cause cause, Bng bng, AllocationRow lease, long millis, long reservedMillis, boolean hasStrictHold) {
+    /** The inference. The order is part of the durable format. */
+    public enum Cause {
+        /** The session fell silent while its path delivered other reports. */
+        MISSING_REPORTS,
+        /** The session was kept for the whole of {@code silent_bng_max}. */
+        SILENCE_LIMIT,
+        /** A login had no report. */
+        NO_START,
+        /** A Stop did not name the address, or may have ended only one link or service. */
+        PARTIAL_STOP,
+        /** The BNG sent Accounting-On or Accounting-Off. */
+        RESTART
+    }
+
+    /** True if a report that disproves the restart has to reserve this address. */
+    public boolean trustsRestart() {
+        return cause == Cause.RESTART && reservedMillis == 0;
+    }
+
+    /** A report disproves silence whenever it was sent, but a Stop or a restart only if it was sent afterwards. */
+    public boolean isDisprovedBy(long sentAtMillis, long endedAtMillis) {
+        long roundingMillis = 2_000; // RADIUS counts whole seconds
+        return (cause != Cause.RESTART && cause != Cause.PARTIAL_STOP)
+                || sentAtMillis + roundingMillis >= endedAtMillis;
+    }
+
+    /** Reserves the address for 1.5 report intervals, within which a live session shows itself. */
+    public Suspicion reserved() {
+        long interval = lease.usage().sessions().isEmpty() ? lease.leaseMillis() / 3 : 0;
+        for (AccountingSession session : lease.usage().sessions()) {
+            long longest = (session.expiresAtMillis() - session.seenAtMillis()) / 3;
+            SessionTiming timing = session.timing();
+            interval = Math.max(interval, timing.isMeasured() ? Math.min(longest, timing.intervalMillis()) : longest);
+        }
+        return new Suspicion(cause, bng, lease, millis, Math.max(1, interval + interval / 2), hasStrictHold);
+    }
+
+    public Suspicion withUsage(LeaseUsage usage) {
+        return new Suspicion(
+                cause,
+                bng,
+                lease.withUsage(usage, lease.incarnation(), lease.seq()),
+                millis,
+                reservedMillis,
+                hasStrictHold);
+    }
+
+    void write(ByteWriter out) {
+        LeaseUsageCodec.writeBng(out.vint(cause.ordinal()), bng);
+        out.bytes(lease.encode()).vint(millis).vint(reservedMillis).bool(hasStrictHold);
+    }
+
+    static Suspicion read(ByteReader in) {
+        Cause cause = Cause.values()[in.vint(Cause.values().length - 1)];
+        return new Suspicion(
+                cause, LeaseUsageCodec.readBng(in), AllocationRow.decode(in.bytes()), in.vint(), in.vint(), in.bool());
+    }
+}
