@@ -1,3 +1,4 @@
+# One address for all ready pods, for a BNG that takes only one server. Other BNGs use pod-services.yaml.
 apiVersion: v1
 kind: Service
 metadata:
