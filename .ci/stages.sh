@@ -83,7 +83,7 @@ system_tests() {
 install_tools() {
   .ci/install-packages shellcheck iproute2 e2fsprogs gcc libc6-dev freeradius freeradius-rest freeradius-utils \
     kea-dhcp4-server kea-dhcp6-server chromium procps man-db unzip curl openssl eapoltest radsecproxy ocserv openconnect \
-    bird2
+    bird2 user-mode-linux ppp pppoe busybox-static keepalived
 }
 
 # Writes the class data archive of a launcher, which makes each start of a node or command cheaper.

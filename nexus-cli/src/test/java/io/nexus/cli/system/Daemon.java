@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
+import io.nexus.cli.system.lab.Lab;
+import io.nexus.cli.system.lab.LabNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +39,25 @@ final class Daemon implements AutoCloseable {
                 .start();
     }
 
+    /**
+     * Starts a program on a lab's host, in its own PID namespace. {@link #kill} then also kills all its descendants, as a
+     * power cut would.
+     */
+    static Daemon onHost(Lab lab, LabNode host, Path log, String program, String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(lab.commandOn(host, "unshare", "--pid", "--mount-proc", "--kill-child"));
+        // The shell stays as PID 1, because Linux does not give that process the default signal actions.
+        command.addAll(
+                List.of("sh", "-c", "\"$@\"; exit", "sh", executable(program).orElseThrow()));
+        command.addAll(List.of(arguments));
+        return new Daemon(log, command);
+    }
+
+    /** Sends SIGTERM to a program that was started {@link #onHost}, and waits for it to exit. */
+    void terminateOnHost() {
+        process.children().flatMap(ProcessHandle::children).forEach(ProcessHandle::destroy);
+        awaitExit();
+    }
+
     static Optional<String> executable(String program) {
         return Stream.of(System.getenv("PATH").split(":"), new String[] {"/usr/sbin"})
                 .flatMap(Stream::of)
@@ -66,6 +87,12 @@ final class Daemon implements AutoCloseable {
             input.write(text.getBytes(StandardCharsets.UTF_8));
         }
         return this;
+    }
+
+    /** Writes one line to the program's standard input, which stays open. */
+    void writeLine(String line) throws IOException {
+        process.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
+        process.getOutputStream().flush();
     }
 
     String log() {

@@ -113,8 +113,8 @@ public final class Lab implements AutoCloseable {
         environment.put("NEXUS_CONFIG", home.resolve(PEERS_FILE).toString());
         if (environment.containsKey("NEXUS_RADIUS_CLIENTS_FILE")) {
             // RADIUS uses UDP, so it can have the port numbers of gRPC and HTTP.
-            environment.put("NEXUS_RADIUS_AUTH_ADDR", network.grpc(number));
-            environment.put("NEXUS_RADIUS_ACCT_ADDR", network.http(number));
+            environment.putIfAbsent("NEXUS_RADIUS_AUTH_ADDR", network.grpc(number));
+            environment.putIfAbsent("NEXUS_RADIUS_ACCT_ADDR", network.http(number));
         }
         Clock clock = machine.can(Ability.CLOCKS) ? new Clock(home.resolve("clock")) : null;
         if (clock != null) {
@@ -161,6 +161,28 @@ public final class Lab implements AutoCloseable {
     /** Returns a client of the given servers with all permissions. */
     public NexusClient adminClient(List<String> servers, Duration timeout) {
         return new NexusClient(ClientSettings.only(servers, timeout).withSecurity(adminSecurity()));
+    }
+
+    /** Returns an address of the link between the namespaces. This process has host number 0, and the nodes count from 1. */
+    public static String addressOnLink(int host) {
+        return SwitchedNetwork.host(host);
+    }
+
+    /** Returns a command line that runs the command on a node's host. */
+    public List<String> commandOn(LabNode host, String... command) {
+        List<String> line = new ArrayList<>(network.on(host.number()));
+        line.addAll(List.of(command));
+        return line;
+    }
+
+    /** Runs a shell script on a node's host, and returns its output. */
+    public String runOn(LabNode host, String script) {
+        return Shell.run(commandOn(host, "sh", "-ec", script).toArray(String[]::new));
+    }
+
+    /** Returns the network device of a host. The lab must have {@link Ability#NAMESPACES} and no host names. */
+    public String deviceOf(LabNode host) {
+        return ((SwitchedNetwork) network).deviceOf(host.number());
     }
 
     public Machine machine() {

@@ -88,7 +88,7 @@ final class SwitchedNetwork implements Network {
         return "nexuslab" + id + "-" + node;
     }
 
-    private String host(int host) {
+    static String host(int host) {
         return "10.77." + TestPorts.rangeNumber() + "." + (host == 0 ? 254 : host);
     }
 

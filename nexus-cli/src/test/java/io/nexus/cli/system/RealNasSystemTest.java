@@ -1,0 +1,130 @@
+package io.nexus.cli.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.nexus.cli.system.lab.LabNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Takes a real NAS through restarts and faults, and judges Nexus by the NAS's session table. {@link NasLab} has the setup. */
+final class RealNasSystemTest {
+    private final NasLab lab = new NasLab();
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path dir;
+
+    @AfterEach
+    void stop() {
+        lab.close();
+    }
+
+    @Test
+    void pppd_keepsSessionsAndAddressesThroughFaults() throws IOException {
+        lab.start(dir, PppoeNas.Server.PPPD, false);
+        connectSubscribers();
+        killMaster();
+        loseQuorum();
+        crashNas();
+    }
+
+    @Test
+    @Tag("release")
+    void l2tpns_keepsSessionsAndAddressesThroughRestartsAndFaults() throws IOException {
+        Daemon.requireInstalled("l2tpns");
+        lab.start(dir, PppoeNas.Server.L2TPNS, true);
+        connectSubscribers();
+        restart(lab.stopMaster());
+        restart(lab.killMasterHost());
+        killMaster();
+        loseQuorum();
+        crashNas();
+    }
+
+    @Test
+    @Tag("release")
+    void quorumLostForALeaseTime_expiresOnlyTheSessionThatEnded() throws IOException {
+        lab.start(dir, PppoeNas.Server.PPPD, false);
+        // A session's silence counts only while the node of its last report gets the other reports.
+        List<LabNode> backups = lab.keepalived().stopBackups();
+        lab.nas().connect("ann", "bob", "cid");
+        // Nexus must have measured a session's interval before its silence counts.
+        lab.awaitInterimUpdates("ann", "bob", "cid");
+        lab.awaitInterimUpdates("ann", "bob", "cid");
+        lab.assertSessionsIntact();
+        String abandoned = lab.nas().sessions().get("cid");
+        lab.nas().drop("cid");
+
+        backups.forEach(node -> node.process().kill());
+        for (int minute = 0; minute < 4; minute++) {
+            lab.awaitInterimUpdates("ann");
+        }
+        backups.forEach(node -> node.process().start());
+        lab.fillPool();
+        lab.assertSessionsIntact();
+
+        await("the lease of the ended session expires")
+                .pollInterval(Duration.ofSeconds(2))
+                .atMost(Duration.ofMinutes(10))
+                .until(() -> !lab.holdersOf(abandoned).contains("cid"));
+        lab.nas().connect("dan");
+        lab.assertSessionsIntact();
+    }
+
+    private void connectSubscribers() throws IOException {
+        lab.nas().connect("ann", "bob", "cid");
+        lab.bng().connect("impatient1");
+        lab.bng().connect("impatient2");
+        lab.assertSessionsIntact();
+    }
+
+    /** Starts a node again once every session has been served without it. */
+    private void restart(LabNode stopped) throws IOException {
+        lab.assertSessionsIntact();
+        lab.startNodes(List.of(stopped));
+    }
+
+    /** Only the node's process dies, so the probes must move the virtual address. */
+    private void killMaster() throws IOException {
+        lab.keepalived().awaitMaster().process().kill();
+        lab.assertSessionsIntact();
+
+        lab.nas().connect("dan");
+        String address = lab.nas().sessions().get("cid");
+        lab.nas().hangUp("cid");
+        await("the Stop releases the lease")
+                .atMost(NasLab.TIMEOUT)
+                .until(() -> lab.holdersOf(address).isEmpty());
+    }
+
+    /** Restarts a second node while the first is still down. */
+    private void loseQuorum() throws IOException {
+        LabNode node = lab.stopMaster();
+        LabNode survivor = lab.keepalived().awaitMaster();
+        lab.nas().dial("eve");
+        lab.keepalived().awaitNotWritable(survivor);
+        lab.awaitInterimUpdates("ann");
+        lab.bng().awaitReports();
+        assertThat(lab.nas().sessions()).containsOnlyKeys("ann", "bob", "dan");
+
+        lab.startNodes(List.of(node));
+        lab.nas().awaitOnline("eve");
+        lab.assertSessionsIntact();
+    }
+
+    /** The subscribers return in another order, so they may get each other's NAS-Port. */
+    private void crashNas() throws IOException {
+        lab.nas().crash();
+        lab.nas().boot();
+        lab.nas().connect("fay", "eve", "dan", "bob", "ann");
+        lab.fillPool();
+        lab.assertSessionsIntact();
+    }
+}
