@@ -139,11 +139,13 @@ final class BngTable {
         return row.paths().with(new BngPaths.Path(path.name(), path.sessions(), since, atMillis));
     }
 
-    /** Records how a report of a touched BNG came. Only a measured session needs its path listed. */
+    /** Records how a report of a touched BNG came. A measured session begins the period of a new or interrupted path. */
     void arrived(Bng bng, ReportTiming timing, boolean isMeasured, long nowMillis) {
         BngRow row = Objects.requireNonNull(rows.get(bng));
         BngPaths paths = row.paths();
-        if (isMeasured && paths.find(SessionTiming.pathId(timing.path())) == null) {
+        BngPaths.Path path = paths.find(SessionTiming.pathId(timing.path()));
+        if (isMeasured
+                && (path == null || !ReportInterval.isWithin(nowMillis - path.untilMillis(), row.expectedMillis()))) {
             paths = paths.with(new BngPaths.Path(timing.path(), 0, nowMillis, nowMillis));
         }
         rows.put(

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Applies seeded RADIUS commands of feature levels 1 and 2 to two replicas, of which one restarts often and the other
+ * Applies seeded RADIUS commands of feature levels 1 to 3 to two replicas, of which one restarts often and the other
  * leads. Both must agree, whatever each has cached or set aside.
  */
 final class SessionReplicaProperties {
@@ -56,6 +56,7 @@ final class SessionReplicaProperties {
         TestSegment leader = new TestSegment().with(1, "10.0.0.0/25", 32).with(2, "10.0.1.0/29", 32);
         TestSegment follower = new TestSegment().with(1, "10.0.0.0/25", 32).with(2, "10.0.1.0/29", 32);
         for (int number = 0; number < BATCHES; number++) {
+            int level = number < BATCHES / 3 ? FeatureLevel.LEVEL_2 : FeatureLevel.LEVEL_3;
             List<Command> batch = new ArrayList<>(leader.engine.due(leader.clock, 10));
             if (number < 2 * IndexRule.CROWDED_ROWS && seed % 2 == 0) {
                 Identity line = new Identity("s0", new byte[0], 5_000 + number);
@@ -63,7 +64,10 @@ final class SessionReplicaProperties {
             }
             for (int count = random.nextInt(4); count > 0; count--) {
                 Command command = commands.next(1 + random.nextInt(2), leader.clock);
-                batch.add(number < 20 || random.nextInt(10) == 0 ? command : atLevel2(command, random, leader.clock));
+                batch.add(
+                        number < 20 || random.nextInt(10) == 0
+                                ? command
+                                : atLevel(level, command, random, leader.clock));
             }
             List<Outcome> outcomes = apply(batch, leader, follower);
             for (int i = 0; i < batch.size(); i++) {
@@ -91,7 +95,7 @@ final class SessionReplicaProperties {
         return segment.engine.pool(1).allocated() + segment.engine.pool(2).allocated();
     }
 
-    private static Command atLevel2(Command command, SplittableRandom random, long nowMillis) {
+    private static Command atLevel(int level, Command command, SplittableRandom random, long nowMillis) {
         if (command instanceof SessionCommand.Login login) {
             LoginAttempt a = login.attempt();
             return new SessionCommand.Login(
@@ -104,7 +108,7 @@ final class SessionReplicaProperties {
                             a.attempt(),
                             a.leaseSeconds(),
                             a.rejectsSecondLine(),
-                            FeatureLevel.LEVEL_2));
+                            level));
         }
         long eventMillis = random.nextBoolean() ? 0 : nowMillis + random.nextInt(-100_000, 100_000);
         if (command instanceof SessionCommand.Report report) {
@@ -116,7 +120,11 @@ final class SessionReplicaProperties {
                         new Heartbeat(random.nextInt(9_000), 100_000, random.nextBoolean(), random.nextBoolean()));
             }
             ReportTiming timing = new ReportTiming(
-                    random.nextInt(4) == 0 ? random.nextInt(200_000) : 0, eventMillis, random.nextBoolean());
+                            random.nextInt(4) == 0 ? random.nextInt(200_000) : 0,
+                            eventMillis,
+                            random.nextBoolean(),
+                            level)
+                    .via("n" + random.nextInt(2), random.nextBoolean());
             SessionReport timed = new SessionReport(
                     r.flags(),
                     r.subscriber(),
@@ -146,7 +154,8 @@ final class SessionReplicaProperties {
                         end.isUnbound(),
                         end.restartedAtMillis(),
                         end.fromUnit(),
-                        eventMillis)
+                        eventMillis,
+                        level == FeatureLevel.LEVEL_3 && random.nextBoolean())
                 : command;
     }
 

@@ -114,8 +114,8 @@ final class LineLogic implements SessionLogic {
                 : packet.timing(records.nowMillis())
                         .atLevel(level)
                         .via(
-                                AttributeText.abbreviate(packet.text("Nexus-Path"), ReportTiming.PATH_BYTES_MAX),
-                                packet.text("Nexus-Mode").equals("shadow"));
+                                AttributeText.abbreviate(packet.text(RadiusPacket.PATH), ReportTiming.PATH_BYTES_MAX),
+                                packet.text(RadiusPacket.MODE).equals("shadow"));
         String nameProblem = Ids.subscriberProblem(packet.subscriber());
         boolean isNamed = nameProblem == null;
         if (nameProblem != null

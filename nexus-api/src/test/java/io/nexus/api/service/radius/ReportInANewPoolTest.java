@@ -59,6 +59,19 @@ class ReportInANewPoolTest {
     }
 
     @Test
+    void stopThatOvertakesItsStart_reachesTheNewPool() throws Exception {
+        CompletableFuture<Void> stop = report(Map.of("Acct-Status-Type", "Stop"));
+        await().until(() -> stop.isDone() || barrier.getNumberOfDependents() > 0);
+
+        node.createPool("new", "10.1.0.0/29", 3_600);
+        barrier.complete(Map.of());
+        stop.get();
+        report(Map.of()).get();
+
+        assertThat(poolsWithALease()).isEmpty();
+    }
+
+    @Test
     void failedBarrier_failsTheStartAfterTheKnownPoolsHaveIt() {
         barrier.completeExceptionally(
                 Problem.of(Reason.OWNER_UNREACHABLE, "no leader").exception());
@@ -83,7 +96,7 @@ class ReportInANewPoolTest {
     void otherReports_doNotWaitForTheCatalogue() throws Exception {
         report(Map.of("Acct-Status-Type", "Interim-Update", "Acct-Session-Time", "300"))
                 .get();
-        report(Map.of("Acct-Status-Type", "Stop")).get();
+        report(Map.of("Acct-Status-Type", "Stop", "Acct-Session-Time", "300")).get();
         node.createPool("new", "10.1.0.0/29", 3_600);
         report(Map.of("Acct-Session-Id", "2", "Framed-IPv6-Prefix", "fe80::/64"))
                 .get();

@@ -80,6 +80,7 @@ class RadiusSilenceHttpTest extends RadiusSessionTestBase {
         RadiusLine witness = witness(180);
         RadiusLine lost = user(1).up();
         RadiusLine atSilentBng = user(2).with(SECOND_BNG).up();
+        pass(1, 60, lost, atSilentBng, witness);
 
         pass(2, 60, witness);
         assertThat(lost.leased()).containsExactly(true);
@@ -93,6 +94,7 @@ class RadiusSilenceHttpTest extends RadiusSessionTestBase {
     void reportsInOtherPools_doNotCountWhileThePoolIsUnreachable() {
         RadiusLine witness = witness(180);
         RadiusLine cutOff = user(1).up();
+        pass(1, 60, cutOff, witness);
         int instance = http.cluster.directory.byId("short").instance();
         http.cluster.router.fail(
                 command -> command instanceof ExpiryCommand.RelayHeartbeat relay && relay.instance() == instance);
@@ -106,6 +108,7 @@ class RadiusSilenceHttpTest extends RadiusSessionTestBase {
     @Test
     void bngWithTheSameNameAndAddress_isNoEvidenceForAnother() {
         RadiusLine silent = user(1).with("Packet-Src-IP-Address", "203.0.113.1").up();
+        pass(1, 60, silent);
         pass(10, 60, user(2).with("Packet-Src-IP-Address", "203.0.113.2").up());
 
         assertThat(silent.leased()).containsExactly(true);
@@ -115,6 +118,7 @@ class RadiusSilenceHttpTest extends RadiusSessionTestBase {
     void bngThatMovesToAnotherProxy_isStillEvidence() {
         RadiusLine lost = user(1).with("Packet-Src-IP-Address", "203.0.113.1").up();
         RadiusLine live = user(2).with("Packet-Src-IP-Address", "203.0.113.1").up();
+        pass(1, 60, lost, live);
         pass(4, 60, live.with("Packet-Src-IP-Address", "203.0.113.2"));
 
         assertThat(lost.leased()).containsExactly(false);
@@ -129,6 +133,7 @@ class RadiusSilenceHttpTest extends RadiusSessionTestBase {
         String[] firstProxy = {"Packet-Src-IP-Address", "203.0.113.1"};
         RadiusLine sibling = user(1).query("pool_id=sibling").with(firstProxy).up();
         RadiusLine foreign = user(2).query("pool_id=foreign").with(firstProxy).up();
+        pass(1, 60, sibling, foreign);
         pass(6, 60, user(3).with(firstProxy).up().with("Packet-Src-IP-Address", "203.0.113.2"));
 
         assertThat(sibling.leased()).containsExactly(false);
@@ -141,6 +146,7 @@ class RadiusSilenceHttpTest extends RadiusSessionTestBase {
         http.cluster.access.key("tenant", Role.BNG, new Limits(List.of("short"), List.of(), List.of()));
         String[] firstProxy = {"Packet-Src-IP-Address", "203.0.113.1"};
         RadiusLine foreign = user(2).query("pool_id=foreign").with(firstProxy).up();
+        pass(1, 60, foreign);
         pass(6, 60, user(3).with(firstProxy).up().with("Packet-Src-IP-Address", "203.0.113.2"));
 
         assertThat(foreign.leased()).containsExactly(true);
@@ -157,6 +163,7 @@ class RadiusSilenceHttpTest extends RadiusSessionTestBase {
         pass(2, 3_600, live.report("Interim-Update"));
 
         RadiusLine lost = user(3).up();
+        pass(1, 3_600, lost, live);
         pass(2, 3_600, live);
         assertThat(lost.leased()).containsExactly(true);
         pass(1, 3_600, live);
@@ -226,6 +233,7 @@ class RadiusSilenceHttpTest extends RadiusSessionTestBase {
         RadiusLine live = user(2).query("pool_id=other")
                 .with("Packet-Src-IP-Address", "203.0.113.1")
                 .up();
+        pass(1, 60, lost, live);
         pass(5, 60, live.with("Packet-Src-IP-Address", "203.0.113.2"));
 
         assertThat(lost.leased()).containsExactly(false);
@@ -242,11 +250,11 @@ class RadiusSilenceHttpTest extends RadiusSessionTestBase {
     }
 
     @Test
-    void sessionThatIsSlowerThanTheOthers_lapsesOnlyOnce() {
+    void sessionThatIsSlowerThanTheOthers_neverLapses() {
         RadiusLine fast = user(1).up();
         RadiusLine slow = user(2).up();
         pass(10, 60, fast);
-        assertThat(slow.leased()).as("it looks like a lost Stop").containsExactly(false);
+        assertThat(slow.leased()).as("its interval is unknown").containsExactly(true);
 
         for (int report = 1; report <= 4; report++) {
             slow.report("Interim-Update", "Acct-Session-Time", "" + 600 * report);
@@ -260,6 +268,7 @@ class RadiusSilenceHttpTest extends RadiusSessionTestBase {
         RadiusLine witness = user(1).up();
         RadiusLine lucky = user(2).up();
         RadiusLine unlucky = user(3).up();
+        pass(1, 60, witness, lucky, unlucky);
         pass(2, 60, witness);
         pass(1, 59, lucky, witness);
         pass(1, 60, lucky, witness);

@@ -1,0 +1,246 @@
+package io.nexus.api.transport.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.FeatureLevel;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that a wrong inference doubles no address. A lease lasts 180 s, and a /29 has five addresses. */
+class RadiusSuspectHttpTest extends RadiusSessionTestBase {
+    private static final String DELAY = "Acct-Delay-Time";
+    private static final String SOURCE = "Packet-Src-IP-Address";
+
+    private int newcomers = 100;
+
+    @BeforeEach
+    void createPool() {
+        http.pool("p", "10.1.0.0/29", "\"ttl\":180");
+    }
+
+    private RadiusLine user(int number, String pool) {
+        return line("user" + number, number).query("pool_id=" + pool);
+    }
+
+    private RadiusLine newcomer(String pool) {
+        return user(newcomers++, pool);
+    }
+
+    private List<RadiusLine> up(int count, String pool) {
+        return Stream.generate(() -> newcomer(pool).up()).limit(count).toList();
+    }
+
+    private List<String> churn(String pool) {
+        return Stream.generate(() -> newcomer(pool).up().report("Stop").ip())
+                .limit(6)
+                .toList();
+    }
+
+    private void accountingOn(String... more) {
+        http.cluster.passSeconds(10);
+        String[] all = Stream.concat(
+                        Stream.of("NAS-Identifier", "bng-1", "NAS-IP-Address", "192.0.2.1"), Stream.of(more))
+                .toArray(String[]::new);
+        assertThat(RadiusLine.restart(http, all).status()).isEqualTo(204);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, rotate, false", "3, lowest, false", "3, lru, false", "3, random, false", "2, rotate, true"})
+    void sessionWhoseReportsAreLost_keepsItsAddressFromNewcomers(int level, String policy, boolean isDoubled) {
+        http.cluster.router.featureLevel(level);
+        http.pool("q", "10.2.0.0/29", "\"ttl\":180", "\"policy\":\"" + policy + "\"");
+        RadiusLine lost = user(1, "q").up();
+        RadiusLine neighbour = user(2, "q").up();
+        pass(1, 60, lost, neighbour);
+        pass(4, 60, neighbour);
+        http.cluster.router.reload();
+
+        assertThat(lost.leased()).containsExactly(false);
+        assertThat(churn("q").contains(lost.ip())).isEqualTo(isDoubled);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, false", "2, true"})
+    void accountingOnWithoutARestart_keepsTheAddressFromNewcomers(int level, boolean isDoubled) {
+        http.cluster.router.featureLevel(level);
+        RadiusLine live = user(1, "p").up();
+        accountingOn(DELAY, "0");
+
+        assertThat(live.leased()).containsExactly(false);
+        assertThat(churn("p").contains(live.ip())).isEqualTo(isDoubled);
+    }
+
+    @Test
+    void report_resumesAllLeases_andLeavesNoGapInTheHistory() {
+        RadiusLine live = user(1, "p,pd").up();
+        accountingOn();
+        Instant inTheGap = Instant.ofEpochMilli(http.cluster.clockMillis.get() + 20_000);
+        http.cluster.passSeconds(50);
+        live.report("Interim-Update", "Delegated-IPv6-Prefix", "");
+
+        assertThat(live.leased()).containsExactly(true, true);
+        assertThat(http.get("/api/v1/history/" + live.ip() + "?at=" + inTheGap).body())
+                .contains("user1");
+        assertThat(live.report("Stop").leased()).containsExactly(false, false);
+    }
+
+    @Test
+    void stop_confirmsTheEnd_onlyIfItNamesTheAddress() {
+        List<RadiusLine> lines = up(3, "p");
+        lines.get(2).report("Stop", "Framed-IP-Address", "");
+        accountingOn();
+        lines.get(0).report("Stop");
+        lines.get(1).report("Stop", "Framed-IP-Address", "");
+
+        assertThat(churn("p"))
+                .contains(lines.get(0).ip())
+                .doesNotContain(lines.get(1).ip(), lines.get(2).ip());
+    }
+
+    @Test
+    void suspicion_endsAfterTheLimitForASilentBng() {
+        RadiusLine gone = user(1, "p").up();
+        accountingOn();
+        http.cluster.passSeconds(7 * 86_400 + 2);
+
+        assertThat(churn("p")).contains(gone.ip());
+    }
+
+    @Test
+    void undatedAccountingOn_reservesEachAddressForItsLine() {
+        List<RadiusLine> lines = up(5, "p");
+        String own = lines.get(3).ip();
+        accountingOn();
+        http.cluster.passSeconds(89);
+
+        assertThat(newcomer("p").access().text("reason")).isEqualTo("POOL_EXHAUSTED");
+        assertThat(lines.get(3).with(ID, "again").up().ip()).isEqualTo(own);
+        http.cluster.passSeconds(1);
+        assertThat(newcomer("p").access().status()).isEqualTo(200);
+    }
+
+    @Test
+    void realRestart_letsLinesWithoutAnIdentityIntoAFullPool() {
+        List<RadiusLine> lines = Stream.generate(() -> newcomer("p")
+                        .with("Calling-Station-Id", "", "NAS-Port-Id", "")
+                        .up())
+                .limit(5)
+                .toList();
+        accountingOn();
+
+        for (RadiusLine line : lines) {
+            String before = line.ip();
+            assertThat(line.with(ID, "again" + before, "NAS-Port", "" + newcomers++)
+                            .up()
+                            .ip())
+                    .isEqualTo(before);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 70})
+    void sharedName_doesNotIdentifyTheLine(int count) {
+        http.pool("q", "10.2.0.0/24", "\"hold_policy\":\"strict\"");
+        List<RadiusLine> lines = IntStream.rangeClosed(1, count)
+                .mapToObj(i -> line("cpe", i).query("pool_id=q").login())
+                .toList();
+        List<String> inUse = lines.stream().map(RadiusLine::ip).toList();
+        accountingOn();
+
+        assertThat(line("cpe", 200).query("pool_id=q").up().ip()).isNotIn(inUse);
+        assertThat(lines.get(0).with(ID, "again").up().ip()).isEqualTo(inUse.get(0));
+    }
+
+    @Test
+    void reportThatDisprovesARestart_reservesTheOtherAddressesInAllPools() {
+        List<RadiusLine> lines = up(5, "p");
+        up(5, "v4");
+        accountingOn(DELAY, "0");
+        pass(1, 20, lines.get(0).with("Acct-Session-Time", "30"));
+
+        assertThat(newcomer("p").access().text("reason")).isEqualTo("POOL_EXHAUSTED");
+        assertThat(newcomer("v4").access().text("reason")).isEqualTo("POOL_EXHAUSTED");
+    }
+
+    @Test
+    void group_usesEveryOtherAddressFirst_andThenTheOldestSuspect() {
+        http.post("/api/v1/groups", "{\"id\":\"g\",\"pools\":[\"p\",\"v4\"]}");
+        List<RadiusLine> lines = up(8, "g");
+        List<String> suspects = new ArrayList<>();
+        for (int i : List.of(7, 6, 0, 5)) {
+            http.cluster.passSeconds(2);
+            suspects.add(lines.get(i).report("Stop", "Framed-IP-Address", "").ip());
+        }
+        lines.get(1).report("Stop");
+
+        assertThat(lines.get(7).with(ID, "again").up().ip()).isEqualTo(suspects.remove(0));
+        assertThat(up(3, "g")).extracting(RadiusLine::ip).doesNotContainAnyElementsOf(suspects);
+        assertThat(up(3, "g")).extracting(RadiusLine::ip).isEqualTo(suspects);
+    }
+
+    @Test
+    void apiCaller_getsASuspectAddressByNameOrLast() {
+        List<RadiusLine> lines = up(5, "p");
+        accountingOn(DELAY, "0");
+        String named = lines.get(4).ip();
+
+        assertThat(http.post(
+                                "/api/v1/allocations",
+                                "{\"subscriber_id\":\"a\",\"pool_id\":\"p\",\"ip\":\"" + named + "\"}")
+                        .text("ip"))
+                .isEqualTo(named);
+        assertThat(http.post("/api/v1/offers", "{\"subscriber_id\":\"b\",\"pool_id\":\"p\"}")
+                        .text("ip"))
+                .isEqualTo(lines.get(0).ip());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, false", "2, true"})
+    void equalAccountingOn_countsAgainAfterTenMinutes(int level, boolean isIgnored) {
+        http.cluster.router.featureLevel(level);
+        accountingOn();
+        http.cluster.passSeconds(10);
+        RadiusLine line = user(1, "v4").up();
+        http.cluster.passSeconds(550);
+        accountingOn();
+        assertThat(line.leased()).containsExactly(true);
+
+        http.cluster.passSeconds(80);
+        accountingOn();
+        assertThat(line.leased()).containsExactly(isIgnored);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, false", "2, true"})
+    void session_followsAChangeOfItsNasAddress(int level, boolean isKept) {
+        http.cluster.router.featureLevel(level);
+        RadiusLine line = user(1, "p").with(SOURCE, "192.0.2.1").up();
+        line.with("Class", line.classValue(), SOURCE, "192.0.2.9", "NAS-IP-Address", "192.0.2.9");
+
+        assertThat(line.report("Interim-Update").report("Stop").leased()).containsExactly(isKept);
+    }
+
+    @Test
+    void silence_countsNeitherWhileANodeIsOutOfTouch_norForALeaseTimeAfterwards() {
+        RadiusLine hidden = user(1, "p").up();
+        RadiusLine neighbour = user(2, "p").up();
+        pass(1, 60, hidden, neighbour);
+        http.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(FeatureLevel.LEVEL_3, true));
+        pass(6, 60, neighbour);
+        http.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(FeatureLevel.LEVEL_3, false));
+        pass(3, 60, neighbour);
+        assertThat(hidden.leased()).containsExactly(true);
+
+        pass(2, 60, neighbour);
+        assertThat(hidden.leased()).containsExactly(false);
+    }
+}
