@@ -431,7 +431,9 @@ final class ReportHandler {
         tracker.close(result.session());
         LeaseUsage rest = sessions.toUsage(binding);
         if (rest.isInUse(sessions::isLive)) {
-            transaction.suspects().update(unit, suspicion -> suspicion.withUsage(rest));
+            transaction
+                    .suspects()
+                    .update(unit, suspicion -> suspicion.withUsage(rest, transaction.incarnation(), transaction.seq()));
         } else {
             transaction.suspects().confirm(unit, timer.sentAtMillis());
         }

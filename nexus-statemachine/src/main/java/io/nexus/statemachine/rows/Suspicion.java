@@ -59,14 +59,9 @@ public record Suspicion(
         return new Suspicion(cause, bng, lease, millis, Math.max(1, interval + interval / 2), hasStrictHold);
     }
 
-    public Suspicion withUsage(LeaseUsage usage) {
+    public Suspicion withUsage(LeaseUsage usage, int incarnation, long seq) {
         return new Suspicion(
-                cause,
-                bng,
-                lease.withUsage(usage, lease.incarnation(), lease.seq()),
-                millis,
-                reservedMillis,
-                hasStrictHold);
+                cause, bng, lease.withUsage(usage, incarnation, seq), millis, reservedMillis, hasStrictHold);
     }
 
     void write(ByteWriter out) {
