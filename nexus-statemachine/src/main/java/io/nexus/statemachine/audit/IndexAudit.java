@@ -107,7 +107,9 @@ final class IndexAudit {
             try {
                 UnitRow row = UnitRow.decode(value);
                 findings.check(
-                        holders.computeIfAbsent(instance, i -> new HashSet<>()).add(row.holder()),
+                        row.suspicion() != null
+                                || holders.computeIfAbsent(instance, i -> new HashSet<>())
+                                        .add(row.holder()),
                         Kind.OWNER,
                         "%s holds %s and another unit of the same pool",
                         row.holder().subscriber(),
