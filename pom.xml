@@ -80,6 +80,7 @@
     <lint.args>-Xlint:all,-processing,-serial,-options,-classfile</lint.args>
     <ratislab.excluded>**/ratislab/*</ratislab.excluded>
     <surefire.heap>2g</surefire.heap>
+    <test.jvm/>
     <surefire.forks>1</surefire.forks>
     <surefire.runOrder>alphabetical</surefire.runOrder>
     <slow.tests>${maven.multiModuleProjectDirectory}/.mvn/slow-tests.txt</slow.tests>
@@ -171,7 +172,7 @@
           <configuration>
             <!-- The larger modules use two forks, because their long tests mostly wait for elections and shutdowns. -->
             <forkCount>${surefire.forks}</forkCount>
-            <argLine>-Xmx${surefire.heap} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true</argLine>
+            <argLine>-Xmx${surefire.heap} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true ${test.jvm}</argLine>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <!-- A developer's own profile and API key must not reach the tests, nor their import receipts the home directory. -->
             <environmentVariables><NEXUS_PROFILE>/dev/null</NEXUS_PROFILE><NEXUS_API_KEY/><XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME></environmentVariables>

@@ -335,7 +335,7 @@
               <classesDirectory>${project.build.outputDirectory}</classesDirectory>
               <!-- A developer's own profile and API key must not reach the tests, nor their import receipts the home directory. -->
               <environmentVariables><NEXUS_PROFILE>/dev/null</NEXUS_PROFILE><NEXUS_API_KEY/><XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME></environmentVariables>
-              <argLine>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
+              <argLine>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${test.jvm}</argLine>
               <forkCount>${system.forks}</forkCount>
               <!-- This order starts the longest classes first: those in subpackages, then Upgrade and SecurityMigration. -->
               <runOrder>reversealphabetical</runOrder>
