@@ -64,7 +64,9 @@ final class RadiusSubsystem implements AutoCloseable {
         } catch (IOException e) {
             throw new IOException(
                     e.getMessage() + ". radius.auth_addr and radius.acct_addr must be addresses of this machine whose"
-                            + " UDP ports are free. FreeRADIUS takes 1812 and 1813 on all addresses by default.",
+                            + " UDP ports are free. FreeRADIUS takes 1812 and 1813 on all addresses by default."
+                            + " For a virtual address that another machine holds, set the sysctl"
+                            + " net.ipv4.ip_nonlocal_bind or net.ipv6.ip_nonlocal_bind to 1.",
                     e);
         }
         endpoint.start();

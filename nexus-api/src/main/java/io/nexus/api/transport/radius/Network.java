@@ -5,8 +5,12 @@ import java.net.InetSocketAddress;
 
 /** The sockets and the thread of the endpoint. Only {@link #execute} may be called from another thread. */
 interface Network {
-    /** Opens a socket with a new source port that exchanges datagrams with one peer. */
-    Socket connect(InetSocketAddress peer, Receiver receiver) throws IOException;
+    /**
+     * Opens a socket with a new source port that exchanges datagrams with one peer.
+     *
+     * @param onClosedPort runs when ICMP reports that the peer's port is closed
+     */
+    Socket connect(InetSocketAddress peer, Receiver receiver, Runnable onClosedPort) throws IOException;
 
     /** Runs the task on the endpoint's thread. */
     void execute(Runnable task);

@@ -420,7 +420,7 @@ final class RequestDispatcher {
             }
         }
         cache.evict(now);
-        upstreams.closeIdlePorts();
+        upstreams.tick();
     }
 
     int pendingRequests() {

@@ -39,7 +39,7 @@ final class UdpLoop implements Network {
 
     /** Opens a listening socket, and returns its address. */
     InetSocketAddress listen(InetSocketAddress address, Receiver receiver) throws IOException {
-        UdpSocket socket = open(receiver);
+        UdpSocket socket = open(receiver, () -> {});
         try {
             return (InetSocketAddress) socket.channel.bind(address).getLocalAddress();
         } catch (IOException | RuntimeException e) {
@@ -49,8 +49,8 @@ final class UdpLoop implements Network {
     }
 
     @Override
-    public Socket connect(InetSocketAddress peer, Receiver receiver) throws IOException {
-        UdpSocket socket = open(receiver);
+    public Socket connect(InetSocketAddress peer, Receiver receiver, Runnable onClosedPort) throws IOException {
+        UdpSocket socket = open(receiver, onClosedPort);
         try {
             socket.channel.connect(peer);
             return socket;
@@ -60,8 +60,8 @@ final class UdpLoop implements Network {
         }
     }
 
-    private UdpSocket open(Receiver receiver) throws IOException {
-        UdpSocket socket = new UdpSocket(DatagramChannel.open(), receiver);
+    private UdpSocket open(Receiver receiver, Runnable onClosedPort) throws IOException {
+        UdpSocket socket = new UdpSocket(DatagramChannel.open(), receiver, onClosedPort);
         socket.channel
                 .setOption(StandardSocketOptions.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
                 .configureBlocking(false)
@@ -127,10 +127,12 @@ final class UdpLoop implements Network {
     private final class UdpSocket implements Socket {
         private final DatagramChannel channel;
         private final Receiver receiver;
+        private final Runnable onClosedPort;
 
-        UdpSocket(DatagramChannel channel, Receiver receiver) {
+        UdpSocket(DatagramChannel channel, Receiver receiver, Runnable onClosedPort) {
             this.channel = channel;
             this.receiver = receiver;
+            this.onClosedPort = onClosedPort;
         }
 
         void read() {
@@ -142,8 +144,10 @@ final class UdpLoop implements Network {
                     }
                     guarded(() -> receiver.receive(this, from, buffer.array(), buffer.position()));
                 }
+            } catch (PortUnreachableException e) {
+                guarded(onClosedPort);
             } catch (IOException e) {
-                // This is an ICMP error for an earlier datagram, whose request times out.
+                // This is another ICMP error for an earlier datagram, whose request times out.
                 LOG.atDebug().setCause(e).log("A RADIUS peer is unreachable");
             }
         }
@@ -154,6 +158,7 @@ final class UdpLoop implements Network {
             try {
                 sent = channel.send(ByteBuffer.wrap(datagram), to);
             } catch (PortUnreachableException earlierDatagram) {
+                execute(onClosedPort);
                 sent = channel.send(ByteBuffer.wrap(datagram), to);
             }
             if (sent == 0) {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +29,8 @@ final class UpstreamPort {
     private final InetSocketAddress address;
     private final Network network;
     private final ResponseHandler handler;
+    private final Consumer<PendingRequest> undelivered;
+    private final StatusProbe probe;
     private final List<Network.Socket> sockets = new ArrayList<>();
     private final Deque<Slot> free = new ArrayDeque<>();
     private long usedNanos;
@@ -35,6 +38,15 @@ final class UpstreamPort {
     private @Nullable Long silentSinceNanos;
 
     private boolean isSkipped;
+
+    /** Has the secret of the latest request. */
+    private @Nullable PacketSigner signer;
+
+    /**
+     * False from a probe's response until that of a real request. A server whose database is down may answer only probes, and
+     * must not get all requests again after each one.
+     */
+    private boolean trustsProbe = true;
 
     /** Receives a datagram from the AAA server. */
     @FunctionalInterface
@@ -85,7 +97,11 @@ final class UpstreamPort {
         }
     }
 
-    UpstreamPort(InetSocketAddress address, Network network, ResponseHandler handler) {
+    /** @param undelivered receives the requests that were sent to a closed port */
+    UpstreamPort(
+            InetSocketAddress address, Network network, ResponseHandler handler, Consumer<PendingRequest> undelivered) {
+        this.undelivered = undelivered;
+        this.probe = new StatusProbe(address, network, this::onProbeResponse);
         this.address = address;
         this.network = network;
         this.handler = handler;
@@ -98,6 +114,7 @@ final class UpstreamPort {
 
     /** Gives the request an identifier, and signs the message that stands for it. */
     Slot acquire(PendingRequest request, RadiusMessage forwarded) throws IOException {
+        signer = request.signer;
         if (free.isEmpty()) {
             openSocket();
         }
@@ -117,7 +134,8 @@ final class UpstreamPort {
             socket = network.connect(
                     address,
                     (ignored, from, buffer, size) ->
-                            handler.handle(slots.get(Byte.toUnsignedInt(buffer[1])), buffer, size));
+                            handler.handle(slots.get(Byte.toUnsignedInt(buffer[1])), buffer, size),
+                    () -> onClosedPort(slots));
         } catch (IOException noRoute) {
             usedNanos = network.nanos();
             isSkipped = true;
@@ -130,22 +148,50 @@ final class UpstreamPort {
         free.addAll(slots);
     }
 
+    private void onClosedPort(List<Slot> slots) {
+        skip();
+        for (Slot slot : slots) {
+            if (slot.request != null) {
+                undelivered.accept(slot.request);
+            }
+        }
+    }
+
     void responded() {
         silentSinceNanos = null;
         isSkipped = false;
+        trustsProbe = true;
     }
 
-    /** Returns false from when the port has answered no request for five seconds until it responds again. */
+    private void onProbeResponse() {
+        if (isSkipped && trustsProbe) {
+            responded();
+            trustsProbe = false;
+        }
+    }
+
+    void probeIfSilent() {
+        if (!isLive() && trustsProbe && signer != null) {
+            probe.sendIfDue(signer);
+        } else {
+            probe.close();
+        }
+    }
+
+    /** Returns false from when the port is closed, or has answered no request for five seconds, until it responds again. */
     boolean isLive() {
-        long now = network.nanos();
-        if (silentSinceNanos != null && now - silentSinceNanos >= SILENCE_NANOS) {
-            if (!isSkipped) {
-                LOG.atWarn().addKeyValue("upstream", address).log("An AAA server does not respond");
-            }
-            isSkipped = true;
-            silentSinceNanos = null;
+        if (silentSinceNanos != null && network.nanos() - silentSinceNanos >= SILENCE_NANOS) {
+            skip();
         }
         return !isSkipped;
+    }
+
+    private void skip() {
+        if (!isSkipped) {
+            LOG.atWarn().addKeyValue("upstream", address).log("An AAA server does not respond");
+        }
+        isSkipped = true;
+        silentSinceNanos = null;
     }
 
     /** Returns true if the port has been skipped for 30 seconds, so that one request should test it. */
@@ -162,6 +208,7 @@ final class UpstreamPort {
         boolean isIdle = idleNanos() >= IDLE_NANOS;
         if (isIdle) {
             sockets.forEach(Network.Socket::close);
+            probe.close();
         }
         return isIdle;
     }

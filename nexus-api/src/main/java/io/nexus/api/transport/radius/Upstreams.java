@@ -19,8 +19,8 @@ import java.util.function.BiConsumer;
 
 /**
  * Forwards requests to the AAA servers, and verifies their responses. Both legs share one secret, and an Access-Request
- * keeps its authenticator, so CHAP and hidden attributes pass as opaque octets. It never retransmits unprompted. Not
- * thread-safe.
+ * keeps its authenticator, so CHAP and hidden attributes pass as opaque octets. It repeats a request unprompted only if
+ * the first server's port is closed. Not thread-safe.
  */
 final class Upstreams {
     private final Network network;
@@ -86,9 +86,7 @@ final class Upstreams {
     private UpstreamPort choose(ClientPacket packet, boolean mayBeTrial) throws UnknownHostException {
         List<UpstreamPort> silent = new ArrayList<>();
         for (RadiusClient.Upstream upstream : packet.client().upstreams()) {
-            UpstreamPort port = ports.computeIfAbsent(
-                    packet.isAccounting() ? upstream.accounting() : upstream.auth(),
-                    address -> new UpstreamPort(address, network, this::receive));
+            UpstreamPort port = portOf(upstream, packet);
             if (port.isLive() || (mayBeTrial && port.isDueForTrial())) {
                 return port;
             }
@@ -97,6 +95,19 @@ final class Upstreams {
         return silent.stream()
                 .max(Comparator.comparingLong(UpstreamPort::idleNanos))
                 .orElseThrow(() -> new UnknownHostException("no name of the entry's upstreams has resolved"));
+    }
+
+    private UpstreamPort portOf(RadiusClient.Upstream upstream, ClientPacket packet) {
+        return ports.computeIfAbsent(
+                packet.isAccounting() ? upstream.accounting() : upstream.auth(),
+                address -> new UpstreamPort(address, network, this::receive, this::redirect));
+    }
+
+    private void redirect(PendingRequest request) {
+        if (request.packet.client().upstreams().stream()
+                .anyMatch(upstream -> portOf(upstream, request.packet).isLive())) {
+            send(request);
+        }
     }
 
     private void receive(UpstreamPort.Slot slot, byte[] buffer, int size) {
@@ -140,8 +151,10 @@ final class Upstreams {
                 && request.message().all(Attribute.PROXY_STATE).containsAll(response.all(Attribute.PROXY_STATE));
     }
 
-    void closeIdlePorts() {
+    /** Closes idle ports, and probes silent ones. */
+    void tick() {
         ports.values().removeIf(UpstreamPort::closeIfIdle);
+        ports.values().forEach(UpstreamPort::probeIfSilent);
     }
 
     /** Returns the ports in use that are skipped because they do not respond. */

@@ -17,6 +17,9 @@ final class FakeNetwork implements Network {
     private long nanos;
     int openSockets;
 
+    /** The Status-Server requests, which {@link #take} omits. */
+    final List<Datagram> probes = new ArrayList<>();
+
     /** A datagram that the endpoint has sent. */
     @SuppressWarnings("ArrayRecordComponent") // tests compare the components
     record Datagram(FakeSocket from, InetSocketAddress to, byte[] bytes) {
@@ -35,6 +38,7 @@ final class FakeNetwork implements Network {
 
     final class FakeSocket implements Socket {
         private final Receiver receiver;
+        Runnable onClosedPort = () -> {};
 
         FakeSocket(Receiver receiver) {
             this.receiver = receiver;
@@ -52,7 +56,7 @@ final class FakeNetwork implements Network {
 
         @Override
         public void send(byte[] datagram, InetSocketAddress to) {
-            sent.add(new Datagram(this, to, datagram));
+            (datagram[0] == RadiusMessage.STATUS_SERVER ? probes : sent).add(new Datagram(this, to, datagram));
         }
 
         @Override
@@ -66,9 +70,11 @@ final class FakeNetwork implements Network {
     }
 
     @Override
-    public Socket connect(InetSocketAddress peer, Receiver receiver) {
+    public Socket connect(InetSocketAddress peer, Receiver receiver, Runnable onClosedPort) {
         openSockets++;
-        return new FakeSocket(receiver);
+        FakeSocket socket = new FakeSocket(receiver);
+        socket.onClosedPort = onClosedPort;
+        return socket;
     }
 
     @Override

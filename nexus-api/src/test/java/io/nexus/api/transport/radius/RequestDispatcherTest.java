@@ -335,7 +335,7 @@ final class RequestDispatcherTest {
     }
 
     @Test
-    void silentUpstream_isSkippedForThirtySeconds_andNothingIsSentUnprompted() {
+    void silentUpstream_isSkippedForThirtySeconds_andNoRequestIsRepeatedUnprompted() {
         send(login(1, 1));
         pass(5);
         assertThat(network.take()).isEmpty();
@@ -372,6 +372,34 @@ final class RequestDispatcherTest {
         pass(30);
         answer(only(send(login(4, 4))), ACCESS_REJECT);
         assertThat(only(send(login(5, 5))).to()).isEqualTo(FIRST);
+    }
+
+    @Test
+    void closedPort_passesItsRequestsOnAtOnce_whileAnotherServerIsLive() {
+        only(send(login(1, 1))).from().onClosedPort.run();
+        Datagram redirected = only(network.take());
+        assertThat(redirected.to()).isEqualTo(SECOND);
+        assertThat(only(send(login(2, 2))).to()).isEqualTo(SECOND);
+
+        redirected.from().onClosedPort.run();
+        assertThat(network.take()).isEmpty();
+    }
+
+    @Test
+    void answeredProbe_revivesAServer_unlessItAnswersNothingElse() {
+        send(login(1, 1));
+        pass(5);
+        pass(1);
+        Datagram probe = only(network.probes);
+        assertThat(signer.verifyRequest(probe.message())).isEqualTo(PacketSigner.Verdict.SIGNED);
+        probe.answer(new RadiusMessage(ACCESS_ACCEPT, probe.message().identifier(), List.of()).encode());
+        assertThat(dispatcher.silentUpstreams()).containsExactly(FIRST);
+
+        answer(probe, ACCESS_ACCEPT);
+        assertThat(only(send(login(2, 2))).to()).isEqualTo(FIRST);
+        pass(10);
+        assertThat(network.probes).hasSize(1);
+        assertThat(only(send(login(3, 3))).to()).isEqualTo(SECOND);
     }
 
     @Test
