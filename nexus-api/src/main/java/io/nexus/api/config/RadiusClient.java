@@ -16,6 +16,7 @@ import java.util.List;
  * @param unsignedClients whether the BNGs may omit Message-Authenticator
  * @param unsignedUpstreams whether the AAA servers may omit it
  * @param disconnectPort the BNGs' port for Disconnect-Requests; 0 if Nexus may send none
+ * @param ignoresAccountingOn whether Accounting-On and Accounting-Off are forwarded and acknowledged without ending a lease
  */
 public record RadiusClient(
         String name,
@@ -29,12 +30,45 @@ public record RadiusClient(
         String credential,
         boolean unsignedClients,
         boolean unsignedUpstreams,
-        int disconnectPort) {
+        int disconnectPort,
+        InterimInterval interimInterval,
+        boolean ignoresAccountingOn) {
 
     public RadiusClient {
         networks = List.copyOf(networks);
         upstreams = List.copyOf(upstreams);
         pools = List.copyOf(pools);
+    }
+
+    /** Creates an entry with the automatic interval, which acts on Accounting-On. */
+    public RadiusClient(
+            String name,
+            List<Prefix> networks,
+            SharedSecret secret,
+            Mode mode,
+            List<Upstream> upstreams,
+            List<String> pools,
+            String space,
+            String subscriberId,
+            String credential,
+            boolean unsignedClients,
+            boolean unsignedUpstreams,
+            int disconnectPort) {
+        this(
+                name,
+                networks,
+                secret,
+                mode,
+                upstreams,
+                pools,
+                space,
+                subscriberId,
+                credential,
+                unsignedClients,
+                unsignedUpstreams,
+                disconnectPort,
+                InterimInterval.AUTO,
+                false);
     }
 
     /** Returns this entry with other AAA servers. */
@@ -51,7 +85,9 @@ public record RadiusClient(
                 credential,
                 unsignedClients,
                 unsignedUpstreams,
-                disconnectPort);
+                disconnectPort,
+                interimInterval,
+                ignoresAccountingOn);
     }
 
     /** The role that Nexus plays for the entry's BNGs. */

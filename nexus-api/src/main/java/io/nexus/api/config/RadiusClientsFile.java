@@ -48,7 +48,9 @@ public final class RadiusClientsFile {
             "subscriber_id",
             "credential",
             "unsigned",
-            "disconnect_port"));
+            "disconnect_port",
+            "interim_interval",
+            "accounting_on"));
 
     private final YamlDocument yaml;
     private final List<String> attributes;
@@ -173,6 +175,8 @@ public final class RadiusClientsFile {
             String credential = optional("credential", Parsed::ok, "");
             List<String> unsigned = list("unsigned", 2, text -> choice(text, "clients", "upstreams"));
             int disconnectPort = optional("disconnect_port", RadiusClientsFile::port, 0);
+            InterimInterval interval = optional("interim_interval", RadiusClientsFile::interval, InterimInterval.AUTO);
+            String accountingOn = optional("accounting_on", text -> choice(text, "apply", "ignore"), "apply");
             return name == null || secret == null || mode == null
                     ? null
                     : new RadiusClient(
@@ -187,7 +191,9 @@ public final class RadiusClientsFile {
                             credential,
                             unsigned.contains("clients"),
                             unsigned.contains("upstreams"),
-                            disconnectPort);
+                            disconnectPort,
+                            interval,
+                            accountingOn.equals("ignore"));
         }
 
         private void checkKeys(List<NodeTuple> tuples) {
@@ -328,5 +334,11 @@ public final class RadiusClientsFile {
     private static Parsed<Integer> port(String text) {
         Parsed<Object> port = ValueKind.count(1, 65_535).read().apply(text);
         return port.isOk() ? Parsed.ok((Integer) port.get()) : ValueKind.expected("a port, usually 3799", text);
+    }
+
+    private static Parsed<InterimInterval> interval(String text) {
+        return InterimInterval.parse(text)
+                .map(Parsed::ok)
+                .orElseGet(() -> ValueKind.expected("auto, none, or seconds from 1 to 86400", text));
     }
 }

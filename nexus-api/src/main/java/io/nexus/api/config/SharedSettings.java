@@ -50,6 +50,8 @@ public final class SharedSettings {
                 ((client.unsignedClients() ? "clients " : "") + (client.unsignedUpstreams() ? "upstreams" : ""))
                         .strip());
         settings.put("disconnect_port", client.disconnectPort() == 0 ? "" : String.valueOf(client.disconnectPort()));
+        settings.put("interim_interval", client.interimInterval().toString());
+        settings.put("accounting_on", client.ignoresAccountingOn() ? "ignore" : "apply");
         settings.replaceAll((key, value) -> value.isEmpty() ? "empty" : value);
         return settings;
     }

@@ -1512,6 +1512,10 @@ paths:
           in: query
           schema: {type: boolean}
           description: Add a Class attribute to the reply. Defaults to true.
+        - name: interim_interval
+          in: query
+          schema: {type: string}
+          description: The reply's Acct-Interim-Interval, as `auto`, `none`, or seconds from 1 to 86400. Defaults to `auto`.
         - name: second_line
           in: query
           schema: {type: string, enum: [allow, reject]}
@@ -1584,6 +1588,10 @@ paths:
           in: query
           schema: {type: string, enum: [wait, fail]}
           description: With `fail`, a report that still needs its commit after 0.7 seconds fails. Defaults to `wait`.
+        - name: accounting_on
+          in: query
+          schema: {type: string, enum: [apply, ignore]}
+          description: With `ignore`, Accounting-On and Accounting-Off end no lease. Defaults to `apply`.
         - name: received_at
           in: query
           schema: {type: integer}

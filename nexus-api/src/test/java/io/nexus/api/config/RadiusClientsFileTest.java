@@ -52,11 +52,16 @@ final class RadiusClientsFileTest {
                   credential: bng
                   unsigned: [upstreams]
                   disconnect_port: 3799
+                  interim_interval: 300
+                  accounting_on: ignore
                 - {name: lab, networks: 10.1.0.7, secret_file: bngs.secret, mode: Shadow, unsigned: clients}
                 """);
 
         assertThat(SharedSettings.of(clients.all().get(0)))
-                .isEqualTo(Map.of(
+                .hasSize(11)
+                .containsEntry("interim_interval", "300")
+                .containsEntry("accounting_on", "ignore")
+                .containsAllEntriesOf(Map.of(
                         "networks", "10.1.0.0/24,10.2.0.1/32,2001:db8::/48",
                         "mode", "proxy",
                         "upstreams",
@@ -89,6 +94,8 @@ final class RadiusClientsFileTest {
             secret_file: hunter2hunter2    | :5:16 bngs.secret_file: no such file
             secret_file: .                 | expected a regular file
             mode:                          | bngs.mode: is required
+            interim_interval: 0            | expected auto, none, or seconds from 1 to 86400
+            accounting_on: off             | expected apply or ignore
             mode: relay                    | expected shadow or proxy, got "relay"
             networks: []                   | bngs.networks: is required
             networks: 10.1.0.1/24          | did you mean 10.1.0.0/24?

@@ -67,6 +67,11 @@ record ScopedPoolDirectory(PoolDirectory directory, Scope scope) implements Pool
     }
 
     @Override
+    public long shownIntervalSeconds(int instance, Bng bng) {
+        return byInstance(instance) == null ? Long.MAX_VALUE : directory.shownIntervalSeconds(instance, bng);
+    }
+
+    @Override
     public Map<Integer, BngRow> poolsOf(Bng bng) {
         Map<Integer, BngRow> rows = new TreeMap<>(directory.poolsOf(bng));
         rows.keySet().removeIf(instance -> byInstance(instance) == null);

@@ -18,13 +18,23 @@ final class BngDirectory {
     /** A BNG has a row in each of its pools. Shared identities save heap, and let a survey compare rows by reference. */
     private final Interner<Bng> identities = Interners.newWeakInterner();
 
+    private final ShownIntervals intervals = new ShownIntervals();
+
+    ShownIntervals intervals() {
+        return intervals;
+    }
+
     /** Applies one row; a null value deletes it. */
     void apply(byte[] key, byte @Nullable [] value) {
         Map<ByteBuffer, BngRow> rows = byPool.computeIfAbsent(RowKeys.instance(key), pool -> new ConcurrentHashMap<>());
         if (value != null) {
-            rows.put(ByteBuffer.wrap(key.clone()), withSharedIdentities(BngRow.decode(value)));
+            BngRow row = withSharedIdentities(BngRow.decode(value));
+            BngRow before = rows.put(ByteBuffer.wrap(key.clone()), row);
+            if (row.observedMillis() > 0 && (before == null || before.observedMillis() != row.observedMillis())) {
+                intervals.add(RowKeys.instance(key), row.bng(), row.observedMillis());
+            }
         } else if (rows.remove(ByteBuffer.wrap(key)) != null && rows.isEmpty()) {
-            forget(RowKeys.instance(key));
+            byPool.remove(RowKeys.instance(key));
         }
     }
 
@@ -43,6 +53,7 @@ final class BngDirectory {
     }
 
     void forget(int instance) {
+        intervals.forget(instance);
         byPool.remove(instance);
     }
 

@@ -88,6 +88,11 @@ public interface PoolDirectory {
         return Map.of();
     }
 
+    /** Returns the interval at which the BNG's sessions in the pool report, or {@link Long#MAX_VALUE} if it is unknown. */
+    default long shownIntervalSeconds(int instance, Bng bng) {
+        return Long.MAX_VALUE;
+    }
+
     /** Returns the tracker of allocation rates. */
     AllocationRateTracker allocationRates();
 

@@ -201,6 +201,11 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     }
 
     @Override
+    public long shownIntervalSeconds(int instance, Bng bng) {
+        return bngs.intervals().seconds(instance, bng);
+    }
+
+    @Override
     public Map<Integer, BngRow> poolsOf(Bng bng) {
         return bngs.ofBng(bng);
     }

@@ -1,5 +1,6 @@
 package io.nexus.api.service.radius;
 
+import io.nexus.api.config.InterimInterval;
 import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.LoginPolicy;
 import java.util.List;
@@ -21,9 +22,21 @@ public record LoginOptions(
         boolean acceptsUnmanaged,
         boolean sendsClass,
         @Nullable Boolean rejectsSecondLine,
-        @Nullable Boolean admitsPartial) {
+        @Nullable Boolean admitsPartial,
+        InterimInterval interval) {
     public LoginOptions {
         poolIds = List.copyOf(poolIds);
+    }
+
+    /** Creates options with the automatic interval. */
+    public LoginOptions(
+            List<String> poolIds,
+            String space,
+            boolean acceptsUnmanaged,
+            boolean sendsClass,
+            @Nullable Boolean rejectsSecondLine,
+            @Nullable Boolean admitsPartial) {
+        this(poolIds, space, acceptsUnmanaged, sendsClass, rejectsSecondLine, admitsPartial, InterimInterval.AUTO);
     }
 
     LoginPolicy policy(@Nullable IspSpec isp) {

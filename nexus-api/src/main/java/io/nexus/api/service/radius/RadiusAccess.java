@@ -13,14 +13,18 @@ import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.events.RefusalQueue;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.service.radius.packet.PacketIdentity;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.session.GrantedLease;
 import io.nexus.api.service.radius.session.LeaseSource;
 import io.nexus.api.service.radius.session.LoginTransaction;
 import io.nexus.api.service.radius.session.RadiusLease;
 import io.nexus.api.service.radius.session.SessionLogic;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.LoginPolicy;
+import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import java.util.ArrayList;
 import java.util.List;
@@ -162,19 +166,44 @@ public final class RadiusAccess {
         RadiusPacket packet = attempt.packet.requireSubscriber();
         context.scope().requireRealmOf(packet.subscriber()); // the subscriber id may differ from the user name
         LoginPolicy policy = options.policy(isp);
-        long secondsMin = RadiusLease.secondsMin(isp);
+        long secondsMin = Math.max(
+                RadiusLease.secondsMin(isp),
+                (long) RadiusLease.REPORTS_PER_LEASE * options.interval().seconds());
         List<LeaseSource> sources = selected.stream()
                 .map(source -> source.lastingAtLeast(secondsMin))
                 .toList();
         SessionLogic.Policy linePolicy = new SessionLogic.Policy(sources, secondsMin, policy.rejectSecondLine(), isp);
-        Predicate<List<GrantedLease>> fits =
-                leases -> fitsPacket.test(RadiusReply.attributes(packet, sources, leases, isp, ""));
+        Predicate<List<GrantedLease>> fits = leases -> fitsPacket.test(
+                RadiusReply.attributes(packet, sources, leases, isp, "", options.interval(), Long.MAX_VALUE));
         return levels.current(context)
                 .begin(packet, linePolicy, context)
                 .thenCompose(login -> allocateAll(attempt, login, sources, policy.admitPartial(), fits, context)
                         .thenCompose(leases -> login.commit(leases, context)
                                 .thenApply(classValue -> RadiusReply.attributes(
-                                        packet, sources, leases, isp, options.sendsClass() ? classValue : ""))));
+                                        packet,
+                                        sources,
+                                        leases,
+                                        isp,
+                                        options.sendsClass() ? classValue : "",
+                                        options.interval(),
+                                        shownSeconds(packet, sources, context)))));
+    }
+
+    /** Returns the shortest report interval that the BNG has shown in the login's pools, or else {@link Long#MAX_VALUE}. */
+    private long shownSeconds(RadiusPacket packet, List<LeaseSource> sources, CallContext context) {
+        long shortest = Long.MAX_VALUE;
+        if (leases.featureLevel() >= FeatureLevel.LEVEL_3) {
+            Bng bng = PacketIdentity.bngOf(packet);
+            for (LeaseSource source : sources) {
+                for (String poolId : source.poolIds()) {
+                    PoolEntry pool = context.directory().byId(poolId);
+                    if (pool != null) {
+                        shortest = Math.min(shortest, context.directory().shownIntervalSeconds(pool.instance(), bng));
+                    }
+                }
+            }
+        }
+        return shortest;
     }
 
     /** The result of one source: exactly one of granted and problem is null. */

@@ -23,12 +23,20 @@ public final class RadiusAccounting {
      * @param space of the addresses in the packet; empty for the default space
      */
     public CompletableFuture<Void> report(RadiusPacket packet, String space, CallContext context) {
+        return report(packet, space, false, context);
+    }
+
+    /** Like {@link #report(RadiusPacket, String, CallContext)}, but can leave Accounting-On and Accounting-Off without an effect. */
+    public CompletableFuture<Void> report(
+            RadiusPacket packet, String space, boolean ignoresRestarts, CallContext context) {
         SessionLogic logic = levels.current(context);
         return switch (packet.text("Acct-Status-Type")) {
             case "Start", "1", "Interim-Update", "Alive", "3" -> logic.report(packet, false, space, context);
             case "Stop", "2" -> logic.report(packet, true, space, context);
             case "Accounting-On", "7", "Accounting-Off", "8" ->
-                packet.isWholeBngRestart() ? logic.restart(packet, context) : CompletableFuture.completedFuture(null);
+                !ignoresRestarts && packet.isWholeBngRestart()
+                        ? logic.restart(packet, context)
+                        : CompletableFuture.completedFuture(null);
             case "" -> throw Problem.field("Acct-Status-Type", "is missing").exception();
             default -> CompletableFuture.completedFuture(null);
         };

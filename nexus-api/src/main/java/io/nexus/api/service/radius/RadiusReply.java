@@ -1,5 +1,6 @@
 package io.nexus.api.service.radius;
 
+import io.nexus.api.config.InterimInterval;
 import io.nexus.api.service.radius.packet.ClassAttribute;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.session.GrantedLease;
@@ -32,13 +33,17 @@ final class RadiusReply {
      * server of an address family gets no further one of that family.
      *
      * @param classValue empty for none
+     * @param interval unless it is automatic, it overrides the ISP's too
+     * @param shownSeconds limits the automatic interval
      */
     static Map<String, List<String>> attributes(
             RadiusPacket packet,
             List<LeaseSource> sources,
             List<GrantedLease> leases,
             @Nullable IspSpec isp,
-            String classValue) {
+            String classValue,
+            InterimInterval interval,
+            long shownSeconds) {
         Map<String, List<String>> reply = new TreeMap<>();
         List<Prefix> dnsServers = new ArrayList<>();
         long shortestLeaseSeconds = Long.MAX_VALUE;
@@ -64,7 +69,8 @@ final class RadiusReply {
         if (shortestLeaseSeconds != Long.MAX_VALUE) {
             reply.put(
                     RadiusLease.INTERIM_INTERVAL,
-                    List.of(Long.toString(shortestLeaseSeconds / RadiusLease.REPORTS_PER_LEASE)));
+                    List.of(Long.toString(
+                            Math.min(shownSeconds, shortestLeaseSeconds / RadiusLease.REPORTS_PER_LEASE))));
         }
         putDnsServers(reply, isp == null || isp.dns().isEmpty() ? dnsServers : isp.dns());
         if (isp != null) {
@@ -73,6 +79,12 @@ final class RadiusReply {
                     reply.put(name, List.of(value));
                 }
             });
+        }
+        if (!interval.equals(InterimInterval.AUTO)) {
+            reply.keySet().removeIf(RadiusLease.INTERIM_INTERVAL::equalsIgnoreCase);
+            if (interval.seconds() > 0) {
+                reply.put(RadiusLease.INTERIM_INTERVAL, List.of(interval.toString()));
+            }
         }
         for (List<String> family : List.of(IPV4_DNS, IPV6_DNS)) {
             if (family.stream().anyMatch(name -> !packet.text("reply:" + name).isEmpty())) {

@@ -143,7 +143,7 @@ public final class ClusterDecisions implements RadiusDecisions {
         attributes.putAll(upstream.replyAttributes());
         return logins.accept(
                         new RadiusPacket(attributes, subscriber, "", 0),
-                        new LoginOptions(pools, client.space(), true, sendsClass, null, null),
+                        new LoginOptions(pools, client.space(), true, sendsClass, null, null, client.interimInterval()),
                         additions -> fits(upstream.mergedWith(withoutClass(additions), this::logSkipped)),
                         context)
                 .thenApply(additions -> {
@@ -212,7 +212,11 @@ public final class ClusterDecisions implements RadiusDecisions {
         RadiusPacket packet = reportOf(request);
         Admission admission = admit(REPORT_OPERATION, request);
         return Futures.either(
-                call(admission, reportMeters, client, context -> reports.report(packet, client.space(), context)),
+                call(
+                        admission,
+                        reportMeters,
+                        client,
+                        context -> reports.report(packet, client.space(), client.ignoresAccountingOn(), context)),
                 done -> CompletableFuture.completedFuture(Optional.empty()),
                 problem -> {
                     if (!isFinal(problem) || REPORT_DENIALS.contains(problem.reason())) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.api.access.AccessControl;
+import io.nexus.api.config.InterimInterval;
 import io.nexus.api.config.RadiusClient;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
@@ -334,6 +335,37 @@ class ClusterDecisionsTest {
 
         assertThat(report.text(RadiusPacket.PATH)).isEqualTo("node n1");
         assertThat(report.text(RadiusPacket.MODE)).isEqualTo("proxy");
+    }
+
+    @Test
+    void entry_fixesOrOmitsTheInterval_andIgnoresAccountingOn() {
+        client = entryThatIgnoresAccountingOn(InterimInterval.NONE);
+        assertThat(reply("User-Name=joe")).containsKey(ADDRESS).doesNotContainKey("Acct-Interim-Interval");
+        client = entryThatIgnoresAccountingOn(new InterimInterval(7_200));
+        assertThat(reply("User-Name=jane", "NAS-Identifier=a")).containsEntry("Acct-Interim-Interval", List.of("7200"));
+
+        cluster.passSeconds(60);
+        report("Acct-Status-Type=Accounting-On", "NAS-Identifier=a", "Acct-Delay-Time=0")
+                .join();
+        assertThat(leases("jane")).isOne();
+    }
+
+    private RadiusClient entryThatIgnoresAccountingOn(InterimInterval interval) {
+        return new RadiusClient(
+                "bngs",
+                List.of(),
+                client.secret(),
+                client.mode(),
+                List.of(),
+                client.pools(),
+                "",
+                "",
+                "",
+                false,
+                false,
+                0,
+                interval,
+                true);
     }
 
     @Test

@@ -36,7 +36,8 @@ public record PacketIdentity(Bng bng, AccessLine line, String mac, Attachment at
                 isLevel1 ? 0 : component(packet.identifier("3GPP-IMSI")),
                 isLevel1 ? 0 : component(LineAttributes.bearer(packet)),
                 isLevel1 ? 0 : component(LineAttributes.endpoint(packet)));
-        return new PacketIdentity(bng(packet), line, mac, attachment, sessionId(packet.identifier("Acct-Session-Id")));
+        return new PacketIdentity(
+                bngOf(packet), line, mac, attachment, sessionId(packet.identifier("Acct-Session-Id")));
     }
 
     /** The keys of the rows that the packet may be about. */
@@ -71,7 +72,7 @@ public record PacketIdentity(Bng bng, AccessLine line, String mac, Attachment at
     }
 
     /** A {@code gateway_id} parameter that is not one of the packet's attributes identifies the BNG alone. */
-    private static Bng bng(RadiusPacket packet) {
+    public static Bng bngOf(RadiusPacket packet) {
         String name = AttributeText.abbreviate(packet.nasName(), Bng.COMPONENT_BYTES_MAX);
         Bng bng = new Bng(name, packet.nasIpv4(), packet.nasIpv6(), packet.source());
         boolean isOwnLabel = packet.bngId().isEmpty()

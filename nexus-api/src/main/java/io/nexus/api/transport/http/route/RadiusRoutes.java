@@ -2,6 +2,7 @@ package io.nexus.api.transport.http.route;
 
 import com.google.common.net.InetAddresses;
 import io.nexus.api.common.concurrent.Scheduler;
+import io.nexus.api.config.InterimInterval;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.radius.LoginOptions;
@@ -62,7 +63,8 @@ public final class RadiusRoutes {
                 Boolean.TRUE.equals(choice(exchange, "unmanaged", "accept", "reject")),
                 !Boolean.FALSE.equals(choice(exchange, "class", "true", "false")),
                 choice(exchange, "second_line", "reject", "allow"),
-                choice(exchange, "partial_login", "admit", "reject"));
+                choice(exchange, "partial_login", "admit", "reject"),
+                interval(exchange));
         boolean isFreeRadius = !exchange.requestHeaders(SECTION_HEADER).isEmpty();
         exchange.respond(access.accept(packet(exchange, 0, ""), options, exchange.context()), attributes -> {
             if (attributes.isEmpty() && options.acceptsUnmanaged()) {
@@ -71,6 +73,16 @@ public final class RadiusRoutes {
                 exchange.json(200, RadiusJson.reply(attributes, isFreeRadius));
             }
         });
+    }
+
+    private static InterimInterval interval(Exchange exchange) {
+        String text = exchange.query("interim_interval");
+        return text == null
+                ? InterimInterval.AUTO
+                : InterimInterval.parse(text)
+                        .orElseThrow(() -> Problem.field(
+                                        "interim_interval", "must be auto, none, or seconds from 1 to 86400")
+                                .exception());
     }
 
     /** True for the first value, false for the second, null if the parameter is absent or empty. */
@@ -89,10 +101,11 @@ public final class RadiusRoutes {
         RadiusPacket packet = packet(exchange, exchange.integer("received_at"), "server " + serverName(exchange));
         String space = exchange.queryOrEmpty("space");
         boolean failsIfLate = Boolean.TRUE.equals(choice(exchange, "late", "fail", "wait"));
+        boolean ignoresRestarts = Boolean.TRUE.equals(choice(exchange, "accounting_on", "ignore", "apply"));
         CallContext context = exchange.context();
         exchange.respond(
                 lateCommits.await(
-                        accounting.report(packet, space, context),
+                        accounting.report(packet, space, ignoresRestarts, context),
                         () -> accounting.uncommitted().mayAcknowledge(packet, space, context),
                         failsIfLate),
                 done -> exchange.empty(204));
