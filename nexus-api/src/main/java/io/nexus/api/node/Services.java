@@ -172,7 +172,7 @@ final class Services implements AutoCloseable {
         UsageFiles usageFiles = new UsageFiles(base.setup().directory().usage());
         usage = new UsageQueryService(usageFiles, freshness, catalogueDirectory, clock, keyspaceThreads);
         usageSampler = new UsageSampler(usageFiles, base.pools(), readView::stalenessMillis, this::bulkChannels, clock);
-        bngReleases = new BngReleaseService(router, clock);
+        bngReleases = new BngReleaseService(router, freshness, clock);
         search = new SearchService(base.searchIndex(), freshness, catalogueDirectory, base.records(), keyspaceThreads);
         records = new RecordService(base.records(), recordThreads, gate::isOpen);
 

@@ -288,7 +288,7 @@ public final class LocalCluster implements AutoCloseable {
         List<Subtree> recordSubtrees = RecordSubtrees.of(replica);
         watches = new Watches(
                 new Watches.Sources(changes, new SteadyCluster(NODE, plan()), recordSubtrees), WATCHERS_MAX, meters);
-        gateways = new BngReleaseService(router, () -> Instant.ofEpochMilli(clockMillis.get()));
+        gateways = new BngReleaseService(router, ages, () -> Instant.ofEpochMilli(clockMillis.get()));
         List<Subtree> subtrees = new ArrayList<>(List.of(
                 new PoolsSubtree(store, directory),
                 new AllocationsSubtree(store, directory, SEGMENTS),

@@ -3,15 +3,18 @@ package io.nexus.api.service.allocation;
 import static io.nexus.api.common.concurrent.Futures.guarded;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
+import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.RequestValidator;
+import io.nexus.api.service.Requests;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.bng.BngStatus;
 import io.nexus.api.service.bng.BngSurvey;
 import io.nexus.api.service.pool.PoolCommands;
+import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Command.ReleaseGateway;
@@ -45,9 +48,11 @@ public final class BngReleaseService {
     private final TargetPins pins;
     private final PoolCommands commands;
     private final InstantSource clock;
+    private final ReplicaFreshness replicas;
 
     /** @param clock the lease clock */
-    public BngReleaseService(CommandRouter router, InstantSource clock) {
+    public BngReleaseService(CommandRouter router, ReplicaFreshness replicas, InstantSource clock) {
+        this.replicas = replicas;
         this.clock = clock;
         this.pins = new TargetPins(router);
         this.commands = new PoolCommands(router);
@@ -81,13 +86,19 @@ public final class BngReleaseService {
      */
     public CompletableFuture<Released> release(
             String bngId, String poolId, String requestId, long retryAgeMillis, CallContext context) {
-        return guarded(() -> {
+        // The read barrier finds new pools. If it fails, the known pools still get the release.
+        CompletableFuture<?> barrier = poolId.isEmpty()
+                ? replicas.awaitCatalogue(
+                        Requests.Freshness.LINEARIZABLE, Futures.partialDeadline(context.deadlineNanos(), 4))
+                : CompletableFuture.completedFuture(null);
+        return barrier.handle((caughtUp, thrown) -> true).thenCompose(done -> {
             requireBngId(bngId);
             Set<Bng> silent = silentBngs(bngId, poolId, context);
             Idempotency idempotency = Idempotency.of(requestId, retryAgeMillis);
             Call call = new Call(bngId, silent, idempotency, 0, context);
             long pinId = context.ids().of("pools of gateway release in " + poolId, bngId, idempotency.requestId());
             if (poolId.isEmpty()) {
+                replicas.requirePoolOrRecentCatalogue(context.directory().all());
                 // Instance numbers only grow, so the highest one stands for all pools that exist.
                 long newest = context.directory().all().stream()
                         .mapToLong(PoolEntry::instance)

@@ -35,11 +35,16 @@ public final class RadiusAccounting {
             case "Stop", "2" -> logic.report(packet, true, space, context);
             case "Accounting-On", "7", "Accounting-Off", "8" ->
                 !ignoresRestarts && packet.isWholeBngRestart()
-                        ? logic.restart(packet, context)
+                        ? restart(logic, packet, context)
                         : CompletableFuture.completedFuture(null);
             case "" -> throw Problem.field("Acct-Status-Type", "is missing").exception();
             default -> CompletableFuture.completedFuture(null);
         };
+    }
+
+    private CompletableFuture<Void> restart(SessionLogic logic, RadiusPacket packet, CallContext context) {
+        levels.replicas().requirePoolOrRecentCatalogue(context.directory().all());
+        return logic.restart(packet, context);
     }
 
     /** Returns the rule for reports whose commit is late or has failed. */

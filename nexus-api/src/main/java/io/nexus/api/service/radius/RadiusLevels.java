@@ -10,6 +10,7 @@ import io.nexus.api.service.radius.level0.BaseLevelLogic;
 import io.nexus.api.service.radius.report.RadiusCounters;
 import io.nexus.api.service.radius.session.RadiusSessions;
 import io.nexus.api.service.radius.session.SessionLogic;
+import io.nexus.api.service.read.ReplicaFreshness;
 import java.time.InstantSource;
 
 /** Selects the RADIUS logic of the cluster's feature level. Thread-safe, never blocks. */
@@ -18,6 +19,7 @@ public final class RadiusLevels {
     private final SessionLogic baseLevel;
     private final SessionLogic lines;
     private final UncommittedReports uncommitted;
+    private final ReplicaFreshness replicas;
 
     public RadiusLevels(
             AllocationService allocations,
@@ -28,6 +30,7 @@ public final class RadiusLevels {
             InstantSource clock,
             RadiusCounters counters) {
         this.leases = allocations.lineLeases();
+        this.replicas = pools.replicaFreshness();
         this.uncommitted = new UncommittedReports(leases, pools);
         this.baseLevel = new BaseLevelLogic(allocations, lookups, pools, bngReleases, records, clock);
         this.lines = new LineLogic(leases, lookups, pools, records, clock, counters);
@@ -41,5 +44,9 @@ public final class RadiusLevels {
 
     UncommittedReports uncommitted() {
         return uncommitted;
+    }
+
+    ReplicaFreshness replicas() {
+        return replicas;
     }
 }

@@ -88,6 +88,16 @@ public record ReplicaFreshness(
         }
     }
 
+    /**
+     * Guards a write to all pools. Without a pool it would reach no leader, so even a node that is cut off would report
+     * success. Throws STALE_READ if the list is empty and the catalogue is stale.
+     */
+    public void requirePoolOrRecentCatalogue(List<PoolEntry> knownPools) {
+        if (knownPools.isEmpty()) {
+            requireRecentCatalogue();
+        }
+    }
+
     /** Returns the error of {@link #requireRecentCatalogue}. */
     public static RuntimeException staleCatalogue() {
         return Problem.retry(

@@ -92,7 +92,7 @@ final class SimulatedNode {
                 new PoolGroupService(directory.catalogueDirectory(), ages, router),
                 new IspService(directory.catalogueDirectory(), ages, router),
                 ages);
-        gateways = new BngReleaseService(router, InstantSource.system());
+        gateways = new BngReleaseService(router, ages, InstantSource.system());
     }
 
     /** Returns the context of an unlimited call. */
