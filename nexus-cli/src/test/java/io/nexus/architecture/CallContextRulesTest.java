@@ -21,6 +21,7 @@ import io.nexus.api.service.allocation.BindingSweeper;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.pool.ShrinkMonitor;
+import io.nexus.api.service.radius.session.SessionRecordCloser;
 import io.nexus.statemachine.command.Command;
 
 /** Keeps a request from reaching pools by any way other than the {@link CallContext} that access control gives it. */
@@ -37,9 +38,13 @@ class CallContextRulesTest {
             .or(JavaClass.Predicates.assignableTo(PoolDirectory.class))
             .or(JavaClass.Predicates.assignableTo(CommandIds.class));
 
-    /** The last class is the node's internal task. */
-    private static final DescribedPredicate<JavaClass> CREATE_CONTEXTS =
-            belongToAnyOf(CallContextFactory.class, CallContext.class, AccessControl.class, ShrinkMonitor.class);
+    /** The last two classes are the node's internal tasks. */
+    private static final DescribedPredicate<JavaClass> CREATE_CONTEXTS = belongToAnyOf(
+            CallContextFactory.class,
+            CallContext.class,
+            AccessControl.class,
+            ShrinkMonitor.class,
+            SessionRecordCloser.class);
 
     @ArchTest
     static final ArchRule servicesHoldNothingUnrestricted =

@@ -1,5 +1,7 @@
 package io.nexus.api.node;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.grpc.Channel;
 import io.nexus.api.admin.backup.CatalogueRestorer;
 import io.nexus.api.admin.backup.PoolRestorer;
@@ -61,6 +63,7 @@ import io.nexus.api.service.radius.report.CounterCollector;
 import io.nexus.api.service.radius.report.CurrentConflicts;
 import io.nexus.api.service.radius.report.RadiusCounters;
 import io.nexus.api.service.radius.report.RadiusReportService;
+import io.nexus.api.service.radius.session.SessionRecordCloser;
 import io.nexus.api.service.read.LookupThreads;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.read.UnusedSegmentView;
@@ -112,6 +115,7 @@ final class Services implements AutoCloseable {
     private final BngMonitor bngMonitor;
     private final BindingSweeper bindingSweeper;
     private final ShrinkMonitor shrinkMonitor;
+    private final SessionRecordCloser sessionCloser;
     private final DisconnectSender disconnectSender;
     private final PoolEvents poolEvents;
     private final ClusterObserver clusterObserver;
@@ -182,6 +186,7 @@ final class Services implements AutoCloseable {
                 singleReplicaPools,
                 gate.lookups(),
                 new BlockService(router, freshness, clock, keyspaceThreads));
+        sessionCloser = newSessionCloser();
         shrinkMonitor = newShrinkMonitor();
         catalogue = new CatalogueServices(
                 new PoolGroupService(catalogueDirectory, freshness, router),
@@ -260,6 +265,15 @@ final class Services implements AutoCloseable {
     private @Nullable InetAddress radiusAddress() {
         RadiusConfig radius = base.setup().config().radius();
         return radius == null ? null : new InetSocketAddress(radius.acctAddr().host(), 0).getAddress();
+    }
+
+    private SessionRecordCloser newSessionCloser() {
+        return new SessionRecordCloser(
+                records,
+                allocations.lineLeases(),
+                base.contexts(),
+                clock,
+                () -> self.equals(gate.groups().leader(META_SEGMENT)));
     }
 
     private ShrinkMonitor newShrinkMonitor() {
@@ -359,6 +373,8 @@ final class Services implements AutoCloseable {
     void start() {
         bindingSweeper.start(base.setup().maxSegments());
         shrinkMonitor.start();
+        base.changes().forwardTo(sessionCloser);
+        sessionCloser.start();
         usageSampler.start(gate::isOpen);
         bngMonitor.start();
         journal.start(base.setup().directory().events(), clusterObserver, gate::isOpen);
@@ -370,6 +386,7 @@ final class Services implements AutoCloseable {
                 disconnectSender,
                 bindingSweeper,
                 shrinkMonitor,
+                sessionCloser,
                 usageSampler,
                 bngMonitor,
                 journal,

@@ -51,6 +51,7 @@ public final class WatchHub implements CommitListener, FeedListener {
     private final Deque<ChangeRing.Slot> decoded = new ArrayDeque<>();
     private int decodedChanges;
     private volatile Runnable wakeCallback = () -> {};
+    private volatile CommitListener next = (after, updates) -> {};
 
     private record Committed(Position after, List<RowUpdate> rows) {}
 
@@ -84,6 +85,11 @@ public final class WatchHub implements CommitListener, FeedListener {
     /** Registers with the store. Call it before the first commit. */
     public void start() {
         store.listen(this);
+    }
+
+    /** Passes each commit's watchable rows on, because the store has only one listener. */
+    public void forwardTo(CommitListener listener) {
+        next = listener;
     }
 
     SegmentStore store(int stream) {
@@ -121,6 +127,7 @@ public final class WatchHub implements CommitListener, FeedListener {
         }
         kept.addAll(BlockBindings.changedBy(updates, pools));
         committed.set(after.stream(), new Committed(after, kept));
+        next.onCommit(after, kept);
     }
 
     /**

@@ -30,8 +30,13 @@ final class StoppedSessions {
     /** Adds a stopped session and returns the sessions whose records can be deleted now. */
     synchronized List<Stopped> add(Stopped latest) {
         sessions.addLast(latest);
+        return takeDue(latest.atMillis, DELETIONS_PER_STOP_MAX);
+    }
+
+    /** Removes and returns up to {@code max} sessions whose records can be deleted now. */
+    synchronized List<Stopped> takeDue(long nowMillis, int max) {
         List<Stopped> due = new ArrayList<>();
-        while (due.size() < DELETIONS_PER_STOP_MAX && isDue(sessions.getFirst(), latest.atMillis)) {
+        while (due.size() < max && !sessions.isEmpty() && isDue(sessions.getFirst(), nowMillis)) {
             due.add(sessions.removeFirst());
         }
         return due;
