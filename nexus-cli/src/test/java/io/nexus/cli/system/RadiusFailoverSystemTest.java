@@ -73,6 +73,8 @@ class RadiusFailoverSystemTest {
                     .until(() ->
                             survivor.report("Start", online.attributes(), 1).isPresent());
             processes.get((leader + 2) % 3).kill();
+            assertThat(survivor.report("Interim-Update", online.attributes(), 10))
+                    .isPresent();
 
             assertThat(survivor.report("Stop", online.attributes(), 2)).isEmpty();
             await().untilAsserted(

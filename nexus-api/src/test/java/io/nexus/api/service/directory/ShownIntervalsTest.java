@@ -3,6 +3,7 @@ package io.nexus.api.service.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.rows.BngPaths;
 import io.nexus.statemachine.rows.BngRow;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -37,7 +38,9 @@ class ShownIntervalsTest {
         BngDirectory directory = new BngDirectory();
         byte[] key = BngRow.key(1, copied);
         directory.apply(
-                key, new BngRow(copied, null, 1, 0, 1, 1_200_000, 60_000, new BngRow.Heard(0, 0, 0, 0)).encode());
+                key,
+                new BngRow(copied, null, 1, 0, 1, 1_200_000, 60_000, new BngRow.Heard(0, 0, 0, 0), BngPaths.NONE)
+                        .encode());
         directory.apply(key, null);
 
         assertThat(directory.intervals().seconds(1, DIRECT)).isEqualTo(60);

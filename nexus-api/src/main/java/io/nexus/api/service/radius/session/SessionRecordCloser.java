@@ -1,6 +1,7 @@
 package io.nexus.api.service.radius.session;
 
 import static io.nexus.statemachine.allocator.session.Loops.any;
+import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.service.access.CallContext;
@@ -30,6 +31,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -136,11 +138,13 @@ public final class SessionRecordCloser implements CommitListener, AutoCloseable 
 
     private CompletableFuture<Void> closeRecord(AllocationRow ended) {
         String name = ended.holder().subscriber();
-        return records.read(RecordKind.SESSION, name, context()).thenCompose(read -> {
-            RecordService.View record = read.view();
-            if (record == null || RadiusSessions.isStopped(record.fields()) || !listsSession(ended, record)) {
+        return readRecords(name).thenCompose(found -> {
+            List<RecordService.View> open =
+                    filter(found, each -> !RadiusSessions.isStopped(each.fields()) && listsSession(ended, each));
+            if (open.isEmpty()) {
                 return CompletableFuture.completedFuture(null);
             }
+            RecordService.View record = open.get(0);
             LineKeys keys = new LineKeys();
             ended.usage().sessions().forEach(session -> keys.session(session.bng(), session.id(), session.login()));
             return leases.unitsOf(name, keys, context())
@@ -148,6 +152,18 @@ public final class SessionRecordCloser implements CommitListener, AutoCloseable 
                             ? CompletableFuture.completedFuture(null)
                             : markStopped(record));
         });
+    }
+
+    /** A lease has the realm in lower case, but its record has the name as the BNG sent it. */
+    private CompletableFuture<List<RecordService.View>> readRecords(String name) {
+        String user = name.substring(0, name.lastIndexOf('@') + 1);
+        return records.read(RecordKind.SESSION, name, context())
+                .thenCompose(read -> read.view() != null || user.isEmpty()
+                        ? CompletableFuture.completedFuture(
+                                Stream.ofNullable(read.view()).toList())
+                        : records.list(RecordKind.SESSION, user, "", 0, context())
+                                .thenApply(page ->
+                                        filter(page.views(), view -> view.id().equalsIgnoreCase(name))));
     }
 
     private static boolean listsSession(@Nullable AllocationRow lease, RecordService.View record) {
