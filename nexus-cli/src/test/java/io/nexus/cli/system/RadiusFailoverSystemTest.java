@@ -72,6 +72,9 @@ class RadiusFailoverSystemTest {
             await().atMost(Daemon.TIMEOUT)
                     .until(() ->
                             survivor.report("Start", online.attributes(), 1).isPresent());
+            // The next entry tells the survivor that the Start is committed.
+            assertThat(survivor.report("Interim-Update", online.attributes(), 10))
+                    .isPresent();
             processes.get((leader + 2) % 3).kill();
             assertThat(survivor.report("Interim-Update", online.attributes(), 10))
                     .isPresent();

@@ -2,6 +2,7 @@ package io.nexus.cli.system;
 
 import static io.nexus.cli.system.RadiusLine.USER;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.PoolSpec;
@@ -165,11 +166,14 @@ class RadiusOutageSystemTest {
         sessions.pool.assertUsedOnlyBy(online);
 
         for (RadiusLine line : online) {
-            line.interim();
-            assertThat(lab.leasesOf(line.get(USER))).containsExactly(lab.lease(line.address()));
-            assertThat(lab.lease(line.address()).getLastRenewed())
-                    .as("the renewal, by a lease clock that has passed the outage")
-                    .isGreaterThanOrEqualTo(outageEndSeconds);
+            // A node that has just started may acknowledge the report before its commit.
+            await().atMost(READY).untilAsserted(() -> {
+                line.interim();
+                assertThat(lab.leasesOf(line.get(USER))).containsExactly(lab.lease(line.address()));
+                assertThat(lab.lease(line.address()).getLastRenewed())
+                        .as("the renewal, by a lease clock that has passed the outage")
+                        .isGreaterThanOrEqualTo(outageEndSeconds);
+            });
         }
         sessions.pool.assertUsedOnlyBy(online);
 
