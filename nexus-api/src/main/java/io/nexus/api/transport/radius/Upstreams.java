@@ -57,7 +57,9 @@ final class Upstreams {
         try {
             UpstreamPort.Slot slot = request.slot;
             if (slot == null || !slot.port().isLive()) {
-                UpstreamPort port = choose(request.packet, slot == null);
+                UpstreamPort port = choose(
+                        request.packet,
+                        slot == null && !request.packet.message().has(Attribute.STATE));
                 if (slot == null || port.isLive()) {
                     cancel(request);
                     slot = port.acquire(request, forwarded(request.packet));
@@ -81,7 +83,7 @@ final class Upstreams {
      * Returns the first live port, which keeps an EAP exchange on one server. If none is live, it returns the one that was
      * tried longest ago, so that whichever server returns is found.
      *
-     * @param mayBeTrial the request may test a silent port, because the BNG still has all its retransmissions
+     * @param mayBeTrial the request may test a silent port, because it is a first transmission and continues no EAP exchange
      */
     private UpstreamPort choose(ClientPacket packet, boolean mayBeTrial) throws UnknownHostException {
         List<UpstreamPort> silent = new ArrayList<>();
