@@ -418,6 +418,54 @@ tests:
               summary: BNG edge (192.0.2.1) sends no accounting, so it keeps its leases.
               runbook_url: docs/operations/runbook.md#nexusbngsilent
 
+  - name: NexusBngPathSilent
+    interval: 1m
+    input_series:
+      - series: nexus_bng_silent_paths{job="nexus", instance="n1", bng="edge", address="192.0.2.1", source="192.0.2.9"}
+        values: 0x4 1x10 0x10
+    alert_rule_test:
+      - {alertname: NexusBngPathSilent, eval_time: 9m, exp_alerts: []}
+      - {alertname: NexusBngPathSilent, eval_time: 17m, exp_alerts: []}
+      - alertname: NexusBngPathSilent
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {job: nexus, bng: edge, address: 192.0.2.1, source: 192.0.2.9, severity: warning}
+            exp_annotations:
+              summary: BNG edge (192.0.2.1) no longer reports through one of its nodes or RADIUS servers.
+              runbook_url: docs/operations/runbook.md#nexusbngpathsilent
+
+  - name: NexusBngInferenceDisproved
+    interval: 1m
+    input_series:
+      - series: nexus_bng_inference_disproved{job="nexus", instance="n1", bng="edge", address="192.0.2.1", source="192.0.2.9"}
+        values: 0x4 1x6 0x10
+    alert_rule_test:
+      - {alertname: NexusBngInferenceDisproved, eval_time: 5m, exp_alerts: []}
+      - {alertname: NexusBngInferenceDisproved, eval_time: 13m, exp_alerts: []}
+      - alertname: NexusBngInferenceDisproved
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {job: nexus, bng: edge, address: 192.0.2.1, source: 192.0.2.9, severity: warning}
+            exp_annotations:
+              summary: BNG edge (192.0.2.1) reported a session that Nexus took for ended.
+              runbook_url: docs/operations/runbook.md#nexusbnginferencedisproved
+
+  - name: NexusSessionExpirySuspended
+    interval: 1m
+    input_series:
+      - series: nexus_session_expiry_suspended{job="nexus", instance="n1"}
+        values: 0x4 1x65 0x10
+    alert_rule_test:
+      - {alertname: NexusSessionExpirySuspended, eval_time: 64m, exp_alerts: []}
+      - {alertname: NexusSessionExpirySuspended, eval_time: 72m, exp_alerts: []}
+      - alertname: NexusSessionExpirySuspended
+        eval_time: 66m
+        exp_alerts:
+          - exp_labels: {job: nexus, severity: warning}
+            exp_annotations:
+              summary: Silence ends no RADIUS session, because a node is down.
+              runbook_url: docs/operations/runbook.md#nexussessionexpirysuspended
+
   - name: NexusBngNoInterimUpdates
     interval: 1m
     input_series:

@@ -201,6 +201,33 @@ groups:
           summary: BNG {{ $labels.bng }} ({{ or $labels.address $labels.source }}) sends no accounting, so it keeps its leases.
           runbook_url: docs/operations/runbook.md#nexusbngsilent
 
+      - alert: NexusBngPathSilent
+        expr: max by (job, bng, address, source) (nexus_bng_silent_paths) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: BNG {{ $labels.bng }} ({{ or $labels.address $labels.source }}) no longer reports through one of its nodes or RADIUS servers.
+          runbook_url: docs/operations/runbook.md#nexusbngpathsilent
+
+      - alert: NexusBngInferenceDisproved
+        expr: max by (job, bng, address, source) (nexus_bng_inference_disproved) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: BNG {{ $labels.bng }} ({{ or $labels.address $labels.source }}) reported a session that Nexus took for ended.
+          runbook_url: docs/operations/runbook.md#nexusbnginferencedisproved
+
+      - alert: NexusSessionExpirySuspended
+        expr: max by (job) (nexus_session_expiry_suspended) > 0
+        for: 60m
+        labels:
+          severity: warning
+        annotations:
+          summary: Silence ends no RADIUS session, because a node is down.
+          runbook_url: docs/operations/runbook.md#nexussessionexpirysuspended
+
       - alert: NexusBngNoInterimUpdates
         expr: max by (job) (nexus_bngs{state="no_interim_updates"}) > 0
         for: 15m

@@ -42,6 +42,7 @@ public final class ApiV1Json {
             "size",
             "allocated",
             "resting",
+            "suspect",
             "utilization",
             "threshold_crossed",
             "state",
@@ -144,6 +145,9 @@ public final class ApiV1Json {
         }
         if (blocks.pausedUntilMillis() != 0) {
             json.put("blocks_paused_until", time(blocks.pausedUntilMillis()));
+        }
+        if (view.usage().suspect() > 0) {
+            json.put("suspect", view.usage().suspect());
         }
         return json.put("size", view.usage().size())
                 .put("allocated", view.usage().allocated())

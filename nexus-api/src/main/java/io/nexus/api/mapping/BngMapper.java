@@ -3,6 +3,7 @@ package io.nexus.api.mapping;
 import io.nexus.api.service.bng.BngQueryService.Listing;
 import io.nexus.api.service.bng.BngStatus;
 import io.nexus.api.v1.BngIdentity;
+import io.nexus.api.v1.BngPath;
 import io.nexus.api.v1.BngPool;
 import io.nexus.api.v1.ListBngsResponse;
 
@@ -12,12 +13,15 @@ public final class BngMapper {
     private static final int IDENTITIES_MAX = 8;
 
     private static final int POOLS_MAX = 1_000;
+    private static final int LISTED_PATHS_MAX = 4;
+    private static final int PATHS_MAX = 32;
 
     private BngMapper() {}
 
     public static ListBngsResponse response(Listing listing) {
         ListBngsResponse.Builder response = ListBngsResponse.newBuilder()
                 .setTotal(listing.total())
+                .setExpirySuspended(listing.isExpirySuspended())
                 .addAllAsOf(ProtoMapper.asOf(listing.asOf()))
                 .setAnsweredBy(listing.answeredBy());
         listing.bngs().forEach(bng -> response.addBngs(status(bng, listing.withPools())));
@@ -34,7 +38,16 @@ public final class BngMapper {
                 .setIntervalTooLong(bng.isIntervalTooLong())
                 .setSessions(bng.sessions())
                 .setLeases(bng.leases())
-                .setConflicts(bng.conflicts());
+                .setConflicts(bng.conflicts())
+                .setUnmeasuredSessions(bng.evidence().unmeasured())
+                .setDisprovedMs(bng.evidence().disprovedAtMillis());
+        bng.evidence().paths().stream()
+                .limit(withPools ? PATHS_MAX : LISTED_PATHS_MAX)
+                .forEach(path -> status.addPaths(BngPath.newBuilder()
+                        .setName(path.name())
+                        .setSessions(path.sessions())
+                        .setLastReportMs(path.heardAtMillis())
+                        .setSilent(path.isSilent())));
         bng.identities().stream()
                 .limit(IDENTITIES_MAX)
                 .forEach(identity -> status.addIdentities(BngIdentity.newBuilder()

@@ -57,8 +57,14 @@ public final class HistoryMapper {
     }
 
     private static io.nexus.api.v1.UnitView unit(UnitView source) {
-        return io.nexus.api.v1.UnitView.newBuilder()
-                .setPoolId(source.poolId())
+        io.nexus.api.v1.UnitView.Builder unit = io.nexus.api.v1.UnitView.newBuilder();
+        UnitView.Suspect suspect = source.suspect();
+        if (suspect != null) {
+            unit.setSuspectCause(suspect.cause().name())
+                    .setSuspectBng(suspect.bng())
+                    .setReservedUntilMs(suspect.reservedUntilMillis());
+        }
+        return unit.setPoolId(source.poolId())
                 .setSpace(source.space())
                 .setIp(source.prefix().address())
                 .setPrefixLength(source.prefix().length())

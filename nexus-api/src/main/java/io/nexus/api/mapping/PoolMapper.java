@@ -71,6 +71,7 @@ public final class PoolMapper {
                 .setUtilization(view.utilization())
                 .setState(view.state())
                 .setResting(view.usage().onHold())
+                .setSuspect(view.usage().suspect())
                 .setThresholdCrossed(view.usage().crossedThreshold())
                 .setBoundBlocks((int) view.usage().blocks().boundBlocks())
                 .setOutsideBlocks(view.usage().blocks().outsideLeases())

@@ -15,6 +15,7 @@ public final class MetricNames {
     public static final String ALLOCATIONS = "nexus_allocations_total";
     public static final String ADDRESS_CONFLICTS = "nexus_address_conflicts_total";
     public static final String SESSION_RULES = "nexus_session_rules_total";
+    public static final String SUSPECT_ADDRESSES = "nexus_suspect_addresses_total";
     public static final String ALLOCATION_LATENCY = "nexus_allocation_latency_seconds";
     public static final String ALLOCATION_DURATION = "nexus_allocation_duration_seconds";
     public static final String LOOKUP_DURATION = "nexus_lookup_duration_seconds";
@@ -39,6 +40,10 @@ public final class MetricNames {
     public static final String POOL_FULL = "nexus_pool_full_seconds";
     public static final String BNGS = "nexus_bngs";
     public static final String BNG_SILENT = "nexus_bng_silent";
+    public static final String BNG_SILENT_PATHS = "nexus_bng_silent_paths";
+    public static final String BNG_UNMEASURED = "nexus_bng_unmeasured_sessions";
+    public static final String BNG_DISPROVED = "nexus_bng_inference_disproved";
+    public static final String EXPIRY_SUSPENDED = "nexus_session_expiry_suspended";
     public static final String BNG_LEASES = "nexus_bng_leases";
     public static final String BNG_LAST_REPORT = "nexus_bng_last_report_timestamp_seconds";
     public static final String CLUSTER_PEERS = "nexus_cluster_peers_total";
@@ -143,6 +148,30 @@ public final class MetricNames {
             gauge(POOL_BOUND_BLOCKS, "Blocks bound to BNGs", "pool"),
             gauge(POOL_OUTSIDE_BLOCKS, "Leases outside their BNG's blocks, which need host routes", "pool"),
             gauge(POOL_FULL, "Projected time to exhaustion, for the 100 pools that fill first", "pool"),
+            counter(
+                    SUSPECT_ADDRESSES,
+                    "Addresses freed by inference, by event: inferred, reused or disproved; every voting replica counts each",
+                    "event",
+                    "cause"),
+            gauge(EXPIRY_SUSPENDED, "1 while silence ends no RADIUS session, because a node is down"),
+            gauge(
+                    BNG_SILENT_PATHS,
+                    "Nodes or RADIUS servers through which a reporting BNG's sessions no longer report",
+                    "bng",
+                    "address",
+                    "source"),
+            gauge(
+                    BNG_UNMEASURED,
+                    "Sessions of the BNG of which no Interim-Update has come on time yet",
+                    "bng",
+                    "address",
+                    "source"),
+            gauge(
+                    BNG_DISPROVED,
+                    "1 for an hour after the BNG has reported a session that Nexus took for ended",
+                    "bng",
+                    "address",
+                    "source"),
             gauge(BNGS, "BNGs with RADIUS sessions by state: reporting, silent or no_interim_updates", "state"),
             gauge(
                     BNG_SILENT,

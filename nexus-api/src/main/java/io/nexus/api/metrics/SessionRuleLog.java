@@ -4,14 +4,17 @@ import com.codahale.metrics.Counter;
 import io.nexus.statemachine.allocator.session.LineRule;
 import io.nexus.statemachine.allocator.session.LoginRule;
 import io.nexus.statemachine.allocator.session.RuleListener;
+import io.nexus.statemachine.allocator.session.RuleListener.SuspectEvent;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.rows.Suspicion;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts the decisions of the session rules, and logs each at DEBUG. Thread-safe. */
+/** Counts the decisions of the session rules and the events of suspect addresses, and logs each at DEBUG. Thread-safe. */
 public final class SessionRuleLog implements RuleListener {
     private static final Logger LOG = LoggerFactory.getLogger(SessionRuleLog.class);
 
@@ -36,6 +39,26 @@ public final class SessionRuleLog implements RuleListener {
                     .addKeyValue("session", sessionId)
                     .addKeyValue("lease", address == null ? "" : address)
                     .log("A session rule decided");
+        }
+    }
+
+    @Override
+    public void onSuspect(SuspectEvent event, Suspicion suspicion, String poolId, Prefix address) {
+        meters.counter(
+                        MetricNames.SUSPECT_ADDRESSES,
+                        "event",
+                        event.name().toLowerCase(Locale.ROOT),
+                        "cause",
+                        suspicion.cause().name())
+                .inc();
+        if (LOG.isDebugEnabled()) {
+            LOG.atDebug()
+                    .addKeyValue("event", event)
+                    .addKeyValue("cause", suspicion.cause())
+                    .addKeyValue("subscriber", suspicion.lease().holder().subscriber())
+                    .addKeyValue("pool", poolId)
+                    .addKeyValue("lease", address)
+                    .log("A suspect address changed");
         }
     }
 

@@ -216,6 +216,7 @@ final class Services implements AutoCloseable {
                 new JournalCollector(journal, gate.cluster(), id -> gate.peers().bulk(id), keyspaceThreads));
         poolEvents = new PoolEvents(eventTable, base.pools(), gate.cluster()::stalenessMillis, wallClock);
         radiusCounters.onConflict(poolEvents::conflict);
+        radiusCounters.onRestart(poolEvents::restarted);
         clusterObserver = new ClusterObserver(
                 eventTable,
                 new ClusterObserver.Sources(

@@ -2495,7 +2495,7 @@ components:
       type: object
       required:
         [identities, state, last_report_ms, requested_interval_seconds, observed_interval_seconds, interval_too_long,
-         sessions, leases, conflicts, pools]
+         sessions, leases, conflicts, pools, paths, unmeasured_sessions, disproved_ms]
       properties:
         identities: {type: array, items: {$ref: '#/components/schemas/BngIdentity'}, description: At most 8.}
         state: {type: string, description: 'REPORTING, SILENT or NO_INTERIM_UPDATES.'}
@@ -2510,6 +2510,22 @@ components:
           type: array
           items: {$ref: '#/components/schemas/BngPool'}
           description: Only with `name_or_address`. At most 1000.
+        paths:
+          type: array
+          items: {$ref: '#/components/schemas/BngPath'}
+          description: Silent ones first. At most 4, or 32 with `name_or_address`.
+        unmeasured_sessions: {type: integer, description: An estimate of those of which no Interim-Update has come on time yet.}
+        disproved_ms: {type: integer, description: When a session last reported after Nexus had taken it for ended. 0 if none has.}
+
+    BngPath:
+      type: object
+      description: A node, FreeRADIUS server or shadow source through which sessions of a BNG last reported.
+      required: [name, sessions, last_report_ms, silent]
+      properties:
+        name: {type: string}
+        sessions: {type: integer, description: An estimate.}
+        last_report_ms: {type: integer, description: The latest Interim-Update that came on time.}
+        silent: {type: boolean, description: 'None came for two intervals, so the sessions keep their leases.'}
 
     ConfirmBody:
       type: object
@@ -2860,7 +2876,7 @@ components:
       type: object
       required: [kind, severity, subject, summary, advice, commands]
       properties:
-        kind: {type: string, description: 'ADDRESS_CONFLICT, POOL_CONFLICTS, DISK_STALLED, GROUP_FULL, POOL_FULL, BNG_SILENT, GROUP_NEARLY_FULL, POOL_NEARLY_FULL, CREDENTIAL_EXPIRY, CERTIFICATE_EXPIRY, BNG_NO_INTERIM_UPDATES or BNG_SLOW_REPORTS. Releases may add kinds.'}
+        kind: {type: string, description: 'ADDRESS_CONFLICT, POOL_CONFLICTS, DISK_STALLED, GROUP_FULL, POOL_FULL, BNG_SILENT, BNG_PATH_SILENT, BNG_INFERENCE_DISPROVED, GROUP_NEARLY_FULL, POOL_NEARLY_FULL, CREDENTIAL_EXPIRY, CERTIFICATE_EXPIRY, BNG_NO_INTERIM_UPDATES or BNG_SLOW_REPORTS. Releases may add kinds.'}
         severity: {type: string, description: 'CRITICAL if subscribers are affected or about to be, else WARNING.'}
         subject: {type: string, description: 'The address, or the name of the pool, group, BNG, node or credential.'}
         summary: {type: string, description: A headline. The wording may change.}
@@ -2923,12 +2939,13 @@ components:
 
     ListBngsResponse:
       type: object
-      required: [bngs, total, as_of, answered_by]
+      required: [bngs, total, as_of, answered_by, expiry_suspended]
       properties:
         bngs: {type: array, items: {$ref: '#/components/schemas/BngStatus'}}
         total: {type: integer, description: 'The number of matching BNGs, including those beyond the limit.'}
         as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
         answered_by: {type: string}
+        expiry_suspended: {type: boolean, description: 'A node is down, so silence ends no session.'}
 
     RadiusReport:
       type: object
@@ -2957,7 +2974,7 @@ components:
       required: [at_ms, kind, message, node, pool_id, bng, address, segments, seen_by]
       properties:
         at_ms: {type: integer, description: 'Unix milliseconds, by the clock of the first node that saw it.'}
-        kind: {type: string, description: 'LEADER_CHANGED, NODE_DOWN, NODE_UP, NODE_STARTED, NODE_STOPPED, NODE_JOINED, NODE_REMOVED, WARNING_RAISED, WARNING_CLEARED, THRESHOLD_EXCEEDED, THRESHOLD_CLEARED, ADDRESS_CONFLICT, BNG_SILENT or BNG_REPORTING.'}
+        kind: {type: string, description: 'LEADER_CHANGED, NODE_DOWN, NODE_UP, NODE_STARTED, NODE_STOPPED, NODE_JOINED, NODE_REMOVED, WARNING_RAISED, WARNING_CLEARED, THRESHOLD_EXCEEDED, THRESHOLD_CLEARED, ADDRESS_CONFLICT, BNG_SILENT, BNG_REPORTING or BNG_RESTARTED.'}
         message: {type: string}
         node: {type: string, description: The name of the node that the event is about.}
         pool_id: {type: string}
@@ -3001,7 +3018,7 @@ components:
       type: object
       required: [reason, message]
       properties:
-        reason: {type: string, description: 'NODE_UNREACHABLE, NODE_RESTARTED, TABLE_OVERFLOWED, REPLICA_STALE, NO_ACCOUNTING, BNG_NOT_REPORTING, BNG_WITHOUT_LEASES, PERIOD_TOO_SHORT, UNKNOWN_SESSIONS, UNRECORDED_REPORTS, UNCOVERED_ADDRESSES, UNLEASED_ADDRESSES, CONFLICTS or DROPS.'}
+        reason: {type: string, description: 'NODE_UNREACHABLE, NODE_RESTARTED, TABLE_OVERFLOWED, REPLICA_STALE, NO_ACCOUNTING, BNG_NOT_REPORTING, BNG_WITHOUT_LEASES, PERIOD_TOO_SHORT, UNKNOWN_SESSIONS, UNRECORDED_REPORTS, UNCOVERED_ADDRESSES, UNLEASED_ADDRESSES, PATH_SILENT, UNMEASURED_SESSIONS, CONFLICTS or DROPS.'}
         message: {type: string}
 
     RadiusNodeStatus:
@@ -3385,6 +3402,7 @@ components:
         size: {type: integer}
         allocated: {type: integer}
         resting: {type: integer}
+        suspect: {type: integer, description: 'Available, but given out last, because a RADIUS session may still use them. Absent if 0.'}
         bound_blocks: {type: integer}
         outside_blocks: {type: integer, description: "Allocations outside their BNG's blocks, which need host routes."}
         blocks_paused_until: {type: string, format: date-time, description: Until then the pool binds and publishes no block.}
@@ -3758,7 +3776,8 @@ components:
 
     UnitView:
       type: object
-      required: [pool_id, space, ip, prefix_length, state, subscriber_id, reserved_for, since_ms, until_ms, why]
+      required: [pool_id, space, ip, prefix_length, state, subscriber_id, reserved_for, since_ms, until_ms, why,
+        suspect_cause, suspect_bng, reserved_until_ms]
       properties:
         pool_id: {type: string}
         space: {type: string}
@@ -3770,6 +3789,9 @@ components:
         since_ms: {type: integer}
         until_ms: {type: integer}
         why: {type: string}
+        suspect_cause: {type: string, description: 'For the state SUSPECT: MISSING_REPORTS, SILENCE_LIMIT, NO_START, PARTIAL_STOP or RESTART.'}
+        suspect_bng: {type: string, description: The BNG whose session may still use a suspect address.}
+        reserved_until_ms: {type: integer, description: 'Until then, even a full pool gives a suspect address to no other line. 0 if it is not reserved.'}
 
     Verification:
       type: object

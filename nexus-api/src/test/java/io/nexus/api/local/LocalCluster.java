@@ -241,6 +241,7 @@ public final class LocalCluster implements AutoCloseable {
         PoolEvents poolEvents = new PoolEvents(eventTable, directory, segment -> 0, leaseClock);
         catalogueDirectory.onCrossing(poolEvents);
         radiusCounters.onConflict(poolEvents::conflict);
+        radiusCounters.onRestart(poolEvents::restarted);
         lookupService = new LookupService(lookups, NODE, meters);
         catalogue = new CatalogueServices(
                 new PoolGroupService(catalogueDirectory.catalogueDirectory(), ages, router),

@@ -112,7 +112,8 @@ public final class LocalDirectory implements PoolDirectory {
                 row.allocated(),
                 row.size(),
                 pool.sealed(),
-                row.resting(),
+                row.resting() - row.suspect(),
+                row.suspect(),
                 row.crossed(),
                 row.leaving(),
                 BlockSummaryRow.of(store.segment(pool.entry().segment()), instance));

@@ -7,6 +7,7 @@ import io.nexus.crdt.Position;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.Step;
 import io.nexus.statemachine.allocator.SegmentEngine;
+import io.nexus.statemachine.allocator.session.RuleListener;
 import io.nexus.statemachine.catalogue.CatalogueEngine;
 import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.command.Command;
@@ -93,6 +94,15 @@ public final class LocalRouter implements CommandRouter {
                 engine.load(store.segment(segment), store.segment(segment).position());
             }
         });
+    }
+
+    /** Sets the listener of the session rules. */
+    public void rules(RuleListener to) {
+        for (Engine engine : engines.values()) {
+            if (engine instanceof SegmentEngine segment) {
+                segment.withListener(to);
+            }
+        }
     }
 
     /** Hears of every step. */

@@ -128,6 +128,7 @@ enum LifeFlaw {
                             use.size(),
                             false,
                             use.onHold(),
+                            0,
                             use.crossedThreshold(),
                             use.toVacate(),
                             use.blocks());

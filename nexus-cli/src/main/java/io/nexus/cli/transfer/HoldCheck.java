@@ -72,7 +72,9 @@ final class HoldCheck {
                 .build();
         return client.explain(request).thenCompose(explained -> {
             UnitView unit = explained.getUnitsCount() == 0 ? UnitView.getDefaultInstance() : explained.getUnits(0);
-            if (unit.getState().equals("HELD") || unit.getState().equals("QUARANTINED")) {
+            if (unit.getState().equals("SUSPECT")
+                    || unit.getState().equals("HELD")
+                    || unit.getState().equals("QUARANTINED")) {
                 return askLeader(row, unit);
             }
             if (unit.getState().equals("DECLINED") && unit.getUntilMs() / 1_000 >= nowSeconds) {

@@ -112,7 +112,8 @@ final class Replacements {
                 .build();
         return client.explain(probe).thenCompose(explained -> {
             boolean isHeld = explained.getUnitsList().stream()
-                    .anyMatch(unit -> unit.getState().equals("HELD"));
+                    .anyMatch(unit ->
+                            unit.getState().equals("SUSPECT") || unit.getState().equals("HELD"));
             if (!isHeld || pool.spec().terms().quarantineSeconds() > 0) {
                 return CompletableFuture.completedFuture(null);
             }

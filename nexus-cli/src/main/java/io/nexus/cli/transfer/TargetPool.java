@@ -30,7 +30,7 @@ final class TargetPool {
         this.spec = withShrink(validate(pool.getSpec()), pool);
         this.addresses = AddressPlan.of(spec);
         this.state = pool.getState();
-        this.hasRestingAddresses = pool.getResting() > 0;
+        this.hasRestingAddresses = pool.getResting() + pool.getSuspect() > 0;
     }
 
     /**

@@ -28,6 +28,8 @@ final class AuditedPool {
     /** The unallocated units that are on hold, quarantined or declined. */
     private long blocked;
 
+    private long suspect;
+
     /** Throws IllegalArgumentException if the pool definition is invalid. */
     AuditedPool(PoolRow row) {
         this.entry = row.entry();
@@ -89,6 +91,7 @@ final class AuditedPool {
                     allocation.holder().subscriber());
         } else if (row instanceof FormerRow former) {
             blocked++;
+            suspect += former.suspicion() == null ? 0 : 1;
             findings.check(
                     former.generation() <= floor,
                     Kind.CAUSAL_LENGTH,
@@ -142,6 +145,7 @@ final class AuditedPool {
         findings.check(
                 storedCounters.allocated() == allocated
                         && storedCounters.resting() == blocked
+                        && storedCounters.suspect() == suspect
                         && storedCounters.leaving() == leaving
                         && storedCounters.size() == plan.allocatable()
                         && storedCounters.cursor() < plan.unitCount(),

@@ -2,6 +2,7 @@ package io.nexus.api.service.alert;
 
 import io.nexus.api.common.Remedy;
 import io.nexus.api.service.alert.AlertKind.Severity;
+import io.nexus.api.service.bng.BngEvidence;
 import io.nexus.api.service.bng.BngStatus;
 import io.nexus.api.v1.Alert;
 import io.nexus.statemachine.model.Bng;
@@ -12,7 +13,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the BNGs whose accounting is missing or late. */
+/** Finds the BNGs whose accounting is missing, late or misleading. */
 final class BngAlerts {
     private BngAlerts() {}
 
@@ -35,8 +36,32 @@ final class BngAlerts {
                         .setAdvice("Its leases expire late. Shorten its interim interval, or raise the pool's ttl.")
                         .build());
             }
+            if (!bng.silentPaths().isEmpty()) {
+                alerts.add(silentPaths(bng.silentPaths(), name, label));
+            }
+            if (bng.evidence().isRecentlyDisproved()) {
+                alerts.add(disproved(bng, name, label));
+            }
         }
         return alerts;
+    }
+
+    private static Alert silentPaths(List<BngEvidence.Path> paths, String name, String label) {
+        String through = paths.get(0).name() + (paths.size() > 1 ? " and " + (paths.size() - 1) + " more" : "");
+        long sessions = paths.stream().mapToLong(BngEvidence.Path::sessions).sum();
+        return warning(AlertKind.BNG_PATH_SILENT, label, name + " no longer reports through " + through)
+                .setAdvice((sessions == 1 ? "1 session keeps its" : sessions + " sessions keep their")
+                        + " leases. Repair that node or RADIUS server, or the BNG's route to it.")
+                .build();
+    }
+
+    private static Alert disproved(BngStatus bng, String name, String label) {
+        return warning(AlertKind.BNG_INFERENCE_DISPROVED, label, name + " reported a session that Nexus took for ended")
+                .setAdvice("Nexus restored the lease at "
+                        + Instant.ofEpochSecond(bng.evidence().disprovedAtMillis() / 1_000)
+                        + ", but a full pool could have reused its address. Look for lost accounting, or an"
+                        + " Accounting-On without a restart.")
+                .build();
     }
 
     /** Returns the text that selects the BNG in a command. A release by name would cover all BNGs that share it. */

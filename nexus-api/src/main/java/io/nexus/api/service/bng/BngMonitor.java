@@ -8,6 +8,7 @@ import io.nexus.api.service.bng.BngStatus.State;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.statemachine.model.Bng;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -35,7 +36,7 @@ public final class BngMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BngMonitor.class);
     private static final long INTERVAL_SECONDS = 5;
 
-    /** The number of BNGs that have series of their own. Silent BNGs come first. */
+    /** The number of BNGs that have series of their own. BNGs with an alert come first. */
     private static final int SERIES_MAX = 200;
 
     private final BngQueryService queries;
@@ -44,6 +45,7 @@ public final class BngMonitor implements AutoCloseable {
     private final ScheduledExecutorService scheduler =
             Threads.named("bng-monitor").scheduler();
     private volatile List<BngStatus> bngs = List.of();
+    private volatile boolean isExpirySuspended;
     private volatile Map<String, Long> silentLeasesByPool = Map.of();
 
     /** @param isRunning false while the node has not joined a cluster */
@@ -60,6 +62,11 @@ public final class BngMonitor implements AutoCloseable {
             }
         });
         register(meters, MetricNames.BNG_SILENT, bng -> bng.state() == State.SILENT ? 1 : 0);
+        register(meters, MetricNames.BNG_SILENT_PATHS, bng -> bng.silentPaths().size());
+        register(meters, MetricNames.BNG_UNMEASURED, bng ->
+                (double) bng.evidence().unmeasured());
+        register(meters, MetricNames.BNG_DISPROVED, bng -> bng.evidence().isRecentlyDisproved() ? 1 : 0);
+        meters.family(MetricNames.EXPIRY_SUSPENDED, samples -> samples.add(isExpirySuspended ? 1 : 0));
         register(meters, MetricNames.BNG_LEASES, bng -> (double) bng.leases());
         register(meters, MetricNames.BNG_LAST_REPORT, bng -> bng.reportedAtMillis() / 1e3);
     }
@@ -67,17 +74,26 @@ public final class BngMonitor implements AutoCloseable {
     private void register(Meters meters, String name, ToDoubleFunction<BngStatus> value) {
         meters.family(
                 name,
-                samples -> bngs.stream().limit(SERIES_MAX).forEach(bng -> {
-                    Bng identity = bng.identities().get(0);
-                    samples.add(
-                            value.applyAsDouble(bng),
-                            "bng",
-                            escape(identity.name()),
-                            "address",
-                            addresses(identity),
-                            "source",
-                            escape(identity.source()));
-                }));
+                samples -> bngs.stream()
+                        .sorted(Comparator.comparing(BngMonitor::isHealthy))
+                        .limit(SERIES_MAX)
+                        .forEach(bng -> {
+                            Bng identity = bng.identities().get(0);
+                            samples.add(
+                                    value.applyAsDouble(bng),
+                                    "bng",
+                                    escape(identity.name()),
+                                    "address",
+                                    addresses(identity),
+                                    "source",
+                                    escape(identity.source()));
+                        }));
+    }
+
+    private static boolean isHealthy(BngStatus bng) {
+        return bng.state() == State.REPORTING
+                && bng.silentPaths().isEmpty()
+                && !bng.evidence().isRecentlyDisproved();
     }
 
     public void start() {
@@ -112,6 +128,7 @@ public final class BngMonitor implements AutoCloseable {
                             .orElse(null),
                     bng);
         }
+        isExpirySuspended = queries.isExpirySuspended(bngs);
     }
 
     private static void logChange(@Nullable BngStatus before, BngStatus bng) {
@@ -125,6 +142,19 @@ public final class BngMonitor implements AutoCloseable {
             } else if (bng.state() == State.NO_INTERIM_UPDATES) {
                 about(bng, LOG.atWarn()).log("BNG sends no regular Interim-Updates, so its leases cannot expire");
             }
+        }
+        for (BngEvidence.Path path : bng.silentPaths()) {
+            if (before == null
+                    || before.silentPaths().stream()
+                            .noneMatch(known -> known.name().equals(path.name()))) {
+                about(bng, LOG.atWarn())
+                        .addKeyValue("path", escape(path.name()))
+                        .log("A path of the BNG is silent, so its sessions keep their leases");
+            }
+        }
+        if (bng.evidence().isRecentlyDisproved()
+                && (before == null || !before.evidence().isRecentlyDisproved())) {
+            about(bng, LOG.atWarn()).log("BNG reported a session that Nexus took for ended");
         }
         if (bng.isIntervalTooLong() && (before == null || !before.isIntervalTooLong())) {
             BngStatus.InPool slowest = bng.slowestPool();
@@ -189,6 +219,7 @@ public final class BngMonitor implements AutoCloseable {
                                 bng -> bng.state() == State.SILENT,
                                 "is silent and keeps its leases",
                                 "are silent and keep their leases"),
+                        warning(bng -> !bng.silentPaths().isEmpty(), "has a silent path", "have silent paths"),
                         warning(
                                 bng -> bng.state() == State.NO_INTERIM_UPDATES,
                                 "sends no Interim-Updates",
@@ -215,5 +246,6 @@ public final class BngMonitor implements AutoCloseable {
     @Override
     public void close() {
         scheduler.shutdownNow();
+        Threads.awaitTermination(scheduler, INTERVAL_SECONDS, "bng-monitor"); // a survey reads the store
     }
 }

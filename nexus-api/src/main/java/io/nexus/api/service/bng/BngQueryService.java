@@ -15,6 +15,8 @@ import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.rows.ExpiryGuardRow;
+import io.nexus.statemachine.rows.RowKeys;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +59,12 @@ public final class BngQueryService {
      * @param withPools whether the response lists each BNG's pools
      */
     public record Listing(
-            List<BngStatus> bngs, int total, boolean withPools, List<ReadPosition> asOf, String answeredBy) {}
+            List<BngStatus> bngs,
+            int total,
+            boolean withPools,
+            boolean isExpirySuspended,
+            List<ReadPosition> asOf,
+            String answeredBy) {}
 
     /** Lists the BNGs with this name or address, or all of them if it is empty. */
     public CompletableFuture<Listing> list(String nameOrAddress, Requests.Freshness freshness, CallContext context) {
@@ -97,6 +104,7 @@ public final class BngQueryService {
                 matches.stream().limit(limit).toList(),
                 matches.size(),
                 isSearch,
+                isExpirySuspended(matches),
                 ReplicaFreshness.select(positions, pools.stream()),
                 replicas.selfId());
     }
@@ -119,5 +127,18 @@ public final class BngQueryService {
                 })
                 .toList();
         return BngSurvey.of(pools, directory, positions, clock.millis());
+    }
+
+    /** True if silence ends no session in a pool of these BNGs, because its leader misses a node. Reads the store. */
+    boolean isExpirySuspended(List<BngStatus> bngs) {
+        return bngs.stream()
+                .flatMap(bng -> bng.pools().stream())
+                .map(part -> part.pool().segment())
+                .distinct()
+                .anyMatch(segment -> {
+                    byte[] guard = replicas.store().segment(segment).get(RowKeys.expiryGuard());
+                    return guard != null
+                            && ExpiryGuardRow.decode(guard).limits().isSuspended();
+                });
     }
 }

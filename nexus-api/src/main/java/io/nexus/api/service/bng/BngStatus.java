@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  * @param identities not empty; the first one names the BNG
  * @param pools not empty; ordered by id
  */
-public record BngStatus(List<Bng> identities, State state, List<InPool> pools) {
+public record BngStatus(List<Bng> identities, State state, List<InPool> pools, BngEvidence evidence) {
     /** The state of a BNG's accounting, most urgent first. */
     public enum State {
         /** No report has arrived for two intervals. */
@@ -88,5 +88,12 @@ public record BngStatus(List<Bng> identities, State state, List<InPool> pools) {
     public boolean isIntervalTooLong() {
         InPool slowest = slowestPool();
         return 2 * slowest.observedMillis > 3 * slowest.requestedMillis;
+    }
+
+    /** Returns the silent paths of a BNG that reports. Any other state already explains why its leases stay. */
+    public List<BngEvidence.Path> silentPaths() {
+        return evidence.paths().stream()
+                .filter(path -> path.isSilent() && state == State.REPORTING)
+                .toList();
     }
 }

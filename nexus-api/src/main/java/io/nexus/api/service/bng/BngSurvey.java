@@ -32,7 +32,7 @@ public final class BngSurvey {
      * @param poolRank the position of the pool in the order of ids
      * @param asOfMillis the replica has every report up to this time
      */
-    private record Row(PoolEntry pool, int poolRank, BngRow value, long asOfMillis) {}
+    record Row(PoolEntry pool, int poolRank, BngRow value, long asOfMillis) {}
 
     private BngSurvey() {}
 
@@ -127,7 +127,7 @@ public final class BngSurvey {
                             : part);
             previousRank = row.poolRank;
         }
-        return new BngStatus(sorted, state(rows), List.copyOf(pools));
+        return new BngStatus(sorted, state(rows), List.copyOf(pools), BngEvidence.of(rows));
     }
 
     /** A report in any pool counts for all pools, and the pool that expects reports most often decides. */

@@ -103,6 +103,7 @@ public interface PoolDirectory {
      *     addresses
      * @param sealed whether the pool accepts no more allocations
      * @param onHold the number of unallocated units that are on hold, quarantined or declined
+     * @param suspect the number of further unallocated units, which are available although a session may still use them
      * @param crossedThreshold the highest utilization threshold that counts as crossed, in percent; 0 for none
      * @param toVacate the number of allocations outside the range to which the pool is shrinking
      * @param blocks {@link BlockSummaryRow#NONE} for a pool without blocks
@@ -112,13 +113,14 @@ public interface PoolDirectory {
             long size,
             boolean sealed,
             long onHold,
+            long suspect,
             int crossedThreshold,
             long toVacate,
             BlockSummaryRow blocks) {
 
         /** Creates a usage with no units on hold. */
         public PoolUsage(long allocated, long size, boolean sealed) {
-            this(allocated, size, sealed, 0, 0, 0, BlockSummaryRow.NONE);
+            this(allocated, size, sealed, 0, 0, 0, 0, BlockSummaryRow.NONE);
         }
 
         /**

@@ -176,7 +176,8 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
                         Math.max(0, row.allocated() - pendingReleases.getOrDefault(instance, 0L)),
                         row.size(),
                         openedPool.sealed,
-                        row.resting(),
+                        row.resting() - row.suspect(),
+                        row.suspect(),
                         row.crossed(),
                         row.leaving(),
                         blocks.getOrDefault(instance, BlockSummaryRow.NONE));

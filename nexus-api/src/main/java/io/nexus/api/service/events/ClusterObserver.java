@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Records the changes of nodes, leaders, warnings and BNGs by comparing this node's view with the previous one. The first
@@ -208,18 +207,11 @@ public final class ClusterObserver {
     }
 
     private void addAboutBng(EventKind kind, BngStatus bng, String predicate) {
-        Bng identity = bng.identities().get(0);
-        List<String> names = Stream.of(identity.name(), identity.ipv4(), identity.ipv6(), identity.source())
-                .filter(name -> !name.isEmpty())
-                .toList();
-        String label = names.isEmpty() ? "" : names.get(0);
-        StoredEvent.Builder event = kind.about(identity.describe(), "BNG " + label + predicate)
-                .addAllBngNames(names)
+        StoredEvent.Builder event = kind.aboutBng(bng.identities().get(0), predicate)
                 .setSpace(bng.pools().get(0).pool().spec().space());
         bng.pools().stream()
                 .limit(BNG_POOLS_MAX)
                 .forEach(part -> event.addPoolInstances(part.pool().instance()));
-        event.getEventBuilder().setBng(label);
         events.add(event);
     }
 

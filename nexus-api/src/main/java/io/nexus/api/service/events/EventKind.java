@@ -3,6 +3,9 @@ package io.nexus.api.service.events;
 import io.nexus.api.peer.v1.StoredEvent;
 import io.nexus.api.peer.v1.StoredEventOrBuilder;
 import io.nexus.api.v1.ClusterEvent;
+import io.nexus.statemachine.model.Bng;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** The kinds of events. The API sends their names, which are stable. */
 public enum EventKind {
@@ -19,13 +22,26 @@ public enum EventKind {
     THRESHOLD_CLEARED,
     ADDRESS_CONFLICT,
     BNG_SILENT,
-    BNG_REPORTING;
+    BNG_REPORTING,
+    BNG_RESTARTED;
 
     /** Starts an event of this kind. The subject is what all nodes that see the same event agree on, such as a node id. */
     StoredEvent.Builder about(String subject, String message) {
         return StoredEvent.newBuilder()
                 .setSubject(subject)
                 .setEvent(ClusterEvent.newBuilder().setKind(name()).setMessage(message));
+    }
+
+    /** Starts an event whose message is the BNG's name followed by the predicate. */
+    StoredEvent.Builder aboutBng(Bng bng, String predicate) {
+        List<String> names = Stream.of(bng.name(), bng.ipv4(), bng.ipv6(), bng.source())
+                .filter(name -> !name.isEmpty())
+                .toList();
+        String label = names.isEmpty() ? "" : names.get(0);
+        StoredEvent.Builder event =
+                about(bng.describe(), "BNG " + label + predicate).addAllBngNames(names);
+        event.getEventBuilder().setBng(label);
+        return event;
     }
 
     boolean matches(StoredEventOrBuilder stored) {

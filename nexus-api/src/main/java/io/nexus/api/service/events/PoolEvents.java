@@ -4,13 +4,14 @@ import io.nexus.api.peer.v1.StoredEvent;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.statemachine.model.AddressConflict;
+import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntToLongFunction;
 
-/** Records the threshold crossings and address conflicts of pools. Thread-safe; never blocks. */
+/** Records the threshold crossings, address conflicts and BNG restarts of pools. Thread-safe; never blocks. */
 public final class PoolEvents implements StorePoolDirectory.CrossingListener {
     /** A replica with more staleness is catching up, so the crossings that it applies are not happening now. */
     private static final long STALENESS_MILLIS_MAX = 5_000;
@@ -54,6 +55,16 @@ public final class PoolEvents implements StorePoolDirectory.CrossingListener {
                 "Two sessions use " + address + " in pool " + poolId + ".");
         event.getEventBuilder().setAddress(address);
         events.add(in(pool, event));
+    }
+
+    /** Each pool has its own event, so that no tenant learns another's number of leases. */
+    public void restarted(PoolEntry pool, Bng bng, long leases) {
+        String predicate =
+                " sent Accounting-On or Accounting-Off, which ended " + leases + (leases == 1 ? " lease" : " leases")
+                        + " in pool " + pool.spec().id() + ".";
+        events.add(in(
+                pool,
+                EventKind.BNG_RESTARTED.aboutBng(bng, predicate).setSubject(pool.instance() + " " + bng.describe())));
     }
 
     private static StoredEvent.Builder in(PoolEntry pool, StoredEvent.Builder event) {

@@ -18,6 +18,7 @@ import io.nexus.statemachine.rows.ReservationRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.SegmentPool;
 import io.nexus.statemachine.rows.SubscriberHash;
+import io.nexus.statemachine.rows.Suspicion;
 import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.NodeStore;
 import io.nexus.statemachine.storage.SegmentStore;
@@ -166,7 +167,8 @@ public final class UnitReader {
                 UnitView view = view(pool, RowKeys.unit(key), row);
                 // A bulk release of its BNG may have freed the unit. A deleted pool's holds are void before they are
                 // purged.
-                if (view.holder() != null && (view.state() != UnitView.State.HELD || isOpen(pool))) {
+                boolean isHold = view.state() == State.HELD || view.state() == State.SUSPECT;
+                if (view.holder() != null && (!isHold || isOpen(pool))) {
                     found.add(view);
                 }
             }
@@ -218,7 +220,8 @@ public final class UnitReader {
                 claimant,
                 description.sinceMillis,
                 description.untilMillis,
-                description.explanation + block);
+                description.explanation + block,
+                description.suspect);
     }
 
     /**
@@ -241,7 +244,16 @@ public final class UnitReader {
     }
 
     private record Description(
-            State state, @Nullable Identity holder, long sinceMillis, long untilMillis, String explanation) {}
+            State state,
+            @Nullable Identity holder,
+            long sinceMillis,
+            long untilMillis,
+            String explanation,
+            UnitView.@Nullable Suspect suspect) {
+        Description(State state, @Nullable Identity holder, long sinceMillis, long untilMillis, String explanation) {
+            this(state, holder, sinceMillis, untilMillis, explanation, null);
+        }
+    }
 
     private Description describeAllocation(AllocationRow row, long nowMillis) {
         State state = row.stage().isOffer() ? State.OFFERED : State.ACTIVE;
@@ -265,6 +277,9 @@ public final class UnitReader {
     private static Description describeFormer(FormerRow former, long nowMillis) {
         String lastHolder = former.holder().subscriber();
         String freeAt = formatTime(former.freeAtMillis());
+        if (former.suspicion() != null) {
+            return describeSuspect(former, former.suspicion(), nowMillis);
+        }
         if (former.kind() == FormerRow.Kind.DECLINED) {
             return describe(
                     State.DECLINED,
@@ -295,6 +310,33 @@ public final class UnitReader {
                 former,
                 "quarantined until " + freeAt + " after its use by " + lastHolder
                         + (mayReclaim ? ", who may reclaim it" : ""));
+    }
+
+    private static Description describeSuspect(FormerRow former, Suspicion suspicion, long nowMillis) {
+        String bng = suspicion.bng().isAnonymous()
+                ? suspicion.bng().source()
+                : suspicion.bng().describe();
+        long reservedUntil = former.reusableAtMillis() > nowMillis ? former.reusableAtMillis() : 0;
+        String inference = switch (suspicion.cause()) {
+            case MISSING_REPORTS -> "its reports stopped";
+            case SILENCE_LIMIT -> "no report came for silent_bng_max";
+            case NO_START -> "no Start followed the login";
+            case PARTIAL_STOP -> "a Stop came that may have ended only another address family, link or service";
+            case RESTART -> "the BNG sent Accounting-On or Accounting-Off";
+        };
+        String explanation =
+                "possibly still used by " + former.holder().subscriber() + (bng.isEmpty() ? "" : " at " + bng)
+                        + "; the lease ended because " + inference
+                        + (reservedUntil == 0 ? "" : "; reserved for that line until " + formatTime(reservedUntil))
+                        + "; until " + formatTime(former.freeAtMillis())
+                        + ", another line gets it only if no other address is left";
+        return new Description(
+                State.SUSPECT,
+                former.holder(),
+                former.endedAtMillis(),
+                former.freeAtMillis(),
+                explanation,
+                new UnitView.Suspect(suspicion.cause(), bng, reservedUntil));
     }
 
     private static Description describe(State state, FormerRow former, String explanation) {

@@ -3,6 +3,7 @@ package io.nexus.api.service.history;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.rows.Suspicion;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param sinceMillis the start of the state; 0 if it is unknown
  * @param untilMillis the time at which the state expires; 0 if it does not
  * @param explanation a one-line explanation for operators
+ * @param suspect null unless the state is SUSPECT
  */
 public record UnitView(
         String poolId,
@@ -23,7 +25,14 @@ public record UnitView(
         @Nullable Claimant claimant,
         long sinceMillis,
         long untilMillis,
-        String explanation) {
+        String explanation,
+        @Nullable Suspect suspect) {
+    /**
+     * Why a RADIUS session may still use an address whose lease has ended.
+     *
+     * @param reservedUntilMillis until then, even a full pool gives the address to no other line; 0 if it would now
+     */
+    public record Suspect(Suspicion.Cause cause, String bng, long reservedUntilMillis) {}
 
     /** The states of a unit. The names are part of the API. */
     public enum State {
@@ -31,6 +40,7 @@ public record UnitView(
         OFFERED,
         ACTIVE,
         HELD,
+        SUSPECT,
         QUARANTINED,
         DECLINED,
         RESERVED,

@@ -10,6 +10,7 @@ import io.nexus.api.service.radius.packet.PacketIdentity;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.packet.RestartScope;
 import io.nexus.api.service.radius.packet.RestartTime;
+import io.nexus.api.service.radius.report.RadiusCounters;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.SessionCommand.EndBngSessions;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
@@ -45,14 +47,16 @@ final class BngRestarts {
 
     private final LineLeaseService leases;
     private final InstantSource clock;
+    private final RadiusCounters.RestartListener listener;
 
-    BngRestarts(LineLeaseService leases, InstantSource clock) {
+    BngRestarts(LineLeaseService leases, InstantSource clock, RadiusCounters.RestartListener listener) {
         this.leases = leases;
         this.clock = clock;
+        this.listener = listener;
     }
 
-    /** The result of the first round for one pool. */
-    private record Survey(PoolEntry pool, List<Bng> bngs, long restartedAtMillis, long eventMillis) {}
+    /** The result of the first round for one pool, and the number of leases that the second round has ended. */
+    private record Survey(PoolEntry pool, List<Bng> bngs, long restartedAtMillis, long eventMillis, AtomicLong ended) {}
 
     CompletableFuture<Void> report(RadiusPacket packet, CallContext context) {
         PacketIdentity identity = PacketIdentity.of(packet, leases.featureLevel());
@@ -111,7 +115,8 @@ final class BngRestarts {
                                 time.isStated() ? time.millis() : Math.min(seen, time.millis()),
                                 leases.featureLevel() < FeatureLevel.LEVEL_2
                                         ? 0
-                                        : packet.timing(clock.millis()).eventMillis()));
+                                        : packet.timing(clock.millis()).eventMillis(),
+                                new AtomicLong()));
     }
 
     private CompletableFuture<Boolean> endSessions(
@@ -130,7 +135,11 @@ final class BngRestarts {
         if (scope.includesUnboundLeases() && !packet.bngId().isEmpty()) {
             parts.add(endSessionsFrom(survey, Bng.named(packet.bngId()), true, isUndated, 0, context));
         }
-        return Futures.all(parts).thenApply(done -> true);
+        return Futures.all(parts).thenApply(done -> true).whenComplete((done, thrown) -> {
+            if (survey.ended.get() > 0) {
+                listener.restarted(survey.pool, scope.reported(), survey.ended.get());
+            }
+        });
     }
 
     /** Ends the sessions in chunks, so that no command delays other requests for long. */
@@ -148,6 +157,7 @@ final class BngRestarts {
                                 isDoubtful),
                         context)
                 .thenCompose(outcome -> {
+                    outcome.ifPresent(part -> survey.ended.addAndGet(((Outcome.ReleasedPart) part).count()));
                     long next = outcome.map(part -> ((Outcome.ReleasedPart) part).nextUnit())
                             .orElse(0L);
                     return next == 0

@@ -72,7 +72,7 @@ final class LineLogic implements SessionLogic {
         this.lookups = lookups;
         this.pools = pools;
         this.records = records;
-        this.restarts = new BngRestarts(leases, clock);
+        this.restarts = new BngRestarts(leases, clock, counters::restarted);
     }
 
     @Override

@@ -57,7 +57,9 @@ record Searchable(
         String subscriber = row.holder().subscriber();
         String duid = hex(row.holder().duid());
         if (!(row instanceof AllocationRow lease)) {
-            return ((FormerRow) row).kind().isForItsOwner() ? holder("hold", subscriber, "", duid) : NOTHING;
+            boolean mayReturn =
+                    row.suspicion() != null || ((FormerRow) row).kind().isForItsOwner();
+            return mayReturn ? holder("hold", subscriber, "", duid) : NOTHING;
         }
         LeaseUsage.Binding binding = lease.usage().binding();
         long lineMac = binding == null ? 0 : binding.line().mac();

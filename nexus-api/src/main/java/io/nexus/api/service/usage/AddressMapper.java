@@ -95,8 +95,12 @@ final class AddressMapper {
             return plan.isWithheld(unit) ? State.ALLOCATED_BUT_EXCLUDED : State.ALLOCATED;
         }
         // An allocation that a BNG release has just ended counts as free until its row is rewritten.
-        boolean isHeld = !UnitRow.isAllocation(value) && FormerRow.decode(value).freeAtMillis() > nowMillis;
+        boolean isHeld = !UnitRow.isAllocation(value) && availableAtMillis(FormerRow.decode(value)) > nowMillis;
         return isHeld && !plan.isWithheld(unit) ? State.HELD : null;
+    }
+
+    private static long availableAtMillis(FormerRow former) {
+        return former.suspicion() == null ? former.freeAtMillis() : former.reusableAtMillis();
     }
 
     private @Nullable State ofReservation(long unit) {

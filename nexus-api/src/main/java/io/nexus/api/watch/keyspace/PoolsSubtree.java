@@ -132,12 +132,13 @@ public final class PoolsSubtree implements Subtree {
 
     private @Nullable ObjectNode bitmap(PoolEntry pool) {
         PoolUsage usage = pools.usage(pool.instance());
-        if (usage != null && usage.allocated() + usage.onHold() > MAX_BITMAP_ROWS) {
+        long rowCount = usage == null ? 0 : usage.allocated() + usage.onHold() + usage.suspect();
+        if (rowCount > MAX_BITMAP_ROWS) {
             throw Problem.field(
                             "key",
                             "The pool has %d allocated, held or quarantined units, but a bitmap is limited to %d. List"
                                     + " /nexus/allocations/by-pool instead.",
-                            usage.allocated() + usage.onHold(),
+                            rowCount,
                             MAX_BITMAP_ROWS)
                     .exception();
         }

@@ -9,7 +9,7 @@ import { address } from "./poollists.js";
 import { refusalsSection } from "./refusals.js";
 import { conflictTable, describe, dropTable, unreachable } from "./shadow.js";
 import { get, Refused } from "./source.js";
-import { command, facts, findLink, heading, link, note, operand, poolLink, section, table, time } from "./ui.js";
+import { chip, command, facts, findLink, heading, link, note, operand, poolLink, section, table, time } from "./ui.js";
 
 /** @typedef {import("./bngs.js").Bng} Bng */
 /** @typedef {import("./views.js").ViewContext} ViewContext */
@@ -107,12 +107,20 @@ function status(id, bng, isShared, showsAllPools) {
       ["Reports with a conflict", whole(bng.conflicts)],
       ["Requested interval", interval(bng.requested_interval_seconds)],
       ["Observed interval", interval(bng.observed_interval_seconds)],
+      ["Unmeasured sessions", bng.unmeasured_sessions > 0 && `${whole(bng.unmeasured_sessions)}, which silence does not end`],
+      ["Inference disproved", bng.disproved_ms > 0 && time(bng.disproved_ms)],
       ["Known as", bng.identities.map((identity) => el("div", {}, describe(identity), identity.source && ` from ${identity.source}`))],
     ]),
     bng.state === "SILENT" && el("p", { class: "warn" }, "This BNG is silent, so it keeps its leases. If it is running, repair its accounting. ",
       releasedBy && ["Release its leases only if its sessions have ended: ", release(releasedBy)]),
     bng.state === "NO_INTERIM_UPDATES" && el("p", { class: "warn" }, "This BNG's leases cannot expire. Enable its interim accounting at the requested interval."),
     bng.interval_too_long && el("p", { class: "warn" }, "This BNG's leases expire late. Shorten its interim interval, or raise the pool's ttl."),
+    bng.paths.length > 0 && el("section", {}, el("h3", {}, "Paths"), table(bng.paths, [
+      ["Node or server", (path) => path.name],
+      ["State", (path) => (path.silent ? chip("silent", "warn") : chip("reporting", "good"))],
+      ["Sessions", (path) => whole(path.sessions), "number"],
+      ["Last report", (path) => time(path.last_report_ms)],
+    ])),
     el("section", { class: "long" }, el("h3", {}, "Pools"), table(pools, [
       ["Pool", (pool) => poolLink(pool.pool_id)],
       ["Leases", (pool) => link({ view: "bng", id, pool: pool.pool_id }, whole(pool.leases)), "number"],

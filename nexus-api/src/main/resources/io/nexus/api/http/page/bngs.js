@@ -18,7 +18,8 @@ import { chip, command, heading, link, note, section, table, time, viewForm } fr
 
 /**
  * @typedef {Reporting & {identities: BngIdentity[], state: string, interval_too_long: boolean, sessions: number,
- *   pools: (Reporting & {pool_id: string})[]}} Bng
+ *   paths: {name: string, sessions: number, last_report_ms: number, silent: boolean}[], unmeasured_sessions: number,
+ *   disproved_ms: number, pools: (Reporting & {pool_id: string})[]}} Bng
  */
 
 export const REFRESH_SECONDS = 15;
@@ -38,8 +39,8 @@ export function bngsView({ identity, signal }) {
   ];
 }
 
-/** @param {{bngs: Bng[], total: number, as_of: {staleness_ms: number}[]}} list */
-function bngTable({ bngs, total, as_of: asOf }) {
+/** @param {{bngs: Bng[], total: number, expiry_suspended: boolean, as_of: {staleness_ms: number}[]}} list */
+function bngTable({ bngs, total, expiry_suspended: isSuspended, as_of: asOf }) {
   /** @type {Map<string, number>} */
   const countByName = new Map();
   bngs.forEach(({ identities: [{ name }] }) => countByName.set(name, (countByName.get(name) ?? 0) + 1));
@@ -47,6 +48,7 @@ function bngTable({ bngs, total, as_of: asOf }) {
     link({ view: "bng", id: (countByName.get(first.name) !== 1 && addressOf(first)) || labelOf(first) }, labelOf(first) || "unnamed");
   return [
     staleness(asOf),
+    isSuspended && el("p", { class: "warn" }, "A node is down, so silence ends no session until a lease time after its return or removal."),
     table(bngs, [
       ["BNG", (bng) => nameLink(bng.identities[0])],
       ["State", stateChip],
@@ -78,6 +80,9 @@ export const lastReport = (figures) => (figures.last_report_ms > 0 ? time(figure
 export function stateChip(bng) {
   if (bng.state !== "REPORTING") {
     return chip(bng.state.toLowerCase().replaceAll("_", " "), "warn");
+  }
+  if (bng.paths.some((path) => path.silent)) {
+    return chip("silent path", "warn");
   }
   return bng.interval_too_long ? chip("reports late", "warn") : chip("reporting", "good");
 }

@@ -39,6 +39,7 @@ const KINDS = new Map([
   ["ADDRESS_CONFLICT", ["Conflict", "bad"]],
   ["BNG_SILENT", ["BNG silent", "warn"]],
   ["BNG_REPORTING", ["BNG back", "good"]],
+  ["BNG_RESTARTED", ["BNG restart", "warn"]],
 ]);
 
 /** The choices of the filter. Each selects the kinds whose names start with its value. */

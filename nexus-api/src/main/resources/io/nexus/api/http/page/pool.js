@@ -19,12 +19,18 @@ export function poolView(context) {
   return view("Pool", context, (id) => get(`api/v1/pools/${encodeURIComponent(id)}`), (pool) => {
     const groups = loadGroups().then((all) => all.filter((group) => group.pools.includes(pool.id)));
     return {
-      top: [blockPause(pool), section("", async () => (await groups).map(groupRoom))],
+      top: [blockPause(pool), suspects(pool), section("", async () => (await groups).map(groupRoom))],
       isInGroup: groups.then((found) => found.length > 0, () => false),
       settings: async () => [poolSettings(pool), await ispsOf([pool.id, ...(await groups).map((group) => group.id)], context)],
       remedies: async () => remedies([pool], (await groups)[0], await loadPools(context, [])),
     };
   });
+}
+
+/** @param {{suspect?: number}} pool */
+function suspects({ suspect = 0 }) {
+  return suspect > 0 && note(`${plural(suspect, "available address is", "available addresses are")} suspect. `
+    + "A session may still use such an address, so the pool gives it out last.");
 }
 
 /** @param {any} pool */

@@ -15,6 +15,7 @@ import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Readiness;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.bng.BngEvidence;
 import io.nexus.api.service.bng.BngStatus;
 import io.nexus.api.service.directory.CatalogueDirectory;
 import io.nexus.api.v1.ClusterEvent;
@@ -178,14 +179,16 @@ final class JournalTest {
                 .join();
         List<BngStatus.InPool> pools =
                 List.of(new BngStatus.InPool(Objects.requireNonNull(local.directory.byId("a")), 1, 0, 0, 0, 0));
-        world.bngs = List.of(new BngStatus(List.of(Bng.named("edge")), BngStatus.State.SILENT, pools));
+        world.bngs =
+                List.of(new BngStatus(List.of(Bng.named("edge")), BngStatus.State.SILENT, pools, BngEvidence.NONE));
         world.writeObstacles = List.of("cut off");
         assertThat(observe()).isEmpty();
         world.writeObstacles = List.of();
         assertThat(observe()).containsExactly("BNG edge is silent, so it keeps its leases.");
         restart(new EventFile(directory.resolve("events")));
         assertThat(observe()).singleElement().asString().startsWith("Node n1 started");
-        world.bngs = List.of(new BngStatus(List.of(Bng.named("edge")), BngStatus.State.REPORTING, pools));
+        world.bngs =
+                List.of(new BngStatus(List.of(Bng.named("edge")), BngStatus.State.REPORTING, pools, BngEvidence.NONE));
         assertThat(observe()).containsExactly("BNG edge reports again.");
     }
 

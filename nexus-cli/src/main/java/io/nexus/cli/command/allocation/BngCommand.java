@@ -3,6 +3,7 @@ package io.nexus.cli.command.allocation;
 import static io.nexus.cli.command.option.Texts.orDash;
 
 import io.nexus.api.v1.BngIdentity;
+import io.nexus.api.v1.BngPath;
 import io.nexus.api.v1.BngPool;
 import io.nexus.api.v1.BngStatus;
 import io.nexus.api.v1.ListBngsRequest;
@@ -49,6 +50,16 @@ public final class BngCommand {
                     "does not list BNGs. Upgrade every node, then run `nexus upgrade finalize`.");
         }
 
+        final void warnOfSilentPaths(BngStatus bng) {
+            for (BngPath path : bng.getPathsList()) {
+                if (path.getSilent() && bng.getState().equals("REPORTING")) {
+                    server.print("warning: " + TerminalText.escape(describe(bng.getIdentities(0)))
+                            + " no longer reports through " + TerminalText.escape(path.getName())
+                            + ", so the sessions of that path keep their leases.");
+                }
+            }
+        }
+
         /** Prints the matching BNGs, and returns their number. */
         final int run(String nameOrAddress) {
             ListBngsResponse response = fetch(nameOrAddress);
@@ -57,6 +68,10 @@ public final class BngCommand {
                 return response.getTotal();
             }
             print(response.getBngsList());
+            if (response.getExpirySuspended()) {
+                server.print(
+                        "warning: a node is down, so silence ends no session until a lease time after its return or removal.");
+            }
             if (response.getTotal() > response.getBngsCount()) {
                 server.print("These are the first " + response.getBngsCount() + " of " + response.getTotal()
                         + " BNGs. Select another by its address with `nexus bng show`.");
@@ -72,7 +87,7 @@ public final class BngCommand {
                 "List the BNGs, silent ones first.",
                 "A BNG is listed while it has a RADIUS session or login. LEASES counts all pools, so a dual-stack"
                         + " session counts more than once. SESSIONS is an estimate. INTERVAL is the observed time between"
-                        + " the reports of a session."
+                        + " the reports of a session. UNMEASURED counts the sessions that have not reported on time yet."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  nexus bng list"})
@@ -90,7 +105,16 @@ public final class BngCommand {
                 return;
             }
             Table table = new Table(
-                    "BNG", "ADDRESS", "SOURCE", "STATE", "LAST REPORT", "INTERVAL", "SESSIONS", "LEASES", "CONFLICTS");
+                    "BNG",
+                    "ADDRESS",
+                    "SOURCE",
+                    "STATE",
+                    "LAST REPORT",
+                    "INTERVAL",
+                    "SESSIONS",
+                    "LEASES",
+                    "CONFLICTS",
+                    "UNMEASURED");
             for (BngStatus bng : bngs) {
                 BngIdentity identity = bng.getIdentities(0);
                 table.row(
@@ -102,9 +126,11 @@ public final class BngCommand {
                         interval(bng.getObservedIntervalSeconds()),
                         bng.getSessions(),
                         bng.getLeases(),
-                        bng.getConflicts());
+                        bng.getConflicts(),
+                        bng.getUnmeasuredSessions());
             }
             server.show(table);
+            bngs.forEach(this::warnOfSilentPaths);
             bngs.stream().filter(BngStatus::getIntervalTooLong).forEach(bng -> server.print(intervalWarning(bng)));
         }
     }
@@ -136,6 +162,11 @@ public final class BngCommand {
                 server.show(summary(bng));
                 server.print("");
                 server.show(pools(bng));
+                if (bng.getPathsCount() > 0) {
+                    server.print("");
+                    server.show(paths(bng));
+                    warnOfSilentPaths(bng);
+                }
                 if (bng.getState().equals("SILENT")) {
                     server.print(
                             "This BNG keeps its leases while it is silent. If its sessions have ended, free them"
@@ -161,7 +192,21 @@ public final class BngCommand {
                     .row("observed interval", interval(bng.getObservedIntervalSeconds()))
                     .row("sessions", "about " + bng.getSessions())
                     .row("leases", bng.getLeases() + " in all pools")
-                    .row("conflicts", bng.getConflicts());
+                    .row("conflicts", bng.getConflicts())
+                    .row("unmeasured sessions", bng.getUnmeasuredSessions())
+                    .row("inference disproved", time(bng.getDisprovedMs()));
+        }
+
+        private static Table paths(BngStatus bng) {
+            Table table = new Table("PATH", "STATE", "SESSIONS", "LAST REPORT");
+            for (BngPath path : bng.getPathsList()) {
+                table.row(
+                        path.getName(),
+                        path.getSilent() ? "silent" : "reporting",
+                        path.getSessions(),
+                        time(path.getLastReportMs()));
+            }
+            return table;
         }
 
         private static Table pools(BngStatus bng) {

@@ -253,6 +253,11 @@ public final class PoolCommand {
                 .row("free", Math.max(0, pool.getSize() - inUse(pool) - pool.getResting()))
                 .row("net rate", rate(pool.getForecast()))
                 .row("forecast", forecast(pool.getForecast()));
+        if (pool.getSuspect() > 0) {
+            table.row(
+                    "suspect",
+                    pool.getSuspect() + " of the free: given out last, because a session may still use them");
+        }
         if (pool.hasShrinking()) {
             table.row("shrinking", shrinking(pool));
         }

@@ -113,6 +113,11 @@ public final class LeaseExport {
             notes.add(Plurals.count(resting, "address", "addresses")
                     + " on hold, quarantined or declined: free in the export.");
         }
+        long suspect = pools.stream().mapToLong(Pool::getSuspect).sum();
+        if (suspect > 0) {
+            notes.add(Plurals.count(suspect, "suspect address", "suspect addresses")
+                    + ", which a session may still use: free in the export.");
+        }
         return notes;
     }
 

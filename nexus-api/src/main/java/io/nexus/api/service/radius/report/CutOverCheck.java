@@ -36,6 +36,7 @@ final class CutOverCheck {
         REPLICA_STALE("The responding node could not confirm that its leases are current"),
         NO_ACCOUNTING("No accounting arrived in the period"),
         BNG_NOT_REPORTING("Some BNGs are silent or send no Interim-Updates, so their sessions may be unknown"),
+        PATH_SILENT("Some nodes or RADIUS servers no longer deliver a BNG's reports, so sessions may be unknown"),
         BNG_WITHOUT_LEASES(
                 "Some BNGs report sessions but have no lease", " Check that their accounting has the addresses."),
         PERIOD_TOO_SHORT(
@@ -43,6 +44,9 @@ final class CutOverCheck {
         UNKNOWN_SESSIONS(
                 "Nexus still meets new sessions in Interim-Updates",
                 " If that persists, Starts are lost or" + " lack the address, or a pool's ttl is too short."),
+        UNMEASURED_SESSIONS(
+                "Some sessions have sent no Interim-Update on time, so older ones like them may be unknown",
+                " Give them the BNG's interim interval, or release those that have ended."),
         UNRECORDED_REPORTS("Some reports were not recorded"),
         UNCOVERED_ADDRESSES("Some reported addresses are outside every pool"),
         UNLEASED_ADDRESSES(
@@ -67,9 +71,10 @@ final class CutOverCheck {
     /**
      * What the leases show.
      *
+     * @param unmeasured see {@link UnmeasuredSessions}
      * @param staleness why the replicas may be stale; empty if they are current
      */
-    record Leases(List<BngStatus> bngs, String staleness) {}
+    record Leases(List<BngStatus> bngs, List<String> unmeasured, String staleness) {}
 
     private CutOverCheck() {}
 
@@ -79,6 +84,7 @@ final class CutOverCheck {
         check.nodes(report.getNodesList());
         check.add(Obstacle.REPLICA_STALE, Stream.of(leases.staleness).filter(text -> !text.isEmpty()));
         check.coverage(report, leases.bngs, nowMillis);
+        check.add(Obstacle.UNMEASURED_SESSIONS, leases.unmeasured.stream());
         check.findings(report, lateOrForeignPools);
         return check.obstacles;
     }
@@ -132,6 +138,12 @@ final class CutOverCheck {
             }
         }
         add(Obstacle.BNG_NOT_REPORTING, silent.stream());
+        add(
+                Obstacle.PATH_SILENT,
+                withLeases.stream()
+                        .flatMap(bng -> bng.silentPaths().stream()
+                                .map(path -> path.name() + " for "
+                                        + RadiusCounters.name(bng.identities().get(0)))));
         add(Obstacle.BNG_WITHOUT_LEASES, withoutLeases(report, withLeases));
         add(Obstacle.PERIOD_TOO_SHORT, early.stream());
     }

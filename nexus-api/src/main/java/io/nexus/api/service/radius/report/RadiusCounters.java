@@ -10,6 +10,7 @@ import io.nexus.api.v1.RadiusDrops;
 import io.nexus.api.v1.RadiusSender;
 import io.nexus.statemachine.model.AddressConflict;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;
 import java.time.Duration;
@@ -40,6 +41,12 @@ public final class RadiusCounters {
     private final BoundedTable<ConflictKey, Boolean> conflicts = new BoundedTable<>(() -> true, ConflictKey::poolId);
 
     private volatile BiConsumer<String, AddressConflict> conflictListener = (poolId, conflict) -> {};
+    private volatile RestartListener restartListener = (pool, bng, leases) -> {};
+
+    /** Hears how many leases of a pool an Accounting-On or Accounting-Off has ended. It must not block. */
+    public interface RestartListener {
+        void restarted(PoolEntry pool, Bng bng, long leases);
+    }
 
     private static final class BngRow {
         final Set<String> sources = new TreeSet<>();
@@ -74,6 +81,16 @@ public final class RadiusCounters {
     /** Sets the only listener, which gets the pool id of each reported conflict. It must not block. */
     public void onConflict(BiConsumer<String, AddressConflict> listener) {
         conflictListener = listener;
+    }
+
+    /** Sets the only listener for restarts. */
+    public void onRestart(RestartListener listener) {
+        restartListener = listener;
+    }
+
+    /** Passes a restart on to the listener. */
+    public void restarted(PoolEntry pool, Bng bng, long leases) {
+        restartListener.restarted(pool, bng, leases);
     }
 
     /** Counts an authentic UDP request. */

@@ -29,6 +29,7 @@ public final class RadiusReportService {
     private final CounterCollector collector;
     private final BngQueryService bngs;
     private final NodeStore store;
+    private final UnmeasuredSessions unmeasured;
     private final Map<String, String> adviceByCause;
     private final InstantSource clock;
     private final Executor executor;
@@ -44,6 +45,7 @@ public final class RadiusReportService {
         this.collector = collector;
         this.bngs = bngs;
         this.store = store;
+        this.unmeasured = new UnmeasuredSessions(store, clock, executor);
         this.adviceByCause = Map.copyOf(adviceByCause);
         this.clock = clock;
         this.executor = executor;
@@ -70,10 +72,16 @@ public final class RadiusReportService {
         CallContext hurried = context.withDeadline(Futures.partialDeadline(context.deadlineNanos(), 2));
         return Futures.either(
                 bngs.listAll(Requests.Freshness.LINEARIZABLE, hurried),
-                listing -> CompletableFuture.completedFuture(new CutOverCheck.Leases(listing.bngs(), "")),
+                listing -> leases(listing, "", context),
                 problem -> bngs.listAll(Requests.Freshness.ANY, context)
-                        .thenApply(listing -> new CutOverCheck.Leases(
-                                listing.bngs(), problem.reason().name())));
+                        .thenCompose(listing -> leases(listing, problem.reason().name(), context)));
+    }
+
+    private CompletableFuture<CutOverCheck.Leases> leases(
+            BngQueryService.Listing listing, String staleness, CallContext context) {
+        return unmeasured
+                .overdue(context.directory())
+                .thenApply(overdue -> new CutOverCheck.Leases(listing.bngs(), overdue, staleness));
     }
 
     private RadiusReport merge(
