@@ -247,7 +247,6 @@ final class LoginHandler {
                 binding = existingBinding;
             }
         }
-        rules.supersede(sessions);
         sessions.add(SessionStates.pending(
                 attempt, before, transaction.suspectSelector().hasTaken(), transaction.clockMillis()));
         writer.write(lease, sessions.toUsage(binding.at(lease.row().attachment().gateway())));

@@ -33,7 +33,7 @@ public record SessionTiming(
         long path) {
     /** No Interim-Update has come on time yet, so the session's silence shows nothing. */
     public static final long UNMEASURED = 0;
-    /** The line has logged in again since the session's last report, so reports on any path count against it. */
+    /** The line has started a new session since this one's last report, so reports on any path count against it. */
     public static final long SUPERSEDED = 1;
 
     public static final int SPANNED_BITS_MAX = 32;

@@ -243,4 +243,20 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
         pass(2, 60, neighbour);
         assertThat(hidden.leased()).containsExactly(false);
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void furtherLogin_endsAnUnmeasuredSession_onlyIfItStartsAnother(boolean isRedial) {
+        RadiusLine line = user(1, "p").login(ID, "").report("Start");
+        RadiusLine neighbour = user(2, "p").up();
+        http.cluster.passSeconds(5);
+        line.login(ID, "");
+        if (isRedial) {
+            line.with(ID, "again").report("Start").report("Stop");
+        }
+
+        pass(5, 60, neighbour);
+
+        assertThat(line.leased()).containsExactly(!isRedial);
+    }
 }

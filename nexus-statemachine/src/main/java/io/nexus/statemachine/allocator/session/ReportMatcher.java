@@ -211,7 +211,7 @@ public class ReportMatcher {
         return report.login() == 0 || login.login() == 0;
     }
 
-    private boolean isRelative(AccountingSession session) {
+    boolean isRelative(AccountingSession session) {
         boolean isChild = !report.sessionId().isEmpty()
                 && session.related().equals(report.sessionId())
                 && session.bng().mayBe(report.bng());

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator.session;
 
+import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.crdt.Internal;
@@ -99,9 +100,26 @@ public final class SessionTracker {
         if (!report.is(Flag.STOP)) {
             extendParent(session.expiresAtMillis());
         }
+        if (rules.tracksPath() && !any(replaced, AccountingSession::isReporting)) {
+            filter(replaced, AccountingSession::isPending).forEach(this::supersedeBefore);
+        }
         sessions.add(session);
         List<AccountingSession> open = filter(replaced, entry -> entry.state() == State.OPEN);
         return new Result(session, open.isEmpty() ? null : open.get(0), replaced);
+    }
+
+    /**
+     * The first report after a redial shows that the line's earlier sessions have probably ended, even if their intervals are
+     * unknown. The login alone does not, because it may be a late duplicate or a re-authentication.
+     */
+    private void supersedeBefore(AccountingSession login) {
+        for (AccountingSession earlier : sessions.matching(session -> session.state() == State.OPEN
+                && session.seenAtMillis() <= login.seenAtMillis()
+                && session.timing().measuredAtMillis() != 0
+                && (login.login() == 0 || session.login() != login.login())
+                && !matcher.isRelative(session))) {
+            sessions.replace(earlier, earlier.withTiming(earlier.timing().superseded()));
+        }
     }
 
     /** Ends the session that {@link #open} listed. A member of a bundle stays in the list to be counted. */
