@@ -150,4 +150,20 @@ class RadiusLeftoverLeaseHttpTest extends RadiusSessionTestBase {
 
         assertThat(RadiusLine.holder(http, line.prefix())).isEqualTo("cpe");
     }
+
+    @Test
+    void redial_prefersItsOwnLease_toOneThatItsReportsKeptForAClone() {
+        RadiusLine clone = line("cpe", 1)
+                .query("pool_id=v4,pd")
+                .with("NAS-Identifier", "bng-2", "NAS-IP-Address", "192.0.2.2")
+                .up();
+        RadiusLine line =
+                line("cpe", 1).query("pool_id=v4,pd").login(ID, "").report("Start", "Delegated-IPv6-Prefix", "");
+        String own = line.prefix();
+        clone.report("Stop");
+        line.report("Interim-Update", "Delegated-IPv6-Prefix", "");
+
+        assertThat(clone.leased()).containsExactly(false, true);
+        assertThat(line.login(ID, "again").prefix()).isEqualTo(own);
+    }
 }

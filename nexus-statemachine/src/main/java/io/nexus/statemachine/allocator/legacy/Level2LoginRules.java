@@ -8,6 +8,7 @@ import io.nexus.statemachine.allocator.session.SessionLiveness;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.rows.AllocationRow;
 import java.util.List;
@@ -43,5 +44,7 @@ class Level2LoginRules extends LoginRules {
     }
 
     @Override
-    public void supersede(SessionList sessions) {}
+    public long preference(LeaseUsage usage) {
+        return 0;
+    }
 }

@@ -7,6 +7,7 @@ import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -177,13 +178,16 @@ public class LoginRules {
         return continuesSession(sessions) && !bound.equals(new AccessLine(0, 0, 0, 0, 0, bound.nasPort()));
     }
 
-    /** A redial shows that the line's earlier sessions have probably ended, even if their intervals are unknown. */
-    public void supersede(SessionList sessions) {
-        for (AccountingSession earlier : sessions.matching(session -> session.state() == AccountingSession.State.OPEN
-                && !hasOwnId(session)
-                && session.timing().measuredAtMillis() != 0)) {
-            sessions.replace(earlier, earlier.withTiming(earlier.timing().superseded()));
+    /**
+     * Orders the leases that the same report has extended last. A cloned MAC address makes a report extend the clone's lease
+     * too, but only the line's own lease has its login.
+     */
+    public long preference(LeaseUsage usage) {
+        long latest = 0;
+        for (AccountingSession session : usage.sessions()) {
+            latest = session.isUser() ? Math.max(latest, session.loginAtMillis()) : latest;
         }
+        return latest;
     }
 
     /**

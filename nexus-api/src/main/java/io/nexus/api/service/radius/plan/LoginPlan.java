@@ -217,7 +217,10 @@ public class LoginPlan {
     /** A line may have leases that earlier doubts have left. The one with the login's session id or the latest one is in use. */
     private List<StoredUnit> latestFirst(List<StoredUnit> units) {
         List<StoredUnit> sorted = new ArrayList<>(units);
-        sorted.sort(Comparator.comparingLong(this::lastUseMillis).reversed());
+        sorted.sort(Comparator.comparingLong(this::lastUseMillis)
+                .thenComparingLong(
+                        unit -> unit.row() instanceof AllocationRow lease ? rules.preference(lease.usage()) : 0)
+                .reversed());
         return sorted;
     }
 
