@@ -1,5 +1,6 @@
 package io.nexus.api.service.radius.simulation;
 
+import io.nexus.statemachine.model.FeatureLevel;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,9 +21,11 @@ final class AbandonedLeases implements SimulatedCluster.LeaseListener {
     /** Covers the period of the expiry, the precision of the stored times and the lag of a replica. */
     private static final int SLACK_MILLIS = 20_000;
 
-    private static final class Lease {
+    private final class Lease {
         final Set<Bng> bngs = new LinkedHashSet<>();
         final Set<AccessLine> lines = new LinkedHashSet<>();
+        final MeasuredIntervals intervals = new MeasuredIntervals(run.isp());
+
         long usedMillis;
         /** The lease may wait for a silent BNG, such as one with the same names at the second proxy. */
         boolean hasUnknownBng;
@@ -52,7 +55,7 @@ final class AbandonedLeases implements SimulatedCluster.LeaseListener {
             leases.get(address).hasUnknownBng =
                     true; // the lease has passed to another session that reported the address
         } else {
-            use(address, cause);
+            use(address, cause, true);
         }
     }
 
@@ -65,13 +68,16 @@ final class AbandonedLeases implements SimulatedCluster.LeaseListener {
         leases.remove(address);
     }
 
-    private void use(String address, Packet packet) {
+    private void use(String address, Packet packet, boolean isCommitted) {
         Lease lease = leases.get(address);
         if (lease != null) {
             lease.usedMillis = loop.now();
             lease.hasUnknownBng |= packet.isThroughSecondProxy();
             lease.bngs.add(packet.bng());
             lease.lines.add(packet.line());
+            if (!packet.isAccessRequest()) {
+                lease.intervals.reported(packet, loop.now(), isCommitted);
+            }
         }
     }
 
@@ -80,10 +86,11 @@ final class AbandonedLeases implements SimulatedCluster.LeaseListener {
         if (packet.line() == null) {
             return;
         }
+        boolean isCommitted = !answer.isTransient();
         if (packet.isAccessRequest()) {
-            answer.addresses().values().forEach(address -> use(address, packet));
+            answer.addresses().values().forEach(address -> use(address, packet, isCommitted));
             addressesBySession
-                    .computeIfAbsent(session(packet), added -> new TreeSet<>())
+                    .computeIfAbsent(packet.session(), added -> new TreeSet<>())
                     .addAll(answer.addresses().values());
             if (answer.attributes().containsKey("Class")) {
                 addressesByClass
@@ -91,50 +98,54 @@ final class AbandonedLeases implements SimulatedCluster.LeaseListener {
                         .addAll(answer.addresses().values());
             }
             if (answer.addresses().size() < run.isp().families()) {
-                useLeasesOfName(packet, address -> true); // the login may have reached a lease, and its rollback failed
+                useLeasesOfName(
+                        packet,
+                        isCommitted,
+                        address -> true); // the login may have reached a lease, and its rollback failed
             }
             return;
         }
-        useReportedLeases(packet);
+        useReportedLeases(packet, isCommitted);
         if (!packet.isInterimUpdate()) {
-            firstUpdateMillisBySession.remove(session(packet));
-        } else if (loop.now() - firstUpdateMillisBySession.computeIfAbsent(session(packet), first -> loop.now())
+            firstUpdateMillisBySession.remove(packet.session());
+        } else if (loop.now() - firstUpdateMillisBySession.computeIfAbsent(packet.session(), first -> loop.now())
                 > Bng.DRAIN_MILLIS) {
             heard.answered(packet, answer);
         }
         if (packet.isStop()) {
-            addressesBySession.getOrDefault(session(packet), Set.of()).forEach(address -> use(address, packet));
+            addressesBySession
+                    .getOrDefault(packet.session(), Set.of())
+                    .forEach(address -> use(address, packet, isCommitted));
         }
     }
 
-    private static String session(Packet packet) {
-        return packet.bng().name() + packet.attributes().get("Acct-Session-Id");
-    }
-
     /** A report that has no Class and names no address of a family may mean any such lease of its user name. */
-    private void useReportedLeases(Packet report) {
+    private void useReportedLeases(Packet report, boolean isCommitted) {
         Set<String> tagged = addressesByClass.get(report.attributes().getOrDefault("Class", ""));
         if (tagged != null) {
-            tagged.forEach(address -> use(address, report));
+            tagged.forEach(address -> use(address, report, isCommitted));
         }
         for (String attribute : List.of(Answer.IPV4, Answer.PREFIX)) {
             String named = report.attributes().get(attribute);
             if (named != null) {
-                use(named, report);
+                use(named, report, isCommitted);
             } else if (tagged == null
                     || tagged.stream()
                             .noneMatch(address -> Answer.attributeOf(address).equals(attribute))) {
-                useLeasesOfName(report, address -> Answer.attributeOf(address).equals(attribute));
+                useLeasesOfName(
+                        report,
+                        isCommitted,
+                        address -> Answer.attributeOf(address).equals(attribute));
             }
         }
     }
 
-    private void useLeasesOfName(Packet packet, Predicate<String> addresses) {
+    private void useLeasesOfName(Packet packet, boolean isCommitted, Predicate<String> addresses) {
         leases.forEach((address, lease) -> {
             if (addresses.test(address)
                     && lease.lines.stream()
                             .anyMatch(line -> line.user().equals(packet.line().user()))) {
-                use(address, packet);
+                use(address, packet, isCommitted);
             }
         });
     }
@@ -153,6 +164,7 @@ final class AbandonedLeases implements SimulatedCluster.LeaseListener {
     private void check(String address, Lease lease, BiPredicate<Bng, Long> wasInterrupted) {
         boolean isOverdue = !isInUse.test(address)
                 && !lease.hasUnknownBng
+                && (run.featureLevel() < FeatureLevel.LEVEL_3 || lease.intervals.areAllKnown())
                 && lease.bngs.stream().allMatch(bng -> {
                     long leaseMillis = Math.max(run.isp().longestLeaseMillis(), 3 * bng.longestIntervalMillis());
                     // Reports that came through a flapping path look like those of a BNG with a long interval of its

@@ -12,7 +12,7 @@ final class AccessLine {
 
     private final Run run;
     private final EventLoop loop;
-    private final Invariants invariants;
+    private final Checker checker;
     private final List<Bng> reachable;
     private final Subscriber subscriber;
     private Bng bng;
@@ -24,6 +24,7 @@ final class AccessLine {
     private int reportsInFile;
     private boolean drains;
     private int plan;
+    private int successors;
     private long secondProxyMillis;
     private long disturbedMillis;
     private long changedMillis;
@@ -41,10 +42,10 @@ final class AccessLine {
             int line, String user, int device, @Nullable String staticAddress) {}
 
     /** @param reachable the BNGs that can serve the line */
-    AccessLine(Run run, Invariants invariants, List<Bng> reachable, Subscriber subscriber) {
+    AccessLine(Run run, Checker checker, List<Bng> reachable, Subscriber subscriber) {
         this.run = run;
         this.loop = run.loop();
-        this.invariants = invariants;
+        this.checker = checker;
         this.reachable = reachable;
         this.subscriber = subscriber;
         this.bng = loop.oneOf(reachable);
@@ -57,7 +58,7 @@ final class AccessLine {
     }
 
     String user() {
-        return subscriber.user();
+        return successors == 0 ? subscriber.user() : subscriber.user() + "-" + successors;
     }
 
     @Nullable
@@ -104,7 +105,7 @@ final class AccessLine {
     /** Notes that the line has another device, BNG or remote id, or a further physical line in its bundle. */
     void change() {
         changedMillis = loop.now();
-        invariants.forgetAddresses(this);
+        checker.forgetAddresses(this);
     }
 
     /** True while Start and Interim-Update packets from before the latest {@link #change} may still arrive. */
@@ -157,7 +158,7 @@ final class AccessLine {
             }
             done.accept(answer);
             if (--requestsInFlight == 0 && connection == null) {
-                invariants.offline(this, rejected);
+                checker.offline(this, rejected);
             }
         });
     }
@@ -180,14 +181,21 @@ final class AccessLine {
         } else if (loop.chance(0.03)) {
             device += 256; // the subscriber replaces the router
             change();
+        } else if (run.model().isImpatient() && !user().equals(SHARED_USER) && loop.chance(0.3)) {
+            successors++; // a new subscriber, for whom the pool holds no address
+            device += 256;
         }
         if (!bng.admitsLogins() || loop.now() < quietUntilMillis || (drains && reportsInFile > 0)) {
             loop.after(loop.between(1_000, 8_000), this::dial);
             return;
         }
         drains = false;
+        logIn(Packet.Delivery.UNRELIABLE);
+    }
+
+    void logIn(Packet.Delivery delivery) {
         Login login = Login.of(run, this, bng, 0);
-        request(bng, login.accessRequest(), Packet.Delivery.UNRELIABLE, 0, answer -> answered(login, answer));
+        request(bng, login.accessRequest(), delivery, 0, answer -> answered(login, answer));
     }
 
     private void moveTo(Bng other) {
@@ -201,7 +209,7 @@ final class AccessLine {
     private void answered(Login login, @Nullable Answer answer) {
         rejected = answer != null && answer.refusal() != null;
         if (rejected) {
-            invariants.rejected(this, login, answer);
+            checker.rejected(this, login, answer);
         }
         boolean fails = answer != null && !rejected && run.meets(Hazard.LOGINS_WITHOUT_START, 0.2);
         if (fails) {
@@ -214,12 +222,12 @@ final class AccessLine {
                 run.trace().violated(Violation.Kind.UNEXPECTED_ANSWER, this, null, "an Access-Accept has no address");
             }
             bng.closePort(login.unit());
-            loop.after(loop.between(1_000, 30_000), this::dialLater);
+            loop.after(loop.between(1_000, run.model().isImpatient() ? 120_000 : 30_000), this::dialLater);
             return;
         }
         Connection accepted = new Connection(run, this, login, answer);
         run.trace().log(this, () -> "is online with " + accepted.addresses().values());
-        invariants.accepted(this, login, answer);
+        checker.accepted(this, login, answer);
         connection = accepted;
         accepted.start();
         int seconds = loop.oneOf(run.model().connectionSeconds());
@@ -232,7 +240,7 @@ final class AccessLine {
 
     /** The BNG has received the answer to a re-authentication of the current connection. */
     void reauthenticated(Login login, Answer answer) {
-        invariants.reauthenticated(this, login, answer);
+        checker.reauthenticated(this, login, answer);
     }
 
     /** Ends the connection, if there is one, and dials again later. */
@@ -243,14 +251,18 @@ final class AccessLine {
         Connection ended = connection;
         connection = null;
         run.trace().log(this, () -> withStops ? "hangs up" : "goes offline without a Stop");
-        invariants.hungUp(ended);
+        checker.hungUp(ended);
         if (withStops) {
-            invariants.stopped(this);
+            checker.stopped(this);
         } else {
             disturb();
         }
         ended.end(withStops);
         dialLater();
+    }
+
+    boolean isRetired() {
+        return retired;
     }
 
     /** The line does not dial again. */

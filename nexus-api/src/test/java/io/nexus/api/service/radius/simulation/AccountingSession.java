@@ -67,6 +67,10 @@ final class AccountingSession {
                 connection.acknowledge(this);
             }
             connection.keepAliveFinished();
+            if (answer == null && open && connection.bng().hangsUpOnSilence) {
+                run.trace().reached(Scenario.HANG_UP_ON_SILENCE);
+                connection.line().hangUp(true);
+            }
         });
         run.loop().after(connection.intervalMillis(), () -> keepAlive("Interim-Update"));
     }

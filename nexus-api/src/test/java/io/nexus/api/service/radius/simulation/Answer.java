@@ -19,7 +19,7 @@ record Answer(Map<String, String> attributes, @Nullable Reason refusal) {
     private static final Set<Reason> TRANSIENT = Set.of(
             Reason.NO_LEADER, Reason.OUTCOME_UNKNOWN, Reason.OWNER_UNREACHABLE, Reason.STALE_READ, Reason.OVERLOADED);
 
-    /** FreeRADIUS has written the report to a detail file, so Nexus has not seen it yet. */
+    /** The report is acknowledged but not committed, as when FreeRADIUS has written it to a detail file. */
     static final Answer BUFFERED = new Answer(Map.of("Reply-Message", "buffered"), null);
 
     /** The attribute that carries an address or a prefix. */

@@ -22,16 +22,20 @@ final class Bng {
     static final String SECOND_PROXY = "203.0.113.98";
 
     final BngProfile profile;
+    /** The BNG gives up after two transmissions in six seconds, and then ends the session, as accel-ppp does. */
+    final boolean hangsUpOnSilence;
+
     final BngClock clock;
     final SessionIds sessionIds;
 
     private final Run run;
     private final EventLoop loop;
-    private final RadiusServer server;
+    private final Network network;
     private final Identity identity;
     private final Map<AccessLine, Integer> vlans = new HashMap<>();
     private final BitSet pppUnits = new BitSet();
     private int boots;
+    private boolean hasReloaded;
 
     private long admitsFromMillis;
     /** The latest boot whose Accounting-On took the second proxy, and so may seem to be that of another BNG. */
@@ -46,14 +50,15 @@ final class Bng {
      */
     record Identity(Map<String, String> usual, Map<String, String> inAccountingOn, String source) {}
 
-    Bng(Run run, RadiusServer server, BngProfile profile, Identity identity) {
+    Bng(Run run, Network network, BngProfile profile, Identity identity) {
         this.run = run;
         this.loop = run.loop();
-        this.server = server;
+        this.network = network;
         this.profile = profile;
         this.identity = identity;
         this.clock = new BngClock(run);
         this.sessionIds = new SessionIds(run, clock);
+        this.hangsUpOnSilence = run.model().isImpatient() && loop.chance(0.4);
     }
 
     String name() {
@@ -182,7 +187,7 @@ final class Bng {
             if (left < TRANSMISSIONS_MAX && line != null) {
                 line.disturb();
             }
-            if (left == 0 || boot != boots) {
+            if (left == (hangsUpOnSilence ? TRANSMISSIONS_MAX - 2 : 0) || boot != boots) {
                 finish(null);
                 return;
             }
@@ -206,10 +211,13 @@ final class Bng {
                     sent.computeIfPresent("Packet-Authentication-Vector", (name, vector) -> vector + "0" + left);
                 }
             }
-            server.send(
+            network.send(
                     new Packet(Bng.this, line, sent, source, delivery, line == null && !datesReportsCorrectly()),
                     this::finish);
-            loop.after(RETRANSMIT_MILLIS, null, () -> transmit(left - 1, Packet.Delivery.UNRELIABLE));
+            loop.after(
+                    hangsUpOnSilence ? 3_000 : RETRANSMIT_MILLIS,
+                    null,
+                    () -> transmit(left - 1, Packet.Delivery.UNRELIABLE));
         }
 
         private void finish(@Nullable Answer answer) {
@@ -235,10 +243,11 @@ final class Bng {
             if (datesReportsCorrectly()) {
                 off.put("Event-Timestamp", clock.timestamp());
             }
-            server.send(new Packet(this, null, off, identity.source(), Packet.Delivery.UNRELIABLE, true), answer -> {});
+            network.send(
+                    new Packet(this, null, off, identity.source(), Packet.Delivery.UNRELIABLE, true), answer -> {});
         }
         // Two identical Accounting-On packets may be one that is repeated.
-        boolean distinct = boots == 1 || !profile.vendor().restartsSessionIds;
+        boolean distinct = (boots == 1 && !hasReloaded) || !profile.vendor().restartsSessionIds;
         int downMillis = DRAIN_MILLIS + loop.between(0, 30_000);
         boolean timed = profile.delayTime() || datesReportsCorrectly();
         // A timestamp from a clock that is somewhat slow looks like that of an old packet.
@@ -260,6 +269,13 @@ final class Bng {
                         }
                     }));
         }
+    }
+
+    /** Sends Accounting-On while all sessions go on, as accel-ppp does when it reloads its configuration. */
+    void reload() {
+        run.trace().log(null, () -> identity.usual() + " reloads");
+        hasReloaded = true;
+        request(null, status("Accounting-On"), Packet.Delivery.UNRELIABLE, 0, answer -> {});
     }
 
     private Map<String, String> status(String type) {

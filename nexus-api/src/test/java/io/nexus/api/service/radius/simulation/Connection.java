@@ -24,6 +24,9 @@ final class Connection {
     private final List<AccountingSession> sessions = new ArrayList<>();
     private final Map<String, String> changedAttributes = new TreeMap<>();
     private final long sinceMillis;
+    /** The interval from the subscriber's profile, which overrides any other; 0 for none. */
+    final long ownIntervalMillis;
+
     private long acknowledgedMillis = Long.MAX_VALUE;
     private final Map<AccountingSession, Long> lastAcknowledgedMillis = new LinkedHashMap<>();
     private long lastOverdueMillis;
@@ -42,6 +45,8 @@ final class Connection {
         this.addresses = accept.addresses();
         this.beganWithIpv6 = !addresses.containsKey(Answer.IPV4);
         this.sinceMillis = loop.now();
+        this.ownIntervalMillis =
+                run.model().isImpatient() && loop.chance(0.2) ? loop.oneOf(List.of(60_000, 140_000, 300_000)) : 0;
     }
 
     AccessLine line() {
@@ -89,6 +94,10 @@ final class Connection {
                 || loop.now() - Math.max(sinceMillis, answeredMillis) > 180_000 - Bng.DRAIN_MILLIS;
     }
 
+    boolean hasSession(String id) {
+        return sessions.stream().anyMatch(session -> session.id().equals(id));
+    }
+
     boolean wasAcknowledgedBefore(long millis) {
         return acknowledgedMillis < millis;
     }
@@ -99,6 +108,9 @@ final class Connection {
     }
 
     long intervalMillis() {
+        if (ownIntervalMillis != 0) {
+            return ownIntervalMillis;
+        }
         String seconds = accept.attributes().get("Acct-Interim-Interval");
         return bng().intervalMillis(1_000L * (seconds == null ? DEFAULT_INTERVAL_SECONDS : Integer.parseInt(seconds)));
     }
@@ -129,7 +141,7 @@ final class Connection {
 
     private void changeLater() {
         loop.after(loop.between(1, loop.chance(0.4) ? 2_000 : 120_000), () -> {
-            if (up) {
+            if (up && !(run.model().isImpatient() && line.isRetired())) {
                 change();
                 if (run.meets(Hazard.REAUTHENTICATION, 0.15)) {
                     reauthenticate();

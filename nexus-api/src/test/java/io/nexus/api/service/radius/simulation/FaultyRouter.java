@@ -8,6 +8,7 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.SessionCommand.RollBackLogin;
 import io.nexus.statemachine.model.Reason;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /** One node's connection to the Raft leaders. Commands take time, so the commands of concurrent packets interleave. */
@@ -17,10 +18,10 @@ final class FaultyRouter implements CommandRouter {
     private final Run run;
     private final EventLoop loop;
     private final LocalRouter leaders;
-    private final Outages outages;
+    private final IntPredicate isUnreachable;
 
-    FaultyRouter(Run run, LocalRouter leaders, Outages outages) {
-        this.outages = outages;
+    FaultyRouter(Run run, LocalRouter leaders, IntPredicate isUnreachable) {
+        this.isUnreachable = isUnreachable;
         this.run = run;
         this.loop = run.loop();
         this.leaders = leaders;
@@ -45,7 +46,7 @@ final class FaultyRouter implements CommandRouter {
         };
         Packet packet = loop.cause();
         double rate = packet == null || packet.reliable() ? 0 : run.faults().commandFailure() / 3;
-        if (outages.stops(segment, packet)) {
+        if (isUnreachable.test(segment)) {
             fail(answer, Reason.NO_LEADER);
         } else if (run.injects(rate, packet, Scenario.COMMAND_FAILED)) {
             log(command, "fails");

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * only when a lease begins and ends, and knows nothing of the sessions that Nexus stores. In the extended model,
  * {@link Refusals} and {@link AbandonedLeases} add their checks.
  */
-final class Invariants implements SimulatedCluster.LeaseListener {
+final class Invariants implements Checker, SimulatedCluster.LeaseListener {
     /** A redial this soon after the release is well within the pool's default hold time. */
     private static final int HELD_MILLIS = 120_000;
 
@@ -136,7 +136,8 @@ final class Invariants implements SimulatedCluster.LeaseListener {
     }
 
     /** A late report that names another line's or device's address looks like a conflict, which a redial may evade. */
-    void received(Packet packet) {
+    @Override
+    public void received(Packet packet) {
         if (packet.line() == null || packet.isAccessRequest()) {
             return;
         }
@@ -164,8 +165,8 @@ final class Invariants implements SimulatedCluster.LeaseListener {
         }
     }
 
-    /** A node has answered the packet, although the BNG may never learn the answer. */
-    void answered(Packet packet, Answer answer) {
+    @Override
+    public void answered(Packet packet, Answer answer) {
         answer.addresses().values().stream()
                 .filter(this::isLeased)
                 .forEach(address -> leases.get(address).bngs.add(packet.bng()));
@@ -187,8 +188,8 @@ final class Invariants implements SimulatedCluster.LeaseListener {
         }
     }
 
-    /** The line's BNG has received an Access-Accept, and the line uses the addresses from now on. */
-    void accepted(AccessLine line, Login login, Answer answer) {
+    @Override
+    public void accepted(AccessLine line, Login login, Answer answer) {
         Map<String, String> addresses = answer.addresses();
         if (isExtended) {
             refusals.check(line, login, answer);
@@ -240,7 +241,8 @@ final class Invariants implements SimulatedCluster.LeaseListener {
     }
 
     /** The line's BNG has received the answer to a re-authentication, which must confirm the addresses in use. */
-    void reauthenticated(AccessLine line, Login login, Answer answer) {
+    @Override
+    public void reauthenticated(AccessLine line, Login login, Answer answer) {
         trace.reached(Scenario.REAUTHENTICATION);
         Map<String, String> used = line.connection().addresses();
         if (answer.isTransient()
@@ -377,8 +379,8 @@ final class Invariants implements SimulatedCluster.LeaseListener {
                 && isUndisturbed(line);
     }
 
-    /** The line's BNG has received an Access-Reject. */
-    void rejected(AccessLine line, Login login, Answer answer) {
+    @Override
+    public void rejected(AccessLine line, Login login, Answer answer) {
         if (isExtended) {
             refusals.check(line, login, answer);
         }
@@ -409,22 +411,24 @@ final class Invariants implements SimulatedCluster.LeaseListener {
         }
     }
 
-    /** The next login of the line comes from another device or through another BNG, so it may get other addresses. */
-    void forgetAddresses(AccessLine line) {
+    @Override
+    public void forgetAddresses(AccessLine line) {
         previous.remove(line);
     }
 
-    /** The BNG tells the server that the line's latest connection has ended. */
-    void stopped(AccessLine line) {
+    @Override
+    public void stopped(AccessLine line) {
         previous.getOrDefault(line, Map.of()).values().forEach(lease -> lease.stopped = true);
     }
 
-    void hungUp(Connection connection) {
+    @Override
+    public void hungUp(Connection connection) {
         connection.addresses().values().forEach(address -> users.remove(address, connection.line()));
     }
 
     /** The line is offline and all its requests are finished, so an undisturbed line has no lease. */
-    void offline(AccessLine line, boolean rejected) {
+    @Override
+    public void offline(AccessLine line, boolean rejected) {
         if (isUndisturbed(line)) {
             trace.reached(rejected ? Scenario.NOTHING_KEPT_AFTER_REJECT : Scenario.RELEASE_BY_LAST_STOP);
             requireNoLease(line, rejected ? Kind.REJECT_KEPT_LEASE : Kind.STOP_KEPT_LEASE);

@@ -5,7 +5,6 @@ import io.nexus.api.service.Requests;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -70,24 +69,29 @@ record Isp(
     }
 
     /** Creates the pools, the groups and the ISP as an operator would. */
-    void provision(Run run, SimulatedCluster cluster) {
-        List<String> sources = new ArrayList<>(List.of(source(run, cluster, "v4", ipv4, 0, ipv4TtlSeconds)));
+    void provision(Run run, SimulatedCluster cluster, PoolSettings settings) {
+        List<String> sources = new ArrayList<>(List.of(source(run, cluster, settings, "v4", ipv4, 0, ipv4TtlSeconds)));
         if (!ipv6.isEmpty()) {
-            sources.add(source(run, cluster, "v6", ipv6, 56, ipv6TtlSeconds));
+            sources.add(source(run, cluster, settings, "v6", ipv6, 56, ipv6TtlSeconds));
         }
         cluster.await(RadiusEndpoint.putIsp(cluster.nodes().get(0), this, sources));
     }
 
     private static String source(
-            Run run, SimulatedCluster cluster, String name, List<String> cidrs, int prefixLength, int ttlSeconds) {
+            Run run,
+            SimulatedCluster cluster,
+            PoolSettings settings,
+            String name,
+            List<String> cidrs,
+            int prefixLength,
+            int ttlSeconds) {
         SimulatedNode node = cluster.nodes().get(0);
         List<String> ids = new ArrayList<>();
         Set<Integer> segments = new HashSet<>();
         for (String cidr : cidrs) {
             // The id decides the segment.
             String id = name + "-" + ids.size() + "-" + run.loop().between(0, 99);
-            Requests.NewPool pool =
-                    new Requests.NewPool(id, cidr, prefixLength, "", List.of(), List.of(), "", ttlSeconds, Map.of());
+            Requests.NewPool pool = settings.pool(id, cidr, prefixLength, ttlSeconds);
             segments.add(cluster.await(node.pools.create(pool, "", Idempotency.NONE, node.context()))
                     .pool()
                     .entry()

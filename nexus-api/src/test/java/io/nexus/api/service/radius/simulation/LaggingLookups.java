@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -31,10 +32,10 @@ final class LaggingLookups implements Lookups {
     private final Run run;
     private final Lookups replica;
     private final Lookups leaders;
-    private final Outages outages;
+    private final IntPredicate isUnreachable;
 
-    LaggingLookups(Run run, Lookups replica, Lookups leaders, Outages outages) {
-        this.outages = outages;
+    LaggingLookups(Run run, Lookups replica, Lookups leaders, IntPredicate isUnreachable) {
+        this.isUnreachable = isUnreachable;
         this.run = run;
         this.replica = replica;
         this.leaders = leaders;
@@ -49,7 +50,7 @@ final class LaggingLookups implements Lookups {
             }
         }
         EventLoop loop = run.loop();
-        if (IntStream.rangeClosed(1, LocalCluster.SEGMENTS).anyMatch(segment -> outages.stops(segment, loop.cause()))) {
+        if (IntStream.rangeClosed(1, LocalCluster.SEGMENTS).anyMatch(isUnreachable)) {
             return unreachable();
         }
         Executor network = task -> loop.after(loop.between(1, 10), task);
@@ -94,8 +95,7 @@ final class LaggingLookups implements Lookups {
     public CompletableFuture<Map<Integer, Long>> awaitConsistency(
             ReadConsistency demand, Supplier<Set<Integer>> segments, long deadlineNanos) {
         if (segments.get().stream()
-                .anyMatch(segment -> segment != ClusterPlan.META_SEGMENT
-                        && outages.stops(segment, run.loop().cause()))) {
+                .anyMatch(segment -> segment != ClusterPlan.META_SEGMENT && isUnreachable.test(segment))) {
             return unreachable();
         }
         // Every step reaches the replica within the run's longest lag.

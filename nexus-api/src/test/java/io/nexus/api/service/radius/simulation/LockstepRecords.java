@@ -24,7 +24,8 @@ final class LockstepRecords implements AutoCloseable {
     private @Nullable CompletableFuture<Void> gate;
     private boolean written;
 
-    LockstepRecords(EventLoop loop) {
+    /** @param acceptsWrites false saves two thread switches for each packet */
+    LockstepRecords(EventLoop loop, boolean acceptsWrites) {
         RecordSettings settings = new RecordSettings(Duration.ofSeconds(5), Duration.ofMillis(500));
         RecordMetrics metrics = new RecordMetrics(new Meters());
         records = new Records(new Records.Setup(
@@ -38,7 +39,7 @@ final class LockstepRecords implements AutoCloseable {
                 }));
         new RecordSync(records, new NoPeers(), () -> 0, metrics, settings).start(true);
         records.betweenWrites(() -> null).join();
-        service = new RecordService(records, Runnable::run, this::beforeWrite);
+        service = new RecordService(records, Runnable::run, () -> acceptsWrites && beforeWrite());
     }
 
     RecordService service() {

@@ -7,13 +7,14 @@ import java.util.stream.Stream;
 
 /**
  * What may happen in a run. The basic model has packet and command faults, redials and reboots. The extended model adds
- * {@link Hazard}s and longer sessions, and expects the session logic of feature level 2.
+ * {@link Hazard}s and longer sessions, and expects the session logic of feature level 2. The impatient model
+ * extends it further; see {@link ImpatientSimulation}.
  */
-record Model(boolean isExtended, Set<Hazard> hazards) {
-    static final Model BASIC = new Model(false, Set.of());
+record Model(boolean isExtended, boolean isImpatient, Set<Hazard> hazards) {
+    static final Model BASIC = new Model(false, false, Set.of());
 
     static Model extended(Hazard... hazards) {
-        return new Model(true, new TreeSet<>(List.of(hazards)));
+        return new Model(true, false, new TreeSet<>(List.of(hazards)));
     }
 
     /** Runs differ in their hazards, because one hazard can hide the effect of another. */
@@ -23,17 +24,27 @@ record Model(boolean isExtended, Set<Hazard> hazards) {
                 Stream.of(Hazard.values()).filter(hazard -> loop.chance(share)).toArray(Hazard[]::new));
     }
 
+    /** A session stays with one server, so this model has no second proxy and no detail file. */
+    static Model impatient(EventLoop loop) {
+        Set<Hazard> hazards = new TreeSet<>(List.of(Hazard.values()));
+        hazards.removeIf(hazard -> hazard == Hazard.SECOND_PROXY || hazard == Hazard.DETAIL_FILES || loop.chance(0.7));
+        return new Model(true, true, hazards);
+    }
+
     boolean has(Hazard hazard) {
         return hazards.contains(hazard);
     }
 
     /** How long the lines dial. */
     int trafficMillis() {
-        return isExtended ? 1_800_000 : 720_000;
+        return isExtended && !isImpatient ? 1_800_000 : 720_000;
     }
 
     /** A connection lasts up to one of these times. */
     List<Integer> connectionSeconds() {
+        if (isImpatient) {
+            return List.of(8, 100, 700, 2_500, 2_500);
+        }
         return isExtended ? List.of(1, 8, 100, 700, 2_500) : List.of(1, 8, 100, 100, 700);
     }
 }

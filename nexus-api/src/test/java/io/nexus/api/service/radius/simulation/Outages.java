@@ -126,7 +126,14 @@ final class Outages {
     static boolean spares(@Nullable Packet packet, long interruptionMillis) {
         return packet != null
                 && packet.delivery() == Packet.Delivery.ESSENTIAL
-                && interruptionMillis < packet.bng().longestIntervalMillis() + Bng.DRAIN_MILLIS;
+                && interruptionMillis
+                        < Math.max(packet.bng().longestIntervalMillis(), ownIntervalMillis(packet) * 3 / 2)
+                                + Bng.DRAIN_MILLIS;
+    }
+
+    private static long ownIntervalMillis(Packet report) {
+        Connection connection = report.line().connection();
+        return connection == null ? 0 : connection.ownIntervalMillis;
     }
 
     /** True if an outage since the given time may have kept a packet of the BNG from a pool. */

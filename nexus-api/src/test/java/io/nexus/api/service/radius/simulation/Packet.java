@@ -62,4 +62,9 @@ record Packet(
             line.disturb();
         }
     }
+
+    /** Identifies the accounting session of a report, unless the BNG reuses its id. */
+    String session() {
+        return bng.name() + attributes.get("Acct-Session-Id");
+    }
 }

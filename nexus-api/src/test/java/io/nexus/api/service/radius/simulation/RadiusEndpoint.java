@@ -50,13 +50,15 @@ final class RadiusEndpoint {
     private static final LoginOptions DEFAULT_OPTIONS = new LoginOptions(List.of(), "", false, true, null, null);
 
     private final Isp isp;
+    private final String name;
     private final SimulatedNode node;
     private final RadiusAccess access;
     private final RadiusAccounting accounting;
 
     private final @Nullable UdpCaller udp;
 
-    RadiusEndpoint(EventLoop loop, SimulatedNode node, Isp isp, boolean usesUdp) {
+    RadiusEndpoint(EventLoop loop, SimulatedNode node, Isp isp, String name, boolean usesUdp) {
+        this.name = name;
         this.isp = isp;
         InstantSource clock = () -> Instant.ofEpochMilli(loop.now());
         this.node = node;
@@ -77,7 +79,7 @@ final class RadiusEndpoint {
                         node.access,
                         Duration.ofHours(1),
                         new Meters(MetricNames.base()),
-                        "n1"))
+                        name))
                 : null;
     }
 
@@ -113,16 +115,7 @@ final class RadiusEndpoint {
     }
 
     private CompletableFuture<Map<String, List<String>>> call(Packet packet, long receivedMillis) {
-        Map<String, List<String>> attributes = new HashMap<>();
-        packet.attributes().forEach((name, value) -> attributes.put(name, List.of(value.split(Packet.NEXT_VALUE, -1))));
-        attributes.computeIfPresent(
-                UdpCaller.VECTOR,
-                (name, vector) -> List.of("0x" + HexFormat.of().formatHex(UdpCaller.authenticator(vector.get(0)))));
-        if (!isp.releasedConfiguration()) {
-            attributes.put("Packet-Src-IP-Address", List.of(packet.source()));
-        } else if (packet.isAccessRequest()) {
-            attributes.keySet().retainAll(RELEASED_LOGIN_ATTRIBUTES);
-        }
+        Map<String, List<String>> attributes = attributesOf(packet);
         if (udp != null) {
             return udp.send(UdpCaller.client(List.of(), "", "", ""), attributes, receivedMillis / 1_000)
                     .thenApply(result -> {
@@ -136,8 +129,37 @@ final class RadiusEndpoint {
         if (packet.isAccessRequest()) {
             return access.accept(new RadiusPacket(attributes, "", "", 0), DEFAULT_OPTIONS, deadline);
         }
+        attributes.put(RadiusPacket.PATH, List.of("node " + name));
         return accounting
                 .report(new RadiusPacket(attributes, "", "", receivedMillis / 1_000), "", deadline)
                 .thenApply(done -> Map.of());
+    }
+
+    /** True if the node acknowledges the report although its commit is late or has failed. */
+    boolean mayAcknowledge(Packet report, long receivedMillis) {
+        return accounting
+                .uncommitted()
+                .mayAcknowledge(
+                        new RadiusPacket(attributesOf(report), "", "", receivedMillis / 1_000), "", node.context())
+                .join();
+    }
+
+    private Map<String, List<String>> attributesOf(Packet packet) {
+        Map<String, List<String>> attributes = new HashMap<>();
+        packet.attributes()
+                .forEach((name, value) -> attributes.put(
+                        name,
+                        value.contains(Packet.NEXT_VALUE)
+                                ? List.of(value.split(Packet.NEXT_VALUE, -1))
+                                : List.of(value)));
+        attributes.computeIfPresent(
+                UdpCaller.VECTOR,
+                (name, vector) -> List.of("0x" + HexFormat.of().formatHex(UdpCaller.authenticator(vector.get(0)))));
+        if (!isp.releasedConfiguration()) {
+            attributes.put("Packet-Src-IP-Address", List.of(packet.source()));
+        } else if (packet.isAccessRequest()) {
+            attributes.keySet().retainAll(RELEASED_LOGIN_ATTRIBUTES);
+        }
+        return attributes;
     }
 }

@@ -1,13 +1,9 @@
 package io.nexus.api.service.radius.simulation;
 
-import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,7 +31,7 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>A session loses two reports in a row, unless an outage silences its whole BNG for an interval and 40 s. Shorter
- *       interruptions can leave the same packets as a lost Stop.
+ *       interruptions can leave the same packets as a lost Stop. {@link ImpatientSimulation} has unlimited loss.
  *   <li>A per-family or per-link session stops before the server has received any report of a sibling that goes on. That
  *       Stop looks like the Stop of the only session. A service session names its parent, so it may stop at any time.
  *   <li>Two service sessions that only Acct-Multi-Session-Id relates run at once before their parent has reported, and
@@ -74,7 +70,10 @@ import java.util.stream.Stream;
  *       Accounting-On that is identical to an earlier one, that took the second proxy, or whose clock is minutes
  *       or hours off.
  *   <li>An unused lease may last four lease times instead of 1.5 if its last use was soon after an outage. It has no
- *       limit if one of its packets took the second proxy, which looks like another BNG with the same names.
+ *       limit if one of its packets took the second proxy, which looks like another BNG with the same names. From
+ *       feature level 3 on, it has none if one of its sessions has neither shown the requested interval nor sent an
+ *       unambiguous Stop.
+ *   <li>From feature level 3 on, a restart without Acct-Delay-Time may keep its addresses from other lines for 1.5 intervals.
  *   <li>A partial login may pass the second-line policy if a fault kept it from a pool. In the extended model, so may a
  *       line that has a lease already, one whose node has not yet learnt of the other line, and one whose other line is
  *       overdue.
@@ -95,10 +94,8 @@ final class RadiusSimulation {
     private final EventLoop loop;
     private final Isp isp;
     private final Outages outages;
-    private final List<Bng> bngs = new ArrayList<>();
-    private final List<AccessLine> lines = new ArrayList<>();
     private Invariants invariants;
-    private boolean sharedIdentifier;
+    private Topology topology;
 
     /**
      * The outcome of a run.
@@ -106,20 +103,31 @@ final class RadiusSimulation {
      * @param setup the faults, the ISP and the BNGs of the run
      * @param tasks the number of scheduled tasks, which shows whether two runs have diverged
      */
-    record Result(String setup, List<Violation> violations, Set<Scenario> scenarios, long tasks) {}
+    record Result(String setup, List<Violation> violations, Set<Scenario> scenarios, long tasks) {
+        static Result of(Run run, PoolSettings pools, Topology topology) {
+            String setup = Stream.concat(Stream.of(run.model(), run.faults(), run.isp(), pools), topology.bngs.stream())
+                    .map(Object::toString)
+                    .collect(Collectors.joining("\n"));
+            return new Result(
+                    setup,
+                    run.trace().violations(),
+                    run.trace().scenarios(),
+                    run.loop().tasks());
+        }
+    }
 
     private RadiusSimulation(
             long seed, int featureLevel, Function<EventLoop, Model> model, Function<EventLoop, Faults> faults) {
         loop = new EventLoop(seed);
         isp = Isp.random(loop, featureLevel >= FeatureLevel.LEVEL_1);
-        run = new Run(loop, new Trace(loop), faults.apply(loop), isp, model.apply(loop));
+        run = new Run(featureLevel, loop, new Trace(loop), faults.apply(loop), isp, model.apply(loop));
         outages = new Outages(run);
     }
 
     static Result run(
             long seed, int featureLevel, Function<EventLoop, Model> model, Function<EventLoop, Faults> faults) {
         RadiusSimulation simulation = new RadiusSimulation(seed, featureLevel, model, faults);
-        try (SimulatedCluster cluster = new SimulatedCluster(simulation.run, featureLevel, simulation.outages)) {
+        try (SimulatedCluster cluster = new SimulatedCluster(simulation.run, simulation.outages)) {
             return simulation.drive(cluster);
         } catch (RuntimeException e) {
             throw new AssertionError("seed " + seed + " failed", e);
@@ -127,23 +135,22 @@ final class RadiusSimulation {
     }
 
     private Result drive(SimulatedCluster cluster) {
-        isp.provision(run, cluster);
-        invariants = new Invariants(run, capacities(cluster));
+        isp.provision(run, cluster, PoolSettings.DEFAULT);
+        invariants = new Invariants(run, cluster.capacities());
         cluster.listen(invariants);
         RadiusServer server = new RadiusServer(run, cluster, invariants, outages);
-        addBngs(server);
-        addLines();
-        lines.forEach(AccessLine::dialLater);
+        topology = new Topology(run, new Network(run, server::receive), invariants);
+        topology.lines.forEach(AccessLine::dialLater);
         for (int reboots = loop.between(0, 3); reboots > 0; reboots--) {
-            loop.after(loop.between(0, run.model().trafficMillis()), () -> reboot(loop.oneOf(bngs)));
+            loop.after(loop.between(0, run.model().trafficMillis()), () -> reboot(loop.oneOf(topology.bngs)));
         }
         if (run.model().isExtended()) {
             planHazards(cluster, server.detailFile());
         }
         cluster.run(run.model().trafficMillis());
-        lines.forEach(AccessLine::retire);
+        topology.lines.forEach(AccessLine::retire);
         cluster.run(Bng.DRAIN_MILLIS);
-        lines.forEach(line -> line.hangUp(loop.chance(0.7)));
+        topology.lines.forEach(line -> line.hangUp(loop.chance(0.7)));
         cluster.run(WIND_DOWN_MILLIS + isp.longestLeaseMillis());
         if (run.model().isExtended()) {
             cluster.limitSilence(SILENCE_LIMIT_MILLIS);
@@ -154,24 +161,13 @@ final class RadiusSimulation {
             }
         }
         invariants.finished();
-        String setup = Stream.concat(Stream.of(run.model(), run.faults(), isp), bngs.stream())
-                .map(Object::toString)
-                .collect(Collectors.joining("\n"));
-        return new Result(setup, run.trace().violations(), run.trace().scenarios(), loop.tasks());
-    }
-
-    private static Map<String, Long> capacities(SimulatedCluster cluster) {
-        return cluster.pools().stream()
-                .map(PoolEntry::spec)
-                .collect(Collectors.groupingBy(
-                        pool -> Answer.attributeOf(pool.cidr().toString()),
-                        Collectors.summingLong(pool -> AddressPlan.of(pool).allocatable())));
+        return Result.of(run, PoolSettings.DEFAULT, topology);
     }
 
     private void planHazards(SimulatedCluster cluster, DetailFile detailFile) {
         if (run.model().has(Hazard.OUTAGES)) {
             outages.plan(
-                    bngs,
+                    topology.bngs,
                     cluster.pools().stream().map(PoolEntry::segment).sorted().toList());
         }
         if (run.model().has(Hazard.DETAIL_FILES)) {
@@ -182,71 +178,16 @@ final class RadiusSimulation {
                 .watch((bng, since) -> outages.hasAffected(bng, since) || detailFile.wasInUseSince(since));
     }
 
-    /** The BNGs may share a factory NAS-Identifier or a default NAS-IP-Address, but not both. */
-    private void addBngs(RadiusServer server) {
-        sharedIdentifier = loop.chance(0.3);
-        boolean sharedAddress = !sharedIdentifier && loop.chance(0.15);
-        boolean proxied = loop.chance(0.5);
-        BngProfile common = BngProfile.random(run);
-        for (int number = loop.between(1, 3); number > 0; number--) {
-            Map<String, String> name = Map.of("NAS-Identifier", sharedIdentifier ? "MikroTik" : "bng" + number);
-            Map<String, String> address =
-                    Map.of("NAS-IP-Address", sharedAddress ? "127.0.0.1" : "198.51.100." + number);
-            Map<String, String> both = new TreeMap<>(name);
-            both.putAll(address);
-            Map<String, String> unique = sharedIdentifier || (!sharedAddress && loop.chance(0.5)) ? address : name;
-            String source = "203.0.113." + (proxied ? 99 : number);
-            Bng.Identity identity = loop.oneOf(List.of(
-                    new Bng.Identity(both, both, source),
-                    new Bng.Identity(both, unique, source),
-                    new Bng.Identity(unique, unique, source)));
-            bngs.add(new Bng(run, server, loop.chance(0.5) ? common : BngProfile.random(run), identity));
-        }
-    }
-
-    private void addLines() {
-        double sharing = run.meets(Hazard.POOR_IDENTITIES, 0.5) ? 1.0 : loop.oneOf(List.of(0.0, 0.4, 1.0));
-        boolean spreadsClones = run.model().has(Hazard.CLONES_ON_TWO_BNGS);
-        List<Bng> withoutClone = new ArrayList<>(bngs);
-        // Port ids tell cloned MAC addresses apart within one BNG, and circuit ids across BNGs.
-        List<Bng> identifying = loop.chance(0.5)
-                ? bngs.stream()
-                        .filter(bng -> bng.profile.identifiesLines())
-                        .limit(1)
-                        .toList()
-                : bngs.stream().filter(bng -> bng.profile.circuitId()).toList();
-        for (int number = loop.between(4, 9); number > 0; number--) {
-            boolean shared = loop.chance(sharing);
-            boolean cloned = shared
-                    && (spreadsClones
-                            ? !withoutClone.isEmpty() && loop.chance(0.7)
-                            : !identifying.isEmpty() && loop.chance(0.3));
-            List<Bng> reachable = bngs;
-            if (cloned) {
-                reachable = spreadsClones ? List.of(withoutClone.remove(0)) : identifying;
-            }
-            String user = shared ? AccessLine.SHARED_USER : "user" + number;
-            String staticAddress = null;
-            if (!isp.releasedConfiguration() && loop.chance(0.15)) {
-                staticAddress = shared || loop.chance(0.5) ? Isp.STATIC_IN_POOL : Isp.STATIC_OUTSIDE_POOLS + number;
-            }
-            AccessLine.Subscriber subscriber =
-                    new AccessLine.Subscriber(number, user, cloned ? 0 : number, staticAddress);
-            lines.add(new AccessLine(run, invariants, reachable, subscriber));
-        }
-    }
-
     private void reboot(Bng bng) {
         if (!bng.admitsLogins()) {
             return;
         }
         run.trace().reached(Scenario.REBOOT);
-        if (sharedIdentifier && bngs.size() > 1 && bng.profile.accountingOn()) {
+        if (topology.sharedIdentifier && topology.bngs.size() > 1 && bng.profile.accountingOn()) {
             run.trace().reached(Scenario.REBOOT_WITH_SHARED_IDENTIFIER);
         }
         long failedMillis = loop.now();
-        List<AccessLine> attached =
-                lines.stream().filter(line -> line.bng().equals(bng)).toList();
+        List<AccessLine> attached = topology.linesAt(bng);
         List<AccessLine> undisturbed = attached.stream()
                 .filter(line -> line.connection() != null && invariants.isUndisturbed(line))
                 .toList();

@@ -8,15 +8,17 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs the {@link RadiusSimulation}. {@code -Dseed=N} repeats one run; {@code -Dnexus.seeds=N} sets the number of runs.
+ * Runs the {@link RadiusSimulation} and the {@link ImpatientSimulation}.
+ * {@code -Dseed=N} repeats one run; {@code -Dnexus.seeds=N} sets the number of runs.
  * With both, the runs begin at that seed, and otherwise at the {@link BaseSeed}.
  */
 class RadiusSimulationProperties {
@@ -24,15 +26,38 @@ class RadiusSimulationProperties {
     private static final int BASIC_SEEDS = 17;
 
     private static final int EXTENDED_SEEDS = 11;
+    private static final int IMPATIENT_SEEDS = 12;
 
     @Test
     void basicModel_holdsAtLevelOne() {
-        check(FeatureLevel.LEVEL_1, loop -> Model.BASIC, Scenario.of(false), BASIC_SEEDS);
+        check(
+                seed -> RadiusSimulation.run(seed, FeatureLevel.LEVEL_1, loop -> Model.BASIC, Faults::random),
+                Scenario.of(false),
+                BASIC_SEEDS);
     }
 
     @Test
     void extendedModel_holdsAtTheHighestLevel() {
-        check(FeatureLevel.HIGHEST, Model::random, Scenario.of(true), EXTENDED_SEEDS);
+        check(
+                seed -> RadiusSimulation.run(seed, FeatureLevel.HIGHEST, Model::random, Faults::random),
+                Scenario.of(true),
+                EXTENDED_SEEDS);
+    }
+
+    @Test
+    void impatientModel_holdsAtTheHighestLevel() {
+        check(
+                seed -> ImpatientSimulation.run(seed, FeatureLevel.HIGHEST),
+                Scenario.ofImpatientModel(),
+                IMPATIENT_SEEDS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, RUNNING_SESSION_UNANSWERED", "20, LEASE_ENDED_IN_USE", "25, ADDRESS_ON_TWO_LINES"})
+    void impatientModel_failsAtLevelTwo(long seed, Violation.Kind kind) {
+        assertThat(ImpatientSimulation.run(seed, FeatureLevel.LEVEL_2).violations())
+                .extracting(Violation::kind)
+                .contains(kind);
     }
 
     /** A cluster stays at level 2 until its upgrade is finalized. The seeds are fixed, because level 3 corrects rare faults. */
@@ -60,11 +85,13 @@ class RadiusSimulationProperties {
 
     @Test
     void seed_givesTheSameRunEveryTime() {
+        assertThat(ImpatientSimulation.run(BaseSeed.get(), FeatureLevel.HIGHEST))
+                .isEqualTo(ImpatientSimulation.run(BaseSeed.get(), FeatureLevel.HIGHEST));
         assertThat(RadiusSimulation.run(BaseSeed.get(), FeatureLevel.HIGHEST, Model::random, Faults::random))
                 .isEqualTo(RadiusSimulation.run(BaseSeed.get(), FeatureLevel.HIGHEST, Model::random, Faults::random));
     }
 
-    private static void check(int featureLevel, Function<EventLoop, Model> model, Set<Scenario> expected, int seeds) {
+    private static void check(LongFunction<RadiusSimulation.Result> simulation, Set<Scenario> expected, int seeds) {
         Long given = Long.getLong("seed");
         long first = given == null ? BaseSeed.get() : given;
         int runs = Integer.getInteger("nexus.seeds", given == null ? seeds : 1);
@@ -73,7 +100,7 @@ class RadiusSimulationProperties {
         Throwable firstCrash = null;
         for (long seed = first; seed < first + runs; seed++) {
             try {
-                RadiusSimulation.Result result = RadiusSimulation.run(seed, featureLevel, model, Faults::random);
+                RadiusSimulation.Result result = simulation.apply(seed);
                 if (!result.violations().isEmpty()) {
                     failures.put(seed, result.violations().get(0).description() + "\n" + result.setup());
                 }

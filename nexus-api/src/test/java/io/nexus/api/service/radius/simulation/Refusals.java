@@ -1,5 +1,6 @@
 package io.nexus.api.service.radius.simulation;
 
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Reason;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,6 +28,8 @@ final class Refusals implements SimulatedCluster.LeaseListener {
         boolean hasUnknownHolder;
 
         long endedMillis = Long.MAX_VALUE;
+        /** Until when a doubtful restart reserves the address for its line. */
+        long reservedUntilMillis;
 
         Lease(String address, long beganMillis) {
             this.beganMillis = beganMillis;
@@ -63,7 +66,18 @@ final class Refusals implements SimulatedCluster.LeaseListener {
 
     @Override
     public void leaseEnded(String address) {
-        active.remove(address).endedMillis = loop.now();
+        Lease lease = active.remove(address);
+        lease.endedMillis = loop.now();
+        Packet cause = loop.cause();
+        // FreeRADIUS adds a missing Event-Timestamp, so only Acct-Delay-Time always dates a restart.
+        if (run.featureLevel() >= FeatureLevel.LEVEL_3
+                && cause != null
+                && cause.line() == null
+                && !cause.attributes().containsKey("Acct-Delay-Time")) {
+            long interval =
+                    Math.max(cause.bng().longestIntervalMillis(), run.isp().longestLeaseMillis() / 3);
+            lease.reservedUntilMillis = loop.now() + interval * 3 / 2;
+        }
     }
 
     private void hold(Lease lease, Packet login) {
@@ -112,7 +126,7 @@ final class Refusals implements SimulatedCluster.LeaseListener {
             isJustified = wasHit
                     || capacities.keySet().stream()
                             .allMatch(attribute ->
-                                    answer.addresses().containsKey(attribute) || isFull(attribute, recent));
+                                    answer.addresses().containsKey(attribute) || isFull(attribute, recent, login));
         } else if (answer.isTransient()) {
             // A node asks for a retry if its replica lacks the line's previous login.
             long laggingSince = login.sentMillis() - run.faults().lagMillisMax();
@@ -123,7 +137,7 @@ final class Refusals implements SimulatedCluster.LeaseListener {
                                     && holder.sinceMillis() >= laggingSince
                                     && answer.refusal() == Reason.OVERLOADED);
         } else if (answer.refusal() == Reason.POOL_EXHAUSTED) {
-            isJustified = capacities.keySet().stream().anyMatch(attribute -> isFull(attribute, recent));
+            isJustified = capacities.keySet().stream().anyMatch(attribute -> isFull(attribute, recent, login));
         } else if (answer.refusal() == Reason.SUBSCRIBER_LIMIT) {
             isJustified = recent.stream()
                     .anyMatch(lease -> lease.hasUnknownHolder
@@ -142,8 +156,13 @@ final class Refusals implements SimulatedCluster.LeaseListener {
         }
     }
 
-    private boolean isFull(String attribute, List<Lease> recent) {
-        return recent.stream()
+    private boolean isFull(String attribute, List<Lease> recent, Login login) {
+        Stream<Lease> reserved = leases.stream()
+                .filter(lease -> lease.reservedUntilMillis >= login.sentMillis())
+                .filter(lease -> lease.hasUnknownHolder
+                        || !lease.holders.stream()
+                                .allMatch(holder -> holder.visible().isProvablySame(login.visible())));
+        return Stream.concat(recent.stream(), reserved)
                         .map(lease -> lease.address)
                         .filter(address -> Answer.attributeOf(address).equals(attribute))
                         .distinct()

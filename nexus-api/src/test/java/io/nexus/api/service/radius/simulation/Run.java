@@ -3,7 +3,7 @@ package io.nexus.api.service.radius.simulation;
 import org.jspecify.annotations.Nullable;
 
 /** The context that all parts of one run share. */
-record Run(EventLoop loop, Trace trace, Faults faults, Isp isp, Model model) {
+record Run(int featureLevel, EventLoop loop, Trace trace, Faults faults, Isp isp, Model model) {
     /** Draws whether a hazard occurs now. A run without the hazard draws nothing. */
     boolean meets(Hazard hazard, double probability) {
         return model.has(hazard) && loop.chance(probability);

@@ -54,7 +54,19 @@ enum Scenario {
     SESSION_ID_REUSED,
     REPLAY_WITH_DELAY_TIME,
     REPLAY_WITHOUT_DELAY_TIME,
-    CLOCK_RESET;
+    CLOCK_RESET,
+    HANG_UP_ON_SILENCE,
+    PATH_FAILED,
+    ACKNOWLEDGED_BY_CUT_OFF_NODE,
+    LIVE_LEASE_ENDED_BY_SILENCE,
+    LIVE_LEASE_ENDED_BY_ACCOUNTING_ON,
+    LIVE_ADDRESS_PASSED_OVER,
+    LIVE_ADDRESS_REUSED_IN_FULL_POOL,
+    RETURN_TO_FULL_POOL;
+
+    static Set<Scenario> ofImpatientModel() {
+        return EnumSet.range(HANG_UP_ON_SILENCE, RETURN_TO_FULL_POOL);
+    }
 
     /** The scenarios from {@link #CLUSTER_OUTAGE} on need the extended {@link Model}. */
     static Set<Scenario> of(boolean extendedModel) {

@@ -8,6 +8,7 @@ import io.nexus.api.service.lookup.Lookups;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.PoolEntry;
@@ -21,7 +22,10 @@ import io.nexus.statemachine.storage.RowUpdate;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The real engines as the Raft leaders of all segments, and three nodes that use them. */
@@ -47,16 +51,18 @@ final class SimulatedCluster implements AutoCloseable {
         void leaseEnded(String address);
     }
 
-    SimulatedCluster(Run run, int featureLevel, Outages outages) {
+    SimulatedCluster(Run run, Outages outages) {
+        int featureLevel = run.featureLevel();
         this.run = run;
         this.outages = outages;
         leaders = new LocalRouter(store, LocalCluster.SEGMENTS, run.loop()::now, Runnable::run);
         leaders.featureLevel(featureLevel);
         leaders.listen(directory::learn);
         Lookups atLeaders = new ScanningLookups(store, directory, leaders, LocalCluster.SEGMENTS);
+        boolean hasRecords = !run.model().isImpatient();
         for (int node = 0; node < NODES; node++) {
-            if (node == 0 || !run.faults().recordsReplicate()) {
-                records.add(new LockstepRecords(run.loop()));
+            if (node == 0 || (hasRecords && !run.faults().recordsReplicate())) {
+                records.add(new LockstepRecords(run.loop(), hasRecords));
             }
             RecordService service = records.get(records.size() - 1).service();
             nodes.add(new SimulatedNode(run, node, leaders, directory, atLeaders, service, outages));
@@ -89,7 +95,28 @@ final class SimulatedCluster implements AutoCloseable {
 
     /** Shortens the time for which a silent BNG keeps its leases, as an operator may. */
     void limitSilence(long millis) {
-        leaders.expiryLimits(new ExpiryLimits(millis, ExpiryLimits.DEFAULT.graceMillis()));
+        leaders.expiryLimits(
+                new ExpiryLimits(millis, ExpiryLimits.DEFAULT.graceMillis()).at(run.featureLevel(), false));
+    }
+
+    /** The leaders' failure detectors notice which nodes are cut off. */
+    void detectFailures() {
+        leaders.expiryLimits(
+                ExpiryLimits.DEFAULT.at(run.featureLevel(), nodes.stream().anyMatch(SimulatedNode::isCutOff)));
+    }
+
+    /** Tells the listener of each change to the row of an address. A free address has the row null. */
+    void listenToRows(BiConsumer<String, @Nullable UnitRow> listener) {
+        store.listen((position, updates) -> {
+            for (RowUpdate update : updates) {
+                if (update.key()[0] == RowKeys.ALLOCATION) {
+                    PoolEntry pool = directory.byInstance(RowKeys.instance(update.key()));
+                    listener.accept(
+                            text(AddressPlan.prefix(pool.spec(), RowKeys.unit(update.key()))),
+                            update.after() == null ? null : UnitRow.decode(update.after()));
+                }
+            }
+        });
     }
 
     Collection<PoolEntry> pools() {
@@ -161,5 +188,14 @@ final class SimulatedCluster implements AutoCloseable {
     @Override
     public void close() {
         records.forEach(LockstepRecords::close);
+    }
+
+    /** Returns how many addresses or prefixes the pools have, by attribute. */
+    Map<String, Long> capacities() {
+        return pools().stream()
+                .map(PoolEntry::spec)
+                .collect(Collectors.groupingBy(
+                        pool -> Answer.attributeOf(pool.cidr().toString()),
+                        Collectors.summingLong(pool -> AddressPlan.of(pool).allocatable())));
     }
 }

@@ -34,11 +34,13 @@ import io.nexus.crdt.Step;
 import io.nexus.statemachine.storage.InMemoryNodeStore;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 
 /** One Nexus node: its own instances of the real services, over its own replica of the leaders' rows. */
@@ -56,6 +58,8 @@ final class SimulatedNode {
     private final InMemoryNodeStore replica = SimulatedCluster.emptyStore();
     private final StorePoolDirectory directory = new StorePoolDirectory(replica, LocalCluster.SEGMENTS);
     private final Map<Integer, Queue<Step>> unapplied = new HashMap<>();
+    private final List<Step> missed = new ArrayList<>();
+    private long cutOffMillis = Long.MAX_VALUE;
 
     SimulatedNode(
             Run run,
@@ -67,11 +71,13 @@ final class SimulatedNode {
             Outages outages) {
         this.run = run;
         this.records = records;
-        CommandRouter router = new FaultyRouter(run, leaders, outages);
+        IntPredicate isUnreachable =
+                segment -> isCutOff() || outages.stops(segment, run.loop().cause());
+        CommandRouter router = new FaultyRouter(run, leaders, isUnreachable);
         Meters meters = new Meters(MetricNames.base());
         directory.start();
         Lookups lagging = new LaggingLookups(
-                run, new ScanningLookups(replica, allPools, leaders, LocalCluster.SEGMENTS), atLeaders, outages);
+                run, new ScanningLookups(replica, allPools, leaders, LocalCluster.SEGMENTS), atLeaders, isUnreachable);
         LongSupplier nanoClock = () -> TimeUnit.MILLISECONDS.toNanos(run.loop().now());
         SteadyCluster view = new SteadyCluster(LocalCluster.NODE, LocalCluster.plan());
         CommandIds ids = new CommandIds((number + 1L) << 48);
@@ -100,19 +106,44 @@ final class SimulatedNode {
         return contexts.create(Scope.ALL, LocalCluster.deadlineNanos());
     }
 
+    /** A partition separates the node from the majority. The BNGs still reach it. */
+    void cutOff() {
+        cutOffMillis = run.loop().now();
+    }
+
+    void reconnect() {
+        cutOffMillis = Long.MAX_VALUE;
+        missed.forEach(this::apply);
+        missed.clear();
+    }
+
+    boolean isCutOff() {
+        return cutOffMillis != Long.MAX_VALUE;
+    }
+
+    /** The replica has every step from before this time. */
+    long replicatedUntilMillis() {
+        return Math.min(cutOffMillis, run.loop().now()) - run.faults().lagMillisMax();
+    }
+
     boolean isBehind() {
         return unapplied.values().stream().anyMatch(steps -> !steps.isEmpty());
     }
 
     /** Applies a leader's step to the replica after the run's lag. The steps of one segment stay in order. */
     void replicate(Step step) {
+        if (isCutOff()) {
+            missed.add(step);
+            return;
+        }
         Queue<Step> steps = unapplied.computeIfAbsent(step.stream(), segment -> new ArrayDeque<>());
         steps.add(step);
-        run.loop().after(run.loop().between(0, run.faults().lagMillisMax()), () -> {
-            Step next = steps.remove();
-            replica.segment(next.stream()).commitStep(next);
-            directory.onStep(next);
-        });
+        run.loop().after(run.loop().between(0, run.faults().lagMillisMax()), () -> apply(steps.remove()));
+    }
+
+    private void apply(Step next) {
+        replica.segment(next.stream()).commitStep(next);
+        directory.onStep(next);
     }
 
     private static final class RemoteLeaders implements RaftGroupView {

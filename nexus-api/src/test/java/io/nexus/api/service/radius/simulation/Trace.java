@@ -1,6 +1,7 @@
 package io.nexus.api.service.radius.simulation;
 
 import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.Reason;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -82,5 +83,22 @@ final class Trace {
     /** In the order in which they occurred. */
     List<Violation> violations() {
         return List.copyOf(firstOfKind.values());
+    }
+
+    void received(Packet packet, String route) {
+        log(packet.line(), () -> "-> " + packet.attributes() + route);
+    }
+
+    /** Logs a node's answer. No packet of a run is invalid, so such a refusal is a violation. */
+    void answered(Packet packet, Answer answer) {
+        String type = packet.attributes().getOrDefault("Acct-Status-Type", "Access-Request");
+        if (answer.refusal() != null) {
+            log(packet.line(), () -> "<- " + type + " refused: " + answer.refusal());
+        } else if (packet.isAccessRequest()) {
+            log(packet.line(), () -> "<- Access-Accept " + answer.attributes());
+        }
+        if (answer.refusal() == Reason.INVARIANT_BROKEN || answer.refusal() == Reason.INVALID_FIELD) {
+            violated(Violation.Kind.UNEXPECTED_ANSWER, packet.line(), null, type + " failed");
+        }
     }
 }

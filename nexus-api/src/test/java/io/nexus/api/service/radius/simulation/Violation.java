@@ -13,6 +13,8 @@ record Violation(Kind kind, String description) {
         LEASE_NEVER_ENDED,
         VALID_LOGIN_REFUSED,
         POLICY_IGNORED,
+        RUNNING_SESSION_UNANSWERED,
+        LOCKED_OUT_AFTER_RESTART,
         UNEXPECTED_ANSWER
     }
 }

@@ -1,0 +1,117 @@
+package io.nexus.api.service.radius.simulation;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * The three paths from impatient BNGs to the cluster. A <em>path</em> is a node's UDP endpoint, or a FreeRADIUS server in
+ * front of one node. All reports of a session take one path, and a login takes any.
+ */
+final class AccountingPaths {
+    private static final int NONE = -1;
+    private static final int DETECTION_MILLIS = 10_000;
+
+    private final Run run;
+    private final EventLoop loop;
+    private final SimulatedCluster cluster;
+    private final RunningSessions checker;
+    private final Outages outages;
+    private final List<RadiusEndpoint> endpoints = new ArrayList<>();
+    private final Map<String, Integer> pathBySession = new HashMap<>();
+    private final Map<AccessLine, Double> lossByLine = new HashMap<>();
+    private int failedPath = NONE;
+    private long failureMillis;
+    /** The cut-off node to which the BNGs have moved the sessions of the next path. */
+    private int failoverPath = NONE;
+
+    AccountingPaths(Run run, SimulatedCluster cluster, RunningSessions checker, Outages outages) {
+        this.run = run;
+        this.loop = run.loop();
+        this.cluster = cluster;
+        this.checker = checker;
+        this.outages = outages;
+        for (SimulatedNode node : cluster.nodes()) {
+            boolean usesUdp = !run.isp().releasedConfiguration() && loop.chance(0.5);
+            endpoints.add(new RadiusEndpoint(loop, node, run.isp(), "n" + endpoints.size(), usesUdp));
+        }
+    }
+
+    /** One path delivers nothing for this long, while its node stays in the cluster. */
+    void failPath(long millis) {
+        int path = anyPath();
+        run.trace().log(null, () -> "path n" + path + " fails for " + millis + " ms");
+        failedPath = path;
+        failureMillis = millis;
+        loop.after(millis, () -> failedPath = NONE);
+    }
+
+    void cutOffNode(long millis) {
+        int path = anyPath();
+        run.trace().log(null, () -> "node n" + path + " is cut off for " + millis + " ms");
+        SimulatedNode node = cluster.nodes().get(path);
+        node.cutOff();
+        failoverPath = loop.chance(0.5) ? path : NONE;
+        loop.after(DETECTION_MILLIS, cluster::detectFailures);
+        loop.after(millis, () -> {
+            node.reconnect();
+            failoverPath = NONE;
+            cluster.detectFailures();
+        });
+    }
+
+    /** Loses this share of the line's reports, however many in a row. The BNG gets an answer, so its session goes on. */
+    void loseReports(AccessLine line, double share, long millis) {
+        lossByLine.put(line, share);
+        loop.after(millis, () -> lossByLine.remove(line));
+    }
+
+    void receive(Packet packet, Consumer<Answer> bng) {
+        boolean isReport = packet.line() != null && !packet.isAccessRequest();
+        int path = isReport ? pathOf(packet) : anyPath();
+        if (isReport && loop.chance(lossByLine.getOrDefault(packet.line(), 0.0))) {
+            run.trace().log(packet.line(), () -> "dropped " + packet.attributes());
+            checker.lost(packet);
+            bng.accept(Answer.BUFFERED);
+        } else if (path == failedPath && !Outages.spares(packet, failureMillis)) {
+            run.trace().reached(Scenario.PATH_FAILED);
+        } else if (!outages.drops(packet)) {
+            deliver(packet, path, bng);
+        }
+    }
+
+    private int anyPath() {
+        return loop.between(0, endpoints.size() - 1);
+    }
+
+    private int pathOf(Packet report) {
+        int own = pathBySession.computeIfAbsent(report.session(), session -> anyPath());
+        return failoverPath != NONE && own == (failoverPath + 1) % endpoints.size() ? failoverPath : own;
+    }
+
+    private void deliver(Packet packet, int path, Consumer<Answer> bng) {
+        run.trace().received(packet, " at n" + path);
+        checker.received(packet);
+        long receivedMillis = loop.now();
+        var unused = endpoints
+                .get(path)
+                .ask(packet, receivedMillis)
+                .thenAccept(answer -> loop.after(0, packet, () -> {
+                    run.trace().answered(packet, answer);
+                    checker.answered(packet, answer);
+                    SimulatedNode node = cluster.nodes().get(path);
+                    if (!answer.isTransient()) {
+                        bng.accept(answer);
+                    } else if (endpoints.get(path).mayAcknowledge(packet, receivedMillis)) {
+                        if (node.isCutOff()) {
+                            run.trace().reached(Scenario.ACKNOWLEDGED_BY_CUT_OFF_NODE);
+                        }
+                        bng.accept(Answer.BUFFERED);
+                    } else {
+                        checker.unanswered(packet, node.replicatedUntilMillis());
+                    }
+                }));
+    }
+}

@@ -1,0 +1,32 @@
+package io.nexus.api.service.radius.simulation;
+
+import io.nexus.api.service.Requests;
+import io.nexus.statemachine.model.AllocPolicy;
+import io.nexus.statemachine.model.HoldPolicy;
+import java.util.List;
+import java.util.Map;
+
+/** The policies of all pools of one run. */
+record PoolSettings(Requests.Terms terms, boolean hasBlocks) {
+    static final PoolSettings DEFAULT = new PoolSettings(Requests.Terms.DEFAULT, false);
+
+    static PoolSettings random(EventLoop loop) {
+        AllocPolicy selection = loop.oneOf(List.of(AllocPolicy.values()));
+        HoldPolicy hold = loop.oneOf(List.of(HoldPolicy.values()));
+        long holdSeconds = loop.oneOf(List.of(0L, 30L, hold == HoldPolicy.STRICT ? 120L : 3_600L));
+        long quarantineSeconds = loop.chance(0.2) ? 20 : 0;
+        return new PoolSettings(
+                new Requests.Terms(
+                        selection, hold, holdSeconds, quarantineSeconds, null, null, 0, null, false, List.of(), null),
+                loop.chance(0.4));
+    }
+
+    /** A block has four addresses or prefixes, so a smaller pool has no blocks. */
+    Requests.NewPool pool(String id, String cidr, int prefixLength, int ttlSeconds) {
+        int blockLength = (prefixLength == 0 ? 32 : prefixLength) - 2;
+        boolean fits = Integer.parseInt(cidr.substring(cidr.indexOf('/') + 1)) <= blockLength;
+        Requests.PoolOptions options = new Requests.PoolOptions("", false, "", hasBlocks && fits ? blockLength : 0);
+        return new Requests.NewPool(
+                id, cidr, prefixLength, "", List.of(), List.of(), "", ttlSeconds, Map.of(), terms, 0, options);
+    }
+}
