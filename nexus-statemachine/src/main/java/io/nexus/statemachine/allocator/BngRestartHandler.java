@@ -76,7 +76,7 @@ final class BngRestartHandler {
         Suspicion suspicion = infer(lease, command);
         SessionList sessions = transaction.sessions(lease);
         boolean endsOwnSession = sessions
-                .take(session -> BngIndex.isIndexed(session)
+                .takeByInference(session -> BngIndex.isIndexed(session)
                         && session.bng().equals(command.bng())
                         && isBeforeRestart(session, command))
                 .stream()

@@ -307,11 +307,12 @@ final class ReportHandler {
         if (isStop && timer.isOlderThanLogin(result)) {
             matches.add(new LeaseMatch(subscriber, binding, result.session().login(), false, true));
         } else if (isStop) {
-            Suspicion suspicion = rules.provesEnd(reference)
-                    ? null
-                    : transaction.suspects().infer(Suspicion.Cause.PARTIAL_STOP, report.bng(), pool, row);
             tracker.close(result.session());
             context.writer.write(lease, sessions.toUsage(binding));
+            Suspicion suspicion =
+                    rules.provesEnd(reference) && !isInDoubt(lease.row().usage())
+                            ? null
+                            : transaction.suspects().infer(Suspicion.Cause.PARTIAL_STOP, report.bng(), pool, row);
             boolean isInUse = lease.row().usage().isInUse(sessions::isLive);
             if (wasInUse) {
                 context.writer.endIfUnused(lease, EndReason.RELEASED, suspicion);
@@ -413,6 +414,10 @@ final class ReportHandler {
                 && rules.isOfEndedLease(former.suspicion().lease(), former.endedAtMillis(), reference, isKnown);
     }
 
+    private boolean isInDoubt(LeaseUsage usage) {
+        return transaction.guard().liveness(pool).isInDoubt(usage);
+    }
+
     private void stopSuspect(UnitState unit, Reference reference) {
         LeaseUsage usage = Objects.requireNonNull(unit.suspicion()).lease().usage();
         Binding binding = usage.binding();
@@ -430,7 +435,7 @@ final class ReportHandler {
         }
         tracker.close(result.session());
         LeaseUsage rest = sessions.toUsage(binding);
-        if (rest.isInUse(sessions::isLive)) {
+        if (rest.isInUse(sessions::isLive) || rest.foreignUseUntilMillis() != 0 || isInDoubt(rest)) {
             transaction
                     .suspects()
                     .update(unit, suspicion -> suspicion.withUsage(rest, transaction.incarnation(), transaction.seq()));

@@ -93,7 +93,8 @@ final class SuspectAddresses {
         LeaseUsage.Binding binding = usage.binding();
         usage = haveStopped || binding == null
                 ? LeaseUsage.NONE
-                : new LeaseUsage(binding.at(lease.row().attachment().gateway()), usage.sessions());
+                : new LeaseUsage(
+                        binding.at(lease.row().attachment().gateway()), usage.sessions(), usage.inferredAtMillis());
         transaction.replace(lease, continuing(lease.row(), lease.row().generation(), ended, usage));
     }
 

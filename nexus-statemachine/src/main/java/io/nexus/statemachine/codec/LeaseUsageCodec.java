@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Encodes a {@link LeaseUsage} and its parts, for rows and commands. Part of the durable format.
  *
  * <pre>
- * usage    | has binding: bool | [binding] | count: vint | sessions... |
+ * usage    | flags: u8 | [inferred at: vint] | [binding] | count: vint | sessions... |
+ *          flags: bit 0 has a binding, bit 1 has the time of an inference
  * binding  | line | leases: vint | has IPv4: bool | shortest lease: vint | gateway hash: u32 |
  * line     | mask of known components: vint | each known component: u64 |
  * session  | flags: u8 | [bng] | id | related | [login: u64] | [attempt: u64] | links | seen at | expires - seen | [timing] |
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class LeaseUsageCodec {
+    private static final int HAS_BINDING = 0x01;
+    private static final int HAS_INFERENCE = 0x02;
     private static final int STATE_MASK = 0x0f;
     private static final int SAME_BNG = 0x10;
     private static final int HAS_LOGIN = 0x20;
@@ -45,7 +48,10 @@ public final class LeaseUsageCodec {
 
     public static void write(ByteWriter writer, LeaseUsage usage) {
         Binding binding = usage.binding();
-        writer.bool(binding != null);
+        writer.u8((binding != null ? HAS_BINDING : 0) | (usage.inferredAtMillis() != 0 ? HAS_INFERENCE : 0));
+        if (usage.inferredAtMillis() != 0) {
+            writer.vint(usage.inferredAtMillis());
+        }
         if (binding != null) {
             writeBinding(writer, binding);
         }
@@ -59,13 +65,15 @@ public final class LeaseUsageCodec {
 
     /** Throws {@link MalformedBytes} or IllegalArgumentException. */
     public static LeaseUsage read(ByteReader reader) {
-        Binding binding = reader.bool() ? readBinding(reader) : null;
+        int flags = reader.vint(HAS_BINDING | HAS_INFERENCE);
+        long inferredAt = (flags & HAS_INFERENCE) != 0 ? reader.vint() : 0;
+        Binding binding = (flags & HAS_BINDING) != 0 ? readBinding(reader) : null;
         int count = reader.vint(LeaseUsage.SESSIONS_MAX);
         List<AccountingSession> sessions = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             sessions.add(readSession(reader, i == 0 ? null : sessions.get(i - 1).bng()));
         }
-        return new LeaseUsage(binding, sessions);
+        return new LeaseUsage(binding, sessions, inferredAt);
     }
 
     private static void writeSession(ByteWriter writer, AccountingSession session, @Nullable Bng previous) {

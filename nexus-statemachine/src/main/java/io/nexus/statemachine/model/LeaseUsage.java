@@ -13,8 +13,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param binding null if no login or report has bound the lease to a line
  * @param sessions in the order of their last packets
+ * @param inferredAtMillis when the lease last dropped a session that may still be up; 0 if never. Needs feature level 3.
  */
-public record LeaseUsage(@Nullable Binding binding, List<AccountingSession> sessions) {
+public record LeaseUsage(
+        @Nullable Binding binding,
+        List<AccountingSession> sessions,
+        @Internal long inferredAtMillis) {
     public static final int SESSIONS_MAX = 16;
     public static final LeaseUsage NONE = new LeaseUsage(null, List.of());
 
@@ -49,6 +53,11 @@ public record LeaseUsage(@Nullable Binding binding, List<AccountingSession> sess
         }
     }
 
+    public LeaseUsage(@Nullable Binding binding, List<AccountingSession> sessions) {
+        this(binding, sessions, 0);
+    }
+
+    @Internal
     public LeaseUsage {
         sessions = List.copyOf(sessions);
         if (sessions.size() > SESSIONS_MAX) {
@@ -87,6 +96,9 @@ public record LeaseUsage(@Nullable Binding binding, List<AccountingSession> sess
 
     /** The lowest feature level at which a row may store this. */
     public int requiredFeatureLevel() {
+        if (inferredAtMillis != 0) {
+            return FeatureLevel.LEVEL_3;
+        }
         int level = binding == null ? FeatureLevel.LEVEL_1 : binding.line().requiredFeatureLevel();
         for (AccountingSession session : sessions) {
             if (session.isDisplaced() || session.timing().path() != SessionTiming.UNMEASURED) {

@@ -423,4 +423,27 @@ class RadiusSilenceHttpTest extends RadiusSessionTestBase {
         other.report("Interim-Update").report("Stop");
         assertThat(RadiusLine.holder(http, holder.ip())).isEmpty();
     }
+
+    @Test
+    void stopOfOneSession_provesNothingAboutAnotherThatHasLapsed() {
+        RadiusLine line = user(1).up();
+        RadiusLine silent =
+                user(1).with(ID, "other", "Framed-IP-Address", line.ip()).report("Start");
+        pass(1, 60, line, silent);
+        pass(5, 60, line);
+
+        assertThat(line.report("Stop").leased()).containsExactly(false);
+        assertThat(http.get("/api/v1/explain?ip=" + line.ip()).body()).contains("SUSPECT");
+    }
+
+    @Test
+    void stopOfTheHolder_provesNothingAboutAConflictingSession() {
+        RadiusLine line = user(1).up();
+        user(2).accounting("Start", "Framed-IP-Address", line.ip());
+        http.cluster.passSeconds(10);
+        RadiusLine.restart(http, "NAS-Identifier", "bng-1", "NAS-IP-Address", "192.0.2.1");
+        line.report("Stop");
+
+        assertThat(http.get("/api/v1/explain?ip=" + line.ip()).body()).contains("SUSPECT");
+    }
 }

@@ -17,4 +17,9 @@ public final class ClockLiveness extends SessionLiveness {
     public boolean isLive(AccountingSession session) {
         return !session.hasLapsed(nowMillis());
     }
+
+    @Override
+    protected boolean leavesDoubt(AccountingSession session) {
+        return false;
+    }
 }

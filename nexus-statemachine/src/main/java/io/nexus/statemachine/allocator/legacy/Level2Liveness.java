@@ -18,4 +18,9 @@ final class Level2Liveness extends SessionLiveness {
     protected boolean wasPathHeard(AccountingSession session, BngRow bng, long millis) {
         return true;
     }
+
+    @Override
+    protected boolean leavesDoubt(AccountingSession session) {
+        return false;
+    }
 }

@@ -43,7 +43,8 @@ public final class DisplacedSessions {
                             boolean isDisplaced = session.isUser() && !(own.equals(line) && session.isAt(bng));
                             return session.withTiming(session.timing().withDisplacedLine(isDisplaced ? own : null));
                         })
-                        .toList());
+                        .toList(),
+                usage.inferredAtMillis());
     }
 
     /** Binds the lease to a line that reports, or else to the line of the latest login. */

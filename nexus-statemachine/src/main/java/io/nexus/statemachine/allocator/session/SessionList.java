@@ -18,10 +18,12 @@ import org.jspecify.annotations.Nullable;
 public final class SessionList {
     private final List<AccountingSession> sessions;
     private final SessionLiveness liveness;
+    private long inferredAtMillis;
 
     public SessionList(LeaseUsage usage, SessionLiveness liveness) {
         this.sessions = new ArrayList<>(usage.sessions());
         this.liveness = liveness;
+        this.inferredAtMillis = usage.inferredAtMillis();
     }
 
     public boolean isLive(AccountingSession session) {
@@ -59,6 +61,15 @@ public final class SessionList {
         return taken;
     }
 
+    /** Like {@link #take}, for sessions that may still be up. The Stop of another one then proves no end of the lease. */
+    public List<AccountingSession> takeByInference(Predicate<AccountingSession> test) {
+        List<AccountingSession> taken = take(test);
+        if (any(taken, liveness::leavesDoubt)) {
+            inferredAtMillis = liveness.nowMillis();
+        }
+        return taken;
+    }
+
     /** Removes the oldest matching session and returns it; null if none matches. */
     public @Nullable AccountingSession takeOldest(Predicate<AccountingSession> test) {
         for (int i = 0; i < sessions.size(); i++) {
@@ -76,11 +87,12 @@ public final class SessionList {
     /** Drops the lapsed sessions and fits the rest into a row. */
     public LeaseUsage toUsage(LeaseUsage.@Nullable Binding binding) {
         List<AccountingSession> live = matching(liveness::isLive);
-        sessions.removeIf(session -> !liveness.isLive(session) && !countsForBundle(session, live));
+        takeByInference(session -> !liveness.isLive(session) && !countsForBundle(session, live));
         while (sessions.size() > LeaseUsage.SESSIONS_MAX) {
             makeRoom();
         }
-        return DisplacedSessions.bindByPrecedence(new LeaseUsage(binding, sessions));
+        return DisplacedSessions.bindByPrecedence(
+                new LeaseUsage(binding, sessions, binding == null ? 0 : inferredAtMillis));
     }
 
     private static boolean countsForBundle(AccountingSession session, List<AccountingSession> live) {

@@ -6,6 +6,7 @@ import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.BngPaths;
@@ -65,6 +66,17 @@ public class SessionLiveness {
         }
         boolean hasWaitedEnough = isOverLimit(session) && nowMillis - guard.outageEndedMillis() >= leaseMillis;
         return !hasWaitedEnough && (bng == null || !hasMissedReports(session, bng, leaseMillis));
+    }
+
+    /** True if the session may be up although Nexus takes it for ended. A redial of its line removes that doubt. */
+    protected boolean leavesDoubt(AccountingSession session) {
+        return session.isReporting() && session.timing().path() != SessionTiming.SUPERSEDED;
+    }
+
+    /** True if the lease has dropped such a session, within the time for which an address stays suspect. */
+    public boolean isInDoubt(LeaseUsage usage) {
+        return usage.inferredAtMillis() != 0
+                && nowMillis - usage.inferredAtMillis() < guard.limits().silenceMillis();
     }
 
     public boolean isOverLimit(AccountingSession session) {
