@@ -31,6 +31,7 @@ final class RealNasSystemTest {
         lab.start(dir, PppoeNas.Server.PPPD, false);
         connectSubscribers();
         killMaster();
+        hangUp();
         loseQuorum();
         crashNas();
     }
@@ -97,6 +98,10 @@ final class RealNasSystemTest {
         lab.assertSessionsIntact();
 
         lab.nas().connect("dan");
+    }
+
+    /** Only pppd sends its Stop at once. l2tpns keeps reporting for minutes after a subscriber has hung up. */
+    private void hangUp() throws IOException {
         String address = lab.nas().sessions().get("cid");
         lab.nas().hangUp("cid");
         await("the Stop releases the lease")
@@ -112,7 +117,7 @@ final class RealNasSystemTest {
         lab.keepalived().awaitNotWritable(survivor);
         lab.awaitInterimUpdates("ann");
         lab.bng().awaitReports();
-        assertThat(lab.nas().sessions()).containsOnlyKeys("ann", "bob", "dan");
+        assertThat(lab.nas().sessions()).containsKeys("ann", "bob", "dan").doesNotContainKey("eve");
 
         lab.startNodes(List.of(node));
         lab.nas().awaitOnline("eve");
