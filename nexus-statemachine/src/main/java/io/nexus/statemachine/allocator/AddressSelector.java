@@ -320,7 +320,11 @@ final class AddressSelector {
         }
         return switch (former.kind()) {
             case DECLINED -> Rejections.declined(pool, unit);
-            case SUSPECT -> rejection(pool, unit, former.withoutSuspicion(), holder);
+            // Another line of the user name may have taken the former identity.
+            case SUSPECT ->
+                former.holder().subscriber().equals(holder.subscriber())
+                        ? null
+                        : rejection(pool, unit, former.withoutSuspicion(), holder);
             case RESTING -> Rejections.quarantined(pool, unit);
             case YIELDING ->
                 former.holder().equals(holder) || former.restedAtMillis() <= now

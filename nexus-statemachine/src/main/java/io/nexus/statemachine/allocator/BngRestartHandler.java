@@ -10,6 +10,7 @@ import io.nexus.statemachine.model.AccountingSession.State;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.ReportTiming;
+import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.Suspicion;
 import java.util.List;
@@ -85,6 +86,9 @@ final class BngRestartHandler {
             sessions.take(session -> session.state() == State.INHERITED
                     && session.isAt(command.bng())
                     && isBeforeRestart(session, command));
+            // An overdue session at the line's former BNG would keep the address from the line itself.
+            sessions.take(session -> session.timing().path() == SessionTiming.SUPERSEDED
+                    && session.hasLapsed(transaction.clockMillis()));
         }
         writer.write(lease, sessions.toUsage(lease.row().usage().binding()));
         return endsOwnSession && writer.endIfUnused(lease, EndReason.GATEWAY_RELEASED, suspicion);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -165,5 +166,20 @@ class RadiusLeftoverLeaseHttpTest extends RadiusSessionTestBase {
 
         assertThat(clone.leased()).containsExactly(false, true);
         assertThat(line.login(ID, "again").prefix()).isEqualTo(own);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, false", "2, true"})
+    void lateDuplicateOfALogin_givesNoAddressToACloneThatReusesItsId(int level, boolean isDoubled) {
+        http.cluster.router.featureLevel(level);
+        RadiusLine line = line("cpe", 1).up();
+        http.cluster.passSeconds(2);
+        line.with(ID, "next").up();
+        http.cluster.passSeconds(2);
+        line.login(ID, "S1");
+
+        RadiusLine clone = line("cpe", 1).login("NAS-Port-Id", "eth 1/1/2");
+
+        assertThat(clone.ip().equals(line.ip())).isEqualTo(isDoubled);
     }
 }

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that a wrong inference doubles no address. A lease lasts 180 s, and a /29 has five addresses. */
 class RadiusSuspectHttpTest extends RadiusSessionTestBase {
     private static final String DELAY = "Acct-Delay-Time";
+    private static final String REMOTE_ID = "ADSL-Agent-Remote-Id";
     private static final String SOURCE = "Packet-Src-IP-Address";
 
     private int newcomers = 100;
@@ -258,5 +259,63 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
         pass(5, 60, neighbour);
 
         assertThat(line.leased()).containsExactly(!isRedial);
+    }
+
+    @Test
+    void realRestart_letsALineWithANewRemoteIdIntoAFullPool() {
+        up(3, "p");
+        onCircuit(1).up();
+        RadiusLine line = onCircuit(2).up();
+        String own = line.ip();
+
+        accountingOn();
+
+        assertThat(line.login(ID, "again", REMOTE_ID, "fast").ip()).isEqualTo(own);
+    }
+
+    @Test
+    void login_findsALeaseThatOnlySuspendedExpiryKeeps() {
+        RadiusLine first = onCircuit(1).up();
+        RadiusLine line = onCircuit(2).login();
+        String own = line.ip();
+        http.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(FeatureLevel.LEVEL_3, true));
+
+        pass(5, 60, first);
+
+        assertThat(line.login(REMOTE_ID, "fast").ip()).isEqualTo(own);
+    }
+
+    private RadiusLine onCircuit(int number) {
+        return line("cpe", number)
+                .query("pool_id=p")
+                .with("ADSL-Agent-Circuit-Id", "circuit" + number, REMOTE_ID, "slow");
+    }
+
+    @Test
+    void realRestart_returnsAStaticAddress_whoseIdentityAnotherLineHasTaken() {
+        http.pool("q", "10.2.0.0/29", "\"hold_policy\":\"strict\"");
+        RadiusLine fixed = line("cpe", 1).query("pool_id=q").login("reply:Framed-IP-Address", "10.2.0.5");
+        accountingOn();
+        line("cpe", 2).query("pool_id=q").up();
+
+        assertThat(fixed.access(ID, "again", "reply:Framed-IP-Address", "10.2.0.5")
+                        .status())
+                .isEqualTo(200);
+    }
+
+    @Test
+    void realRestart_letsInALineThatCameFromASilentBng() {
+        up(4, "p");
+        String own = user(1, "p")
+                .with("NAS-Identifier", "bng-2", "NAS-IP-Address", "192.0.2.2")
+                .up()
+                .ip();
+        http.cluster.passSeconds(200);
+        RadiusLine moved = user(1, "p").with(ID, "moved").up();
+
+        accountingOn();
+
+        assertThat(moved.leased()).containsExactly(false);
+        assertThat(moved.login(ID, "again").ip()).isEqualTo(own);
     }
 }

@@ -22,6 +22,11 @@ class Level2LoginRules extends LoginRules {
     Level2LoginRules(LoginAttempt login, Attachment attachment) {
         this(new LineMatcher(login, attachment) {
             @Override
+            protected boolean isIdReusedOnOtherPort(AccessLine line, List<AccountingSession> users) {
+                return false;
+            }
+
+            @Override
             protected LineRule matchLapsed(AllocationRow lease, boolean isNameShared, SessionLiveness liveness) {
                 return LineRule.UNUSED;
             }
@@ -46,5 +51,10 @@ class Level2LoginRules extends LoginRules {
     @Override
     public long preference(LeaseUsage usage) {
         return 0;
+    }
+
+    @Override
+    public boolean isOwnWhileSuspended(AllocationRow lease, boolean isNameShared, SessionLiveness liveness) {
+        return false;
     }
 }

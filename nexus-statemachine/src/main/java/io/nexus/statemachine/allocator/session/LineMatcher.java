@@ -189,10 +189,21 @@ public class LineMatcher {
                     || (isSameCircuit
                             && (line.isSameButForRemoteId(other) || hasReportedSinceAllLogins(session, users)));
             if (isSameRequest && isCurrent && session.isUser() && session.isAt(login.bng())) {
-                return mayBeLine;
+                return mayBeLine && !isIdReusedOnOtherPort(line, users);
             }
         }
         return false;
+    }
+
+    /**
+     * True if the login comes from another port, and the line has logged in under another id too. A late duplicate can make
+     * an ended session look like the line's latest, although the BNG has given its id to a clone.
+     */
+    protected boolean isIdReusedOnOtherPort(AccessLine line, List<AccountingSession> users) {
+        return !login.sessionId().isEmpty()
+                && differ(line.portId(), login.line().portId())
+                && !agree(line.agentCircuit(), login.line().agentCircuit())
+                && any(users, other -> other.loginAtMillis() != 0 && !other.id().equals(login.sessionId()));
     }
 
     /**

@@ -164,6 +164,12 @@ public class LoginRules {
                                 .isSameLine());
     }
 
+    /** True if a leader that has suspended expiry takes the lease for the line's. A node does not know of the suspension. */
+    public boolean isOwnWhileSuspended(AllocationRow lease, boolean isNameShared, SessionLiveness liveness) {
+        return matcher.match(lease, isNameShared, false, liveness.withoutInference())
+                .isSameLine();
+    }
+
     /** True if the login takes the lease from logins that have not started; see {@link DisplacedSessions}. */
     public boolean displaces(AllocationRow lease, SessionLiveness liveness) {
         return matcher.match(lease, true, true, liveness) == LineRule.ABANDONED_LOGIN;
@@ -204,6 +210,8 @@ public class LoginRules {
             return SuspectClaim.OWN_LINE;
         }
         return rule == LineRule.NO_PROOF
+                        || matcher.match(lease, isNameShared, true, liveness.withoutInference())
+                                == LineRule.MAC_AND_CIRCUIT
                         || ((rule == LineRule.OTHER_PORT || rule == LineRule.OTHER_REMOTE_ID) && isOnlyLine)
                 ? SuspectClaim.POSSIBLY_OWN
                 : SuspectClaim.OTHER_LINE;

@@ -203,6 +203,14 @@ public class LoginPlan {
                 }
             }
         }
+        for (StoredUnit unit : units) {
+            AllocationRow lease = unit.lineLease();
+            if (lease != null
+                    && !ordered.contains(lease.holder())
+                    && rules.isOwnWhileSuspended(lease, isNameShared, liveness(unit))) {
+                ordered.add(lease.holder());
+            }
+        }
         return new ArrayList<>(ordered);
     }
 
