@@ -19,7 +19,8 @@ import java.util.List;
  * <ol>
  *   <li>Whatever is lost, no other line gets an address in use while its pool or group has a free or softly held one. A
  *       request for a static address is served, and {@link Lookalikes} remain excluded.
- *   <li>A lease in use ends only after unlimited loss, after an Accounting-On, or before its first report is committed.
+ *   <li>A lease in use ends only after unlimited loss, after an Accounting-On, or while none of its running
+ *       sessions has committed a report with the line's remote id.
  *       A failed path, a cut-off node or a long interval therefore causes no duplicate even in a full pool.
  *   <li>With the same exceptions, a node answers each Interim-Update of a session whose first report has reached its replica.
  *   <li>After a real restart, every line that was online gets back in at its first attempt. The one-line policy may still

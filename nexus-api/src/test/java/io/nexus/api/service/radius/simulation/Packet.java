@@ -65,6 +65,10 @@ record Packet(
 
     /** Identifies the accounting session of a report, unless the BNG reuses its id. */
     String session() {
-        return bng.name() + attributes.get("Acct-Session-Id");
+        return bng.name() + sessionId();
+    }
+
+    String sessionId() {
+        return attributes.get("Acct-Session-Id");
     }
 }

@@ -110,7 +110,9 @@ final class RunningSessions implements Checker {
     }
 
     private boolean mayLoseLease(Connection connection) {
-        return isMisreported(connection) || !committedMillis.containsKey(connection);
+        return isMisreported(connection)
+                || committedMillis.getOrDefault(connection, Map.of()).keySet().stream()
+                        .noneMatch(connection::hasSession);
     }
 
     private boolean isMisreported(Connection connection) {
@@ -144,18 +146,26 @@ final class RunningSessions implements Checker {
                 && mayLoseLease(user.connection())) {
             granted(address, packet); // a line of the same user name takes over the lease, so no new lease begins
         }
-        if (!packet.isAccessRequest() && !packet.isStop() && answer.refusal() == null && isOfRunningSession(packet)) {
+        if (!packet.isAccessRequest()
+                && !packet.isStop()
+                && answer.refusal() == null
+                && isOfRunningSession(packet)
+                && !hasFormerRemoteId(packet)) {
             committedMillis
                     .computeIfAbsent(packet.line().connection(), first -> new HashMap<>())
-                    .putIfAbsent(packet.session(), loop.now());
+                    .putIfAbsent(packet.sessionId(), loop.now());
         }
+    }
+
+    /** A report that a re-authentication with a new remote id has overtaken looks like another line's. */
+    private static boolean hasFormerRemoteId(Packet report) {
+        String current = report.line().remoteId();
+        return !report.attributes().getOrDefault(Bng.REMOTE_ID, current).equals(current);
     }
 
     private static boolean isOfRunningSession(Packet report) {
         Connection connection = report.line() == null ? null : report.line().connection();
-        return connection != null
-                && connection.bng().equals(report.bng())
-                && connection.hasSession(report.attributes().get("Acct-Session-Id"));
+        return connection != null && connection.bng().equals(report.bng()) && connection.hasSession(report.sessionId());
     }
 
     /** A node could not commit the packet, and stays silent. Its replica is complete up to the given time. */
@@ -163,7 +173,7 @@ final class RunningSessions implements Checker {
         if (packet.isInterimUpdate() && isOfRunningSession(packet)) {
             Connection connection = packet.line().connection();
             long committed =
-                    committedMillis.getOrDefault(connection, Map.of()).getOrDefault(packet.session(), Long.MAX_VALUE);
+                    committedMillis.getOrDefault(connection, Map.of()).getOrDefault(packet.sessionId(), Long.MAX_VALUE);
             if (committed < replicatedUntilMillis && !isMisreported(connection)) {
                 trace.violated(
                         Kind.RUNNING_SESSION_UNANSWERED,

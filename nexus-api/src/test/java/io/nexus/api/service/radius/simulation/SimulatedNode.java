@@ -79,7 +79,10 @@ final class SimulatedNode {
         Lookups lagging = new LaggingLookups(
                 run, new ScanningLookups(replica, allPools, leaders, LocalCluster.SEGMENTS), atLeaders, isUnreachable);
         LongSupplier nanoClock = () -> TimeUnit.MILLISECONDS.toNanos(run.loop().now());
-        SteadyCluster view = new SteadyCluster(LocalCluster.NODE, LocalCluster.plan());
+        SteadyCluster view = new SteadyCluster(
+                LocalCluster.NODE,
+                LocalCluster.plan(),
+                () -> Math.max(0, run.loop().now() - cutOffMillis));
         CommandIds ids = new CommandIds((number + 1L) << 48);
         PoolResolver poolResolver = new PoolResolver(directory, directory.catalogueDirectory(), router, ids, nanoClock);
         contexts = new CallContextFactory(directory, poolResolver, ids);
