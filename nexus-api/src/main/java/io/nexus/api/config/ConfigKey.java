@@ -152,7 +152,8 @@ public enum ConfigKey {
             "leases.silent_bng_max",
             ValueKind.duration("0s", "8760h"),
             "168h",
-            "How long RADIUS leases outlast their expiry time while their BNG sends no Interim-Updates."),
+            "How long RADIUS leases outlast their expiry time while their BNG sends no Interim-Updates, and how"
+                    + " long an address stays suspect afterwards."),
     OUTAGE_GRACE(
             "leases.outage_grace",
             ValueKind.duration("0s", "24h"),

@@ -105,7 +105,7 @@ record RadiusLine(Radclient client, Map<String, String> attributes) {
     void accountingOn(String... names) {
         Map<String, String> bng = new LinkedHashMap<>(attributes);
         bng.keySet().retainAll(List.of(names));
-        new RadiusLine(client, bng).report("Accounting-On");
+        new RadiusLine(client, bng).with("Acct-Delay-Time", "0").report("Accounting-On");
     }
 
     private RadiusLine report(String type) {

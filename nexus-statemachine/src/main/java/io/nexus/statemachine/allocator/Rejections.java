@@ -116,6 +116,15 @@ final class Rejections {
                     "Pool %s is exhausted: its free addresses are part of a wider prefix that a session uses.",
                     poolId);
         }
+        if (pool.holds().suspectCount() > 0) {
+            return Rejected.because(
+                    Reason.POOL_EXHAUSTED,
+                    "Pool %s is exhausted: %d allocated, and %d kept for sessions that may still be up.%s",
+                    poolId,
+                    pool.allocated(),
+                    pool.holds().suspectCount(),
+                    nextAvailable(waitMillis));
+        }
         int reserved = pool.reservations().size();
         return pool.holds().count() == 0 && reserved == 0
                 ? Rejected.because(
@@ -130,9 +139,11 @@ final class Rejections {
                         pool.allocated(),
                         pool.holds().count(),
                         reserved == 0 ? "" : ", " + reserved + " reserved",
-                        waitMillis == 0
-                                ? ""
-                                : " The next address is available in " + (waitMillis + 999) / 1_000 + " s.");
+                        nextAvailable(waitMillis));
+    }
+
+    private static String nextAvailable(long waitMillis) {
+        return waitMillis == 0 ? "" : " The next address is available in " + (waitMillis + 999) / 1_000 + " s.";
     }
 
     /** Rejects a request to a full pool with a pending BNG release, whose units may become free or go on hold. */

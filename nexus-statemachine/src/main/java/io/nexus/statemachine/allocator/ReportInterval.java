@@ -18,7 +18,7 @@ record ReportInterval(Kind kind, long millis) {
     static final long STANDARD_MILLIS_MIN = 60_000;
 
     /** After a shorter time, a report may be a retransmission or may be triggered by an event. */
-    private static final long MILLIS_MIN = 45_000;
+    static final long MILLIS_MIN = 45_000;
 
     enum Kind {
         /** The measurement continues until a later report. */

@@ -138,6 +138,10 @@ final class ReportTimer implements SessionTimer {
             }
             isOnTime = measured.kind() == ReportInterval.Kind.ON_TIME;
             record(measured, previous);
+            boolean isShort = observedMillis < ReportInterval.MILLIS_MIN;
+            if (isShort && !rules.countsShortGap(row, isOnTime && !before.isMeasured())) {
+                observedMillis = 0;
+            }
         } else {
             measuredAt = Math.max(measuredAt, sentAt);
         }

@@ -324,12 +324,12 @@ public final class UnitReader {
             case PARTIAL_STOP -> "a Stop came that may have ended only another address family, link or service";
             case RESTART -> "the BNG sent Accounting-On or Accounting-Off";
         };
-        String explanation =
-                "possibly still used by " + former.holder().subscriber() + (bng.isEmpty() ? "" : " at " + bng)
-                        + "; the lease ended because " + inference
-                        + (reservedUntil == 0 ? "" : "; reserved for that line until " + formatTime(reservedUntil))
-                        + "; until " + formatTime(former.freeAtMillis())
-                        + ", another line gets it only if no other address is left";
+        String explanation = "possibly still used by " + former.holder().subscriber()
+                + (bng.isEmpty() ? "" : " at " + bng)
+                + "; the lease ended because " + inference
+                + (reservedUntil == 0 ? "" : "; reserved for what may be that line until " + formatTime(reservedUntil))
+                + "; until " + formatTime(former.freeAtMillis())
+                + ", another line gets it only if no other address is left";
         return new Description(
                 State.SUSPECT,
                 former.holder(),

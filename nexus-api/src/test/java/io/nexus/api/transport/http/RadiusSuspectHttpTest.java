@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.RowKeys;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -317,5 +319,36 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
 
         assertThat(moved.leased()).containsExactly(false);
         assertThat(moved.login(ID, "again").ip()).isEqualTo(own);
+    }
+
+    @Test
+    void partialStop_givesTheAddressToNoOtherPortOfTheName() {
+        RadiusLine line =
+                user(1, "p").with("Calling-Station-Id", "", "NAS-Port-Id", "").up();
+        String first = line.report("Stop", "Framed-IP-Address", "").ip();
+        assertThat(line.with(ID, "again")
+                        .up()
+                        .report("Stop", "Framed-IP-Address", "")
+                        .ip())
+                .isEqualTo(first);
+
+        assertThat(line.with(ID, "other", "NAS-Port", "6").up().ip()).isNotEqualTo(first);
+    }
+
+    @Test
+    void chattySession_doesNotSetTheIntervalOfItsBng() {
+        RadiusLine[] lines = up(4, "p").toArray(RadiusLine[]::new);
+        pass(1, 60, lines);
+        pass(10, 6, lines[0]);
+
+        int instance = http.cluster.directory.byId("p").instance();
+        List<Long> observed = new ArrayList<>();
+        http.cluster
+                .store
+                .segment(http.cluster.directory.byInstance(instance).segment())
+                .scan(
+                        RowKeys.allOf(RowKeys.BNG),
+                        (key, value) -> observed.add(BngRow.decode(value).observedMillis()));
+        assertThat(observed).containsExactly(60_000L);
     }
 }

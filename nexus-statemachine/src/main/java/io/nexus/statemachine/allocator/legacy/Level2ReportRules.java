@@ -4,6 +4,7 @@ import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.allocator.session.ReportRules;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.SessionReport;
+import io.nexus.statemachine.rows.BngRow;
 
 /** What feature level 2 does differently with a report. */
 class Level2ReportRules extends ReportRules {
@@ -38,5 +39,10 @@ class Level2ReportRules extends ReportRules {
     @Override
     public boolean tracksPath() {
         return false;
+    }
+
+    @Override
+    public boolean countsShortGap(BngRow bng, boolean isFirstOfSession) {
+        return true;
     }
 }

@@ -205,14 +205,21 @@ public class LoginRules {
         AllocationRow lease = suspicion.lease();
         LineRule rule = matcher.match(lease, isNameShared, false, liveness.withoutInference());
         boolean isOnlyLine = !isNameShared && lease.holder().iaid() == 0;
-        if (rule.isSameLine()
-                || (rule == LineRule.NO_PROOF && isOnlyLine && suspicion.cause() == Suspicion.Cause.PARTIAL_STOP)) {
+        AccessLine line = lease.usage().lines().get(0);
+        boolean isAlike = rule == LineRule.NO_PROOF
+                && line.equals(login.line())
+                && suspicion.bng().mayBe(login.bng());
+        if (rule.isSameLine() || (isAlike && isOnlyLine && suspicion.cause() == Suspicion.Cause.PARTIAL_STOP)) {
             return SuspectClaim.OWN_LINE;
         }
+        boolean hasSameId = line.hasSameDevice(login.line())
+                || AccessLine.agree(line.agentCircuit(), login.line().agentCircuit());
         return rule == LineRule.NO_PROOF
                         || matcher.match(lease, isNameShared, true, liveness.withoutInference())
                                 == LineRule.MAC_AND_CIRCUIT
-                        || ((rule == LineRule.OTHER_PORT || rule == LineRule.OTHER_REMOTE_ID) && isOnlyLine)
+                        || ((rule == LineRule.OTHER_PORT || rule == LineRule.OTHER_REMOTE_ID)
+                                && isOnlyLine
+                                && hasSameId)
                 ? SuspectClaim.POSSIBLY_OWN
                 : SuspectClaim.OTHER_LINE;
     }

@@ -9,6 +9,7 @@ import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.BngRow;
 import java.util.Objects;
 import java.util.function.Function;
 
@@ -110,5 +111,13 @@ public class ReportRules {
                 || rule == ReportRule.SAME_SESSION_ID
                 || report.beganAtMillis() + SessionTracker.CLOCK_SLACK_MILLIS < endedAtMillis;
         return rule.matches() && (refined.isNamed() || (refined != Reference.REPLACED && isOld && !hasOtherLease));
+    }
+
+    /**
+     * True if an unusually short gap between two reports counts as the BNG's interval, which new sessions are asked for.
+     * Each session counts once, so that a chatty one cannot outvote the others.
+     */
+    public boolean countsShortGap(BngRow bng, boolean isFirstOfSession) {
+        return isFirstOfSession || bng.observedMillis() == 0 || bng.leases() <= 2;
     }
 }
