@@ -318,13 +318,14 @@ final class AddressSelector {
         if (former == null || former.freeAtMillis() <= now) {
             return null;
         }
+        if (former.suspicion() != null) {
+            // Another line of the user name may have taken the former identity.
+            return former.holder().subscriber().equals(holder.subscriber())
+                    ? null
+                    : rejection(pool, unit, former.withoutSuspicion(), holder);
+        }
         return switch (former.kind()) {
             case DECLINED -> Rejections.declined(pool, unit);
-            // Another line of the user name may have taken the former identity.
-            case SUSPECT ->
-                former.holder().subscriber().equals(holder.subscriber())
-                        ? null
-                        : rejection(pool, unit, former.withoutSuspicion(), holder);
             case RESTING -> Rejections.quarantined(pool, unit);
             case YIELDING ->
                 former.holder().equals(holder) || former.restedAtMillis() <= now

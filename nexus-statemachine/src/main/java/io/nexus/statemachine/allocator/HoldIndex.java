@@ -89,12 +89,13 @@ final class HoldIndex {
     void add(long unit, FormerRow former) {
         Invariant.check(units.checkedAdd((int) unit), "unit %d is already in the hold index", unit);
         count++;
+        if (former.suspicion() != null) {
+            suspect.add(unit, former.reusableAtMillis());
+            suspectCount++;
+            flipRestart(unit, former);
+            return;
+        }
         switch (former.kind()) {
-            case SUSPECT -> {
-                suspect.add(unit, former.reusableAtMillis());
-                suspectCount++;
-                flipRestart(unit, former);
-            }
             case KEPT -> kept.add(unit, former.freeAtMillis());
             case YIELDING, RESTING -> yielding.add(unit, former.restedAtMillis());
             case DECLINED -> {}
@@ -104,12 +105,13 @@ final class HoldIndex {
     void remove(long unit, FormerRow former) {
         Invariant.check(units.checkedRemove((int) unit), "unit %d is not in the hold index", unit);
         count--;
+        if (former.suspicion() != null) {
+            suspect.remove(unit, former.reusableAtMillis());
+            suspectCount--;
+            flipRestart(unit, former);
+            return;
+        }
         switch (former.kind()) {
-            case SUSPECT -> {
-                suspect.remove(unit, former.reusableAtMillis());
-                suspectCount--;
-                flipRestart(unit, former);
-            }
             case KEPT -> kept.remove(unit, former.freeAtMillis());
             case YIELDING, RESTING -> yielding.remove(unit, former.restedAtMillis());
             case DECLINED -> {}

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param seq the seq of the change set that ended the allocation
  * @param heldMillis the hold time, during which the previous holder has priority
  * @param restMillis the quarantine time after the hold, during which no new holder gets the unit
- * @param suspicion null unless the kind is SUSPECT
+ * @param suspicion null unless a session may still use the address. Such a row has the kind RESTING, because the right to
+ *     return belongs to a line and not to an identity.
  */
 public record FormerRow(
         Kind kind,
@@ -57,9 +58,7 @@ public record FormerRow(
         /** The previous holder has another address; the unit is only quarantined. */
         RESTING,
         /** The previous holder declined the address because it was in use. */
-        DECLINED,
-        /** A session may still use the address, so it goes last. Its line may return, whatever its identity. */
-        SUSPECT;
+        DECLINED;
 
         /** Returns true if the previous holder gets the unit back on request. */
         public boolean isForItsOwner() {
@@ -82,7 +81,7 @@ public record FormerRow(
 
     @Internal
     public FormerRow {
-        if ((kind == Kind.SUSPECT) != (suspicion != null)) {
+        if (suspicion != null && kind != Kind.RESTING) {
             throw new IllegalArgumentException("a former allocation has a suspicion that contradicts its kind");
         }
         if ((causalLength & 1) != 0 || causalLength < 0 || incarnation < 0 || seq < 0) {
@@ -116,7 +115,7 @@ public record FormerRow(
     @Internal
     public FormerRow withSuspicion(Suspicion next) {
         return new FormerRow(
-                Kind.SUSPECT, owner, causalLength, incarnation, seq, endedAtMillis, heldMillis, restMillis, next);
+                Kind.RESTING, owner, causalLength, incarnation, seq, endedAtMillis, heldMillis, restMillis, next);
     }
 
     /** Returns the hold that a suspect row would be after a proven end. */

@@ -7,7 +7,6 @@ import io.nexus.statemachine.codec.MalformedBytes;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.rows.FormerRow.Kind;
 import java.util.Arrays;
-import java.util.EnumSet;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +28,7 @@ class FormerRowTest {
 
     @Test
     void decoded_everyKind_isWhatWasEncoded() {
-        for (Kind kind : EnumSet.range(Kind.KEPT, Kind.DECLINED)) {
+        for (Kind kind : Kind.values()) {
             for (Identity owner : new Identity[] {Identity.of("a"), new Identity("CPE-ü", new byte[] {1, 2}, -2)}) {
                 FormerRow row = row(kind, owner);
                 assertThat(UnitRow.decode(row.encode())).isEqualTo(row);
@@ -67,7 +66,7 @@ class FormerRowTest {
     void indexRule_leadsOwnersToWhatTheyMayComeBackTo_andCountsNone() {
         NexusIndexRule rule = new NexusIndexRule();
         byte[] key = RowKeys.allocation(1, 2);
-        for (Kind kind : EnumSet.range(Kind.KEPT, Kind.DECLINED)) {
+        for (Kind kind : Kind.values()) {
             byte[] value = row(kind, Identity.of("müller")).encode();
             assertThat(rule.subscriberHash(key, value).isPresent()).isEqualTo(kind.isForItsOwner());
             assertThat(rule.isLive(key, value)).isFalse();
