@@ -107,7 +107,8 @@ final class RadiusCountersTest {
                 .addAllNodes(nodes.stream().map(NodeCounters::getNode).toList())
                 .build();
 
-        assertThat(CutOverCheck.obstacles(report, new CutOverCheck.Leases(List.of(), ""), Set.of(), nowMillis))
+        assertThat(CutOverCheck.obstacles(
+                        report, new CutOverCheck.Leases(List.of(), List.of(), ""), Set.of(), nowMillis))
                 .map(RadiusObstacle::getMessage)
                 .containsExactly(
                         "The counts lack the nodes that did not answer: n2 (no longer a member).",
