@@ -1,5 +1,8 @@
 package io.nexus.statemachine.allocator;
 
+import static io.nexus.statemachine.allocator.session.Loops.any;
+import static io.nexus.statemachine.allocator.session.Loops.filter;
+
 import io.nexus.statemachine.allocator.session.SessionList;
 import io.nexus.statemachine.allocator.session.SessionTracker;
 import io.nexus.statemachine.command.Outcome;
@@ -76,22 +79,30 @@ final class BngRestartHandler {
     private boolean endSessions(UnitState lease, EndBngSessions command) {
         Suspicion suspicion = infer(lease, command);
         SessionList sessions = transaction.sessions(lease);
-        boolean endsOwnSession = sessions
-                .takeByInference(session -> BngIndex.isIndexed(session)
+        List<AccountingSession> ended = filter(
+                sessions.takeByInference(session -> BngIndex.isIndexed(session)
                         && session.bng().equals(command.bng())
-                        && isBeforeRestart(session, command))
-                .stream()
-                .anyMatch(session -> session.state() != State.FOREIGN);
+                        && isBeforeRestart(session, command)),
+                session -> session.state() != State.FOREIGN);
+        boolean endsOwnSession = !ended.isEmpty();
         if (endsOwnSession) { // the ended session confirms at which BNG the unrecorded ones were
             sessions.take(session -> session.state() == State.INHERITED
                     && session.isAt(command.bng())
                     && isBeforeRestart(session, command));
-            // An overdue session at the line's former BNG would keep the address from the line itself.
-            sessions.take(session -> session.timing().path() == SessionTiming.SUPERSEDED
-                    && session.hasLapsed(transaction.clockMillis()));
+            if (suspicion != null) {
+                sessions.take(session -> isLeftBehind(session, ended));
+            }
         }
         writer.write(lease, sessions.toUsage(lease.row().usage().binding()));
         return endsOwnSession && writer.endIfUnused(lease, EndReason.GATEWAY_RELEASED, suspicion);
+    }
+
+    /** True for an overdue session or login at the line's former BNG, which would keep the address from the line itself. */
+    private boolean isLeftBehind(AccountingSession session, List<AccountingSession> ended) {
+        boolean isEarlier = session.isPending()
+                ? any(ended, later -> later.loginAtMillis() > session.seenAtMillis())
+                : session.timing().path() == SessionTiming.SUPERSEDED;
+        return isEarlier && session.hasLapsed(transaction.clockMillis());
     }
 
     private boolean isBeforeRestart(AccountingSession session, EndBngSessions command) {

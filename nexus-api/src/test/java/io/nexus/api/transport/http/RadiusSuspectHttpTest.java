@@ -305,13 +305,12 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
                 .isEqualTo(200);
     }
 
-    @Test
-    void realRestart_letsInALineThatCameFromASilentBng() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void realRestart_letsInALineThatCameFromASilentBng(boolean hadStarted) {
         up(4, "p");
-        String own = user(1, "p")
-                .with("NAS-Identifier", "bng-2", "NAS-IP-Address", "192.0.2.2")
-                .up()
-                .ip();
+        RadiusLine before = user(1, "p").with("NAS-Identifier", "bng-2", "NAS-IP-Address", "192.0.2.2");
+        String own = (hadStarted ? before.up() : before.login()).ip();
         http.cluster.passSeconds(200);
         RadiusLine moved = user(1, "p").with(ID, "moved").up();
 
