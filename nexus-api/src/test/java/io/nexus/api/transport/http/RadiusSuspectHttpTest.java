@@ -267,7 +267,7 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
     void realRestart_letsALineWithANewRemoteIdIntoAFullPool() {
         up(3, "p");
         onCircuit(1).up();
-        RadiusLine line = onCircuit(2).up();
+        RadiusLine line = onCircuit(2).with("Calling-Station-Id", "").up();
         String own = line.ip();
 
         accountingOn();

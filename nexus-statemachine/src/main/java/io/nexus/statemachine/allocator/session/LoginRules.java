@@ -214,9 +214,11 @@ public class LoginRules {
         }
         boolean hasSameId = line.hasSameDevice(login.line())
                 || AccessLine.agree(line.agentCircuit(), login.line().agentCircuit());
+        boolean isRelabelled = rule == LineRule.OTHER_PORT || rule == LineRule.OTHER_REMOTE_ID;
+        boolean isSameCircuit = AccessLine.agree(
+                lease.usage().lines().get(0).agentCircuit(), login.line().agentCircuit());
         return rule == LineRule.NO_PROOF
-                        || matcher.match(lease, isNameShared, true, liveness.withoutInference())
-                                == LineRule.MAC_AND_CIRCUIT
+                        || (isRelabelled && (isOnlyLine || isSameCircuit))
                         || ((rule == LineRule.OTHER_PORT || rule == LineRule.OTHER_REMOTE_ID)
                                 && isOnlyLine
                                 && hasSameId)
