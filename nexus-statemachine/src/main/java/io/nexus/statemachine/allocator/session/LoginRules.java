@@ -212,16 +212,10 @@ public class LoginRules {
         if (rule.isSameLine() || (isAlike && isOnlyLine && suspicion.cause() == Suspicion.Cause.PARTIAL_STOP)) {
             return SuspectClaim.OWN_LINE;
         }
-        boolean hasSameId = line.hasSameDevice(login.line())
+        boolean hasSameId = (isOnlyLine && line.hasSameDevice(login.line()))
                 || AccessLine.agree(line.agentCircuit(), login.line().agentCircuit());
         boolean isRelabelled = rule == LineRule.OTHER_PORT || rule == LineRule.OTHER_REMOTE_ID;
-        boolean isSameCircuit = AccessLine.agree(
-                lease.usage().lines().get(0).agentCircuit(), login.line().agentCircuit());
-        return rule == LineRule.NO_PROOF
-                        || (isRelabelled && (isOnlyLine || isSameCircuit))
-                        || ((rule == LineRule.OTHER_PORT || rule == LineRule.OTHER_REMOTE_ID)
-                                && isOnlyLine
-                                && hasSameId)
+        return rule == LineRule.NO_PROOF || (isRelabelled && hasSameId)
                 ? SuspectClaim.POSSIBLY_OWN
                 : SuspectClaim.OTHER_LINE;
     }
