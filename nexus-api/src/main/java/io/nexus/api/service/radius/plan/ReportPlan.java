@@ -140,7 +140,9 @@ public class ReportPlan {
             if (report != null
                     && !packet.report.is(Flag.STOP)
                     && !any(holder.leases(), lease -> areOfOneKind(lease.pool(), unit.pool()) && listsSession(lease))) {
-                reports.putIfAbsent(unit.pool().spec().id(), report.continued());
+                // The replica may lag behind a login that has taken the address back.
+                String poolId = unit.pool().spec().id();
+                reports.putIfAbsent(poolId, isOnlyOfItsKind(poolId, reports.keySet()) ? report : report.continued());
             }
         }
         return reports;
