@@ -364,7 +364,11 @@
                       <include>io.nexus.api.consensus.FatalHandler</include>
                       <include>io.nexus.api.tls.TlsSettings</include>
                     </includes>
-                    <excludes><exclude>@io.nexus.crdt.Internal</exclude></excludes>
+                    <excludes>
+                      <exclude>@io.nexus.crdt.Internal</exclude>
+                      <exclude>io.nexus.statemachine.allocator.legacy</exclude>
+                      <exclude>io.nexus.statemachine.allocator.session</exclude>
+                    </excludes>
                   </parameter>
                 </configuration>
               </execution>

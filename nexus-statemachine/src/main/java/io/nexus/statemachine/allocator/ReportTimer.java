@@ -2,6 +2,7 @@ package io.nexus.statemachine.allocator;
 
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
+import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.session.LineMatcher;
 import io.nexus.statemachine.allocator.session.ReportRules;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies the timing of one report: to its session, and to the row of its BNG. Lives for one command.
  */
+@Internal // the API comparison cannot load the internal interface of an unmarked class
 final class ReportTimer implements SessionTimer {
     private static final long RECLAIM_SECONDS_MAX = TimeUnit.DAYS.toSeconds(2);
     /** Acct-Delay-Time omits the time that a packet spends in the network, which is less than this. */
