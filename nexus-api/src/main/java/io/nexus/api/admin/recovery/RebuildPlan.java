@@ -152,6 +152,19 @@ record RebuildPlan(
                         .anyMatch(replica -> hasStarted(decided, replica) || hasInitialRows(decided, replica));
     }
 
+    /** True if the segment looks lost, but a majority of a decided group is reachable and may just be creating it. */
+    boolean mayBeStarting() {
+        Incarnation next = decided;
+        return verdict == Verdict.LOST
+                && next != null
+                && replicas.stream().noneMatch(replica -> hasStarted(next, replica))
+                && replicas.stream()
+                                .filter(replica ->
+                                        replica.reachable() && next.members().contains(replica.nodeId()))
+                                .count()
+                        > next.members().size() / 2;
+    }
+
     private static boolean hasStarted(Incarnation decided, ReplicaReport replica) {
         return replica.position() != null && positionOf(replica).incarnation() >= decided.number();
     }

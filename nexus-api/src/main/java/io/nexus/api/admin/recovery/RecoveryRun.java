@@ -58,6 +58,7 @@ import org.jspecify.annotations.Nullable;
 final class RecoveryRun implements RecoverySequencer.Steps {
     private static final long COMMAND_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long GROUP_START_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(90);
+    private static final long GROUP_CREATION_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
     private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     /**
      * The timeout for the local replicas to catch up while other segments are waiting. The final attempt waits longer.
@@ -142,6 +143,12 @@ final class RecoveryRun implements RecoverySequencer.Steps {
     @Override
     public RebuildPlan replan(int segment) {
         RebuildPlan plan = plans(List.of(segment)).get(0);
+        // A group that starts would change the rows from which a further incarnation has to begin.
+        long deadlineNanos = System.nanoTime() + GROUP_CREATION_TIMEOUT_NANOS;
+        while (plan.mayBeStarting() && System.nanoTime() - deadlineNanos < 0) {
+            LockSupport.parkNanos(POLL_INTERVAL_NANOS);
+            plan = plans(List.of(segment)).get(0);
+        }
         if (plan.verdict() == RebuildPlan.Verdict.HEALTHY) {
             reportProgress(plan.segment(), "has regained its quorum and needs no recovery: " + plan.reason());
         }

@@ -131,6 +131,19 @@ class RebuildPlanTest {
                 .isEqualTo(Verdict.HEALTHY);
     }
 
+    @Test
+    void decidedGroupThatNoMemberReportsYet_mayBeStarting_unlessItsMajorityIsGone() {
+        List<ReplicaReport> replicas = List.of(gone("a"), gone("b"), copy("c", 5, 0));
+        Incarnation reachable = new Incarnation(1, 2, 5, at(1, 9, 5), List.of("c"), true);
+        Incarnation gone = new Incarnation(1, 2, 5, at(1, 9, 5), List.of("b"), true);
+        assertThat(RebuildPlan.of(1, reachable.members(), replicas, "", 2, reachable)
+                        .mayBeStarting())
+                .isTrue();
+        assertThat(RebuildPlan.of(1, gone.members(), replicas, "", 2, gone).mayBeStarting())
+                .isFalse();
+        assertThat(plan(gone("a"), gone("b"), copy("c", 5, 1)).mayBeStarting()).isFalse();
+    }
+
     /** The first of them was forgotten with the catalogue, and its group may be there still. */
     @Test
     void twoRecoveries_neverGiveOneNumber_alsoIfTheCatalogueWasRebuiltBetweenThem() {
