@@ -337,7 +337,7 @@
               <environmentVariables><NEXUS_PROFILE>/dev/null</NEXUS_PROFILE><NEXUS_API_KEY/><XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME></environmentVariables>
               <argLine>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${test.jvm}</argLine>
               <forkCount>${system.forks}</forkCount>
-              <!-- This order starts the longest classes first: those in subpackages, then Upgrade and SecurityMigration. -->
+              <!-- This order starts the longest classes first: those in subpackages, then Upgrade. -->
               <runOrder>reversealphabetical</runOrder>
               <redirectTestOutputToFile>false</redirectTestOutputToFile>
               <trimStackTrace>false</trimStackTrace>

@@ -19,11 +19,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Moves a plaintext cluster under load to TLS and authentication, in three rounds of rolling restarts. */
+@Tag("release")
 class SecurityMigrationSystemTest {
     private static final Duration READY = Duration.ofMinutes(2);
     private static final int SESSIONS_PER_STEP = 6;
