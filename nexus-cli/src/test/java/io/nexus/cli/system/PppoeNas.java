@@ -88,8 +88,8 @@ final class PppoeNas implements AutoCloseable {
                 acctserver %1$s:1813
                 radius_timeout 3
                 radius_retries 5
-                servers /run/work/servers
-                dictionary /run/work/dictionary
+                servers /run/nas/servers
+                dictionary /run/nas/dictionary
                 mapfile /dev/null
                 seqfile /run/radius.seq
                 login_tries 1
