@@ -50,7 +50,7 @@ class CommandSequenceProperties {
     }
 
     private static void assertFound(SegmentFlaw flaw, boolean promisesAlone, TestReporter reporter) {
-        long first = System.nanoTime();
+        long first = BaseSeed.get();
         AtomicLong seed = new AtomicLong(first);
         while (seed.get() < first + FLAW_SEQUENCES_MAX && !isFound(flaw, seed.get(), promisesAlone)) {
             seed.incrementAndGet();
