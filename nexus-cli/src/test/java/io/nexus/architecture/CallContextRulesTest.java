@@ -25,7 +25,7 @@ import io.nexus.api.service.radius.session.SessionRecordCloser;
 import io.nexus.statemachine.command.Command;
 
 /** Keeps a request from reaching pools by any way other than the {@link CallContext} that access control gives it. */
-@AnalyzeClasses(packages = "io.nexus.api", importOptions = MainClasses.class)
+@AnalyzeClasses(packages = "io.nexus", importOptions = MainClasses.class)
 class CallContextRulesTest {
     private static final DescribedPredicate<JavaClass> SERVICES = DescribedPredicate.describe(
             "have a method that takes a CallContext",
