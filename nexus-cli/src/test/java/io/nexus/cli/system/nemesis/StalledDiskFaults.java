@@ -12,6 +12,7 @@ import io.nexus.cli.system.nemesis.Fault.Reach;
 import io.nexus.cli.system.nemesis.Fault.Trait;
 import io.nexus.cli.system.nemesis.HealthProbe.Signals;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,7 +25,9 @@ final class StalledDiskFaults {
     /** The longest pause in a segment that the victim does not lead. */
     private static final Duration UNINTERRUPTED = Duration.ofSeconds(2);
 
-    private static final Duration STALL = Patience.ofSeconds(22);
+    /** {@link Patience} extends the stall only for a cluster that has missed the strict {@link #REACTION}. */
+    private static final Duration STALL = Duration.ofSeconds(22);
+
     private static final long POLL_MILLIS = 500;
 
     private StalledDiskFaults() {}
@@ -64,7 +67,7 @@ final class StalledDiskFaults {
             boolean reported = false;
             boolean violated = false;
             for (Duration age = Duration.ZERO;
-                    age.compareTo(STALL) < 0;
+                    age.compareTo(Patience.of(STALL)) < 0;
                     age = Duration.ofNanos(System.nanoTime() - start)) {
                 // A membership change or the leader balancer can still hand a segment to the victim.
                 led.addAll(segmentsLedBy(victimId, admin));
@@ -77,6 +80,11 @@ final class StalledDiskFaults {
                     scene.report()
                             .violation(victim.name() + " does not report its stalled disk after " + age.toMillis()
                                     + " ms: " + signals);
+                }
+                if (age.compareTo(STALL) >= 0
+                        && signals.showStall()
+                        && Collections.max(segments.longestPauses().values()) <= REACTION.toMillis()) {
+                    break;
                 }
                 scene.letLoadRun(POLL_MILLIS);
             }
