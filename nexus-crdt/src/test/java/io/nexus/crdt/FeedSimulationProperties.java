@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * true; when faults stop, all are level. {@code -Dnexus.seeds=N} runs more.
  */
 class FeedSimulationProperties {
-    private static final int SEEDS = Integer.getInteger("nexus.seeds", 400);
+    private static final int SEEDS = Integer.getInteger("nexus.seeds", Rounds.scaled(400));
     private static final int FLAWED_SEEDS = 400;
     private static final int ENOUGH = 4;
     private static final Set<SimFlaw> NONE = EnumSet.noneOf(SimFlaw.class);

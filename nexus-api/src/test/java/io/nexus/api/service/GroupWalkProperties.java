@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.v1.AllocateRequest;
+import io.nexus.crdt.Rounds;
 import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.GroupEntry;
@@ -45,7 +46,7 @@ final class GroupWalkProperties {
 
     @Test
     void calls_atOnce_neverEndWithTwoConfirmedAddresses() {
-        Seeded.forAll(ROUNDS, random -> run(random, false));
+        Seeded.forAll(Rounds.scaled(ROUNDS), random -> run(random, false));
     }
 
     /** What cannot find this flaw is too weak. */

@@ -2,6 +2,7 @@ package io.nexus.api.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.crdt.Rounds;
 import io.nexus.statemachine.model.Seeded;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -17,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * -Dnexus.seeds=N} runs more.
  */
 class PoolLifeProperties {
-    private static final int SEEDS = Integer.getInteger("nexus.seeds", 200);
+    private static final int SEEDS = Integer.getInteger("nexus.seeds", Rounds.scaled(200));
     private static final int FLAWED_SEEDS = 1_000;
 
     @Test

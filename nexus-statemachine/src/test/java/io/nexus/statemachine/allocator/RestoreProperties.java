@@ -2,6 +2,7 @@ package io.nexus.statemachine.allocator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.crdt.Rounds;
 import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.command.Outcome.Restored;
 import io.nexus.statemachine.command.RestoreCommand.RestoreRows;
@@ -42,7 +43,7 @@ class RestoreProperties {
 
     @Test
     void whatComesBack_isWhatItWas_howeverItIsSentAndRepeated() {
-        Seeded.forAll(300, random -> {
+        Seeded.forAll(Rounds.scaled(300), random -> {
             TestSegment source = used(new RandomCommands(random));
             endWhatIsDue(source);
             Backed backed = Backed.of(source);
@@ -91,7 +92,7 @@ class RestoreProperties {
     @Test
     void whatIsNewer_stays_andTheSameBackupChangesNothing() {
         int[] leftOut = {0};
-        Seeded.forAll(300, random -> {
+        Seeded.forAll(Rounds.scaled(300), random -> {
             RandomCommands commands = new RandomCommands(random);
             TestSegment source = used(commands);
             Backed backed = Backed.of(source);

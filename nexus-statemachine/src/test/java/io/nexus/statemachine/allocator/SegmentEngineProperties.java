@@ -2,6 +2,7 @@ package io.nexus.statemachine.allocator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.crdt.Rounds;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.Seeded;
 import java.util.Map;
@@ -57,7 +58,7 @@ class SegmentEngineProperties {
     /** What ids with another body do is not specified in every case, but nothing may break. */
     @Test
     void engine_withIdsUsedForOtherRequests_keepsItsInvariants() {
-        Seeded.forAll(30, random -> {
+        Seeded.forAll(Rounds.scaled(30), random -> {
             CollidingBatches run = new CollidingBatches(random, true);
             for (int i = 0; i < 120; i++) {
                 run.next();

@@ -3,6 +3,7 @@ package io.nexus.statemachine.allocator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.crdt.BaseSeed;
+import io.nexus.crdt.Rounds;
 import io.nexus.statemachine.codec.BatchCodec;
 import io.nexus.statemachine.codec.OutcomeCodec;
 import io.nexus.statemachine.command.Batch;
@@ -45,7 +46,7 @@ final class SessionReplicaProperties {
     private static final int BATCHES = 400;
 
     static LongStream seeds() {
-        return LongStream.range(BaseSeed.get(), BaseSeed.get() + 6);
+        return LongStream.range(BaseSeed.get(), BaseSeed.get() + Rounds.scaled(6));
     }
 
     @ParameterizedTest

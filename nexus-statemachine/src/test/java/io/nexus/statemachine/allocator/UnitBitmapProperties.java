@@ -2,6 +2,7 @@ package io.nexus.statemachine.allocator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.crdt.Rounds;
 import io.nexus.statemachine.model.Seeded;
 import java.util.BitSet;
 import java.util.SplittableRandom;
@@ -14,7 +15,7 @@ class UnitBitmapProperties {
 
     @Test
     void bitmap_agreesWithABitSet() {
-        Seeded.forAll(60, random -> {
+        Seeded.forAll(Rounds.scaled(60), random -> {
             int units = SIZES[random.nextInt(SIZES.length)];
             UnitBitmap bitmap = new UnitBitmap(units);
             BitSet model = new BitSet(units);

@@ -3,6 +3,7 @@ package io.nexus.statemachine.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nexus.crdt.Rounds;
 import io.nexus.statemachine.model.Seeded;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -17,13 +18,13 @@ class CodecProperties {
     @ParameterizedTest
     @MethodSource("codecs")
     void value_any_survivesTheRoundTrip(Codec<?> codec) {
-        Seeded.forAll(1_000, random -> roundTrip(codec, random));
+        Seeded.forAll(Rounds.scaled(1_000), random -> roundTrip(codec, random));
     }
 
     @ParameterizedTest
     @MethodSource("codecs")
     void bytes_cutAnywhereOrTooLong_areRefused(Codec<?> codec) {
-        Seeded.forAll(50, random -> {
+        Seeded.forAll(Rounds.scaled(50), random -> {
             byte[] bytes = codec.encoded(random);
             for (int length = 0; length < bytes.length; length++) {
                 byte[] cut = Arrays.copyOf(bytes, length);
@@ -37,7 +38,7 @@ class CodecProperties {
     @ParameterizedTest
     @MethodSource("codecs")
     void bytes_corrupted_areRefusedOrAnotherValue(Codec<?> codec) {
-        Seeded.forAll(3_000, random -> {
+        Seeded.forAll(Rounds.scaled(3_000), random -> {
             byte[] bytes = codec.encoded(random);
             for (int i = 1 + random.nextInt(4); i > 0; i--) {
                 bytes[random.nextInt(bytes.length)] = (byte) random.nextInt(256);
@@ -49,7 +50,7 @@ class CodecProperties {
     @ParameterizedTest
     @MethodSource("codecs")
     void bytes_random_areRefusedOrAValue(Codec<?> codec) {
-        Seeded.forAll(3_000, random -> {
+        Seeded.forAll(Rounds.scaled(3_000), random -> {
             byte[] bytes = new byte[1 + random.nextInt(100)];
             random.nextBytes(bytes);
             bytes[0] = 1;

@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.FoundingSimulation;
 import io.nexus.crdt.BaseSeed;
+import io.nexus.crdt.Rounds;
 import org.junit.jupiter.api.Test;
 
 /** Founding under faults, over many seeds. Repeat a failure with {@code -Dseed=<n> -Druns=1}. */
 final class FoundingProperties {
     private final long firstSeed = Long.getLong("seed", BaseSeed.get());
-    private final int runs = Integer.getInteger("runs", 200);
+    private final int runs = Integer.getInteger("runs", Rounds.scaled(200));
 
     @Test
     void founding_crashesAndLossyNetwork_givesOneClusterToAll() {
