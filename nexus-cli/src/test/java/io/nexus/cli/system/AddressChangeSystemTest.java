@@ -29,10 +29,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A single node of the first release moves and grows to three nodes, which then change ports and hosts. */
+@Tag("release")
 final class AddressChangeSystemTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 

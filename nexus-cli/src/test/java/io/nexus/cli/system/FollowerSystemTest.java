@@ -20,10 +20,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** More nodes than members: three nodes with one member for each segment, so that two of three follow by the feed. */
+@Tag("release")
 class FollowerSystemTest {
     private static final String POOL = "followed";
     private static final Duration LIMIT = Duration.ofSeconds(90);

@@ -22,10 +22,12 @@ import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A row changes on the disk of one node: the node finds out by itself, and has it right again a moment later. */
+@Tag("release")
 class RepairSystemTest {
     private static final String POOL = "damaged";
     private static final int SUBSCRIBERS = 200;

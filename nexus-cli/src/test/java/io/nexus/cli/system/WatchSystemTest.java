@@ -32,11 +32,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A watcher at nodes that follow the pool's segment by the feed, and are killed under it. */
 @SuppressWarnings("try")
+@Tag("release")
 class WatchSystemTest {
     private static final String POOL = "watched";
     private static final Duration LIMIT = Duration.ofSeconds(90);

@@ -18,10 +18,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The wall clocks of all nodes step together, so no majority can outvote the step. */
+@Tag("release")
 class ClockStepSystemTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final Duration SHORT_LEASE = Duration.ofSeconds(2);
