@@ -463,7 +463,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: nexus, severity: warning}
             exp_annotations:
-              summary: Silence ends no RADIUS session, because a node is down.
+              summary: Silence ends no RADIUS session, because a node is down or drops reports.
               runbook_url: docs/operations/runbook.md#nexussessionexpirysuspended
 
   - name: NexusBngNoInterimUpdates

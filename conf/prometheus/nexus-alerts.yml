@@ -225,7 +225,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Silence ends no RADIUS session, because a node is down.
+          summary: Silence ends no RADIUS session, because a node is down or drops reports.
           runbook_url: docs/operations/runbook.md#nexussessionexpirysuspended
 
       - alert: NexusBngNoInterimUpdates

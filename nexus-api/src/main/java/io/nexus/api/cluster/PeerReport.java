@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param leaderships the segments for which the peer has confirmed its leadership
  * @param replicas the peer's replica of each segment
  * @param endedCredentials the ids of the credentials that the peer knows to be recently revoked or expired
+ * @param dropsReports the peer has recently failed to commit a RADIUS Interim-Update
  */
 public record PeerReport(
         String nodeId,
@@ -24,7 +25,8 @@ public record PeerReport(
         Set<Integer> hosted,
         Map<Integer, Leadership> leaderships,
         Map<Integer, Replica> replicas,
-        Set<Long> endedCredentials) {
+        Set<Long> endedCredentials,
+        boolean dropsReports) {
 
     public PeerReport(
             String nodeId,
@@ -32,7 +34,7 @@ public record PeerReport(
             Set<Integer> hosted,
             Map<Integer, Leadership> leaderships,
             Map<Integer, Replica> replicas) {
-        this(nodeId, receivedNanos, hosted, leaderships, replicas, Set.of());
+        this(nodeId, receivedNanos, hosted, leaderships, replicas, Set.of(), false);
     }
 
     /**
@@ -91,6 +93,7 @@ public record PeerReport(
                 Set.copyOf(reply.getHostedList()),
                 Map.copyOf(leaderships),
                 Map.copyOf(replicas),
-                Set.copyOf(reply.getEndedCredentialsList()));
+                Set.copyOf(reply.getEndedCredentialsList()),
+                reply.getDropsReports());
     }
 }

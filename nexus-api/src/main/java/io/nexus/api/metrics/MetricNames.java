@@ -153,7 +153,7 @@ public final class MetricNames {
                     "Addresses freed by inference, by event: inferred, reused or disproved; every voting replica counts each",
                     "event",
                     "cause"),
-            gauge(EXPIRY_SUSPENDED, "1 while silence ends no RADIUS session, because a node is down"),
+            gauge(EXPIRY_SUSPENDED, "1 while silence ends no RADIUS session, because a node is down or drops reports"),
             gauge(
                     BNG_SILENT_PATHS,
                     "Nodes or RADIUS servers through which a reporting BNG's sessions no longer report",

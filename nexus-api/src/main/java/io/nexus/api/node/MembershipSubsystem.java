@@ -45,6 +45,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -186,6 +187,11 @@ public final class MembershipSubsystem implements AutoCloseable {
     /** Sets the source of the credential ids that heartbeat replies report as ended. */
     public void reportEndedCredentials(Supplier<List<Long>> ids) {
         handlers.heartbeats().reportEndedCredentials(ids);
+    }
+
+    /** Sets the source from which heartbeat replies tell whether this node drops RADIUS reports. */
+    public void announceDroppedReports(BooleanSupplier isAnyRecent) {
+        handlers.heartbeats().announceDroppedReports(isAnyRecent);
     }
 
     /** Starts to answer heartbeats. Call it once every component that {@link LocalState} consults exists. */

@@ -16,6 +16,7 @@ import io.nexus.api.service.access.CallContextFactory;
 import io.nexus.api.service.access.CredentialDirectory;
 import io.nexus.api.service.access.RevocationFence;
 import io.nexus.api.service.directory.StorePoolDirectory;
+import io.nexus.api.service.radius.DroppedReports;
 import io.nexus.api.service.search.SearchIndex;
 import io.nexus.api.tls.NodeTls;
 import io.nexus.api.watch.WatchHub;
@@ -56,4 +57,5 @@ record NodeBase(
         AuditLog auditLog,
         RadiusClientsReloader radiusClients,
         @Nullable NodeTls tls,
-        @Nullable PeerTls peerTls) {}
+        @Nullable PeerTls peerTls,
+        DroppedReports droppedReports) {}

@@ -30,6 +30,7 @@ import io.nexus.api.service.access.CredentialDirectory;
 import io.nexus.api.service.access.RevocationFence;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.directory.StorePoolDirectory;
+import io.nexus.api.service.radius.DroppedReports;
 import io.nexus.api.service.read.UnusedSegmentView;
 import io.nexus.api.service.search.SearchIndex;
 import io.nexus.api.tls.NodeTls;
@@ -140,7 +141,8 @@ final class NodeBaseFactory {
                 auditLog,
                 radiusClients,
                 tls,
-                peerTls);
+                peerTls,
+                new DroppedReports(System::nanoTime));
     }
 
     /** Returns null if this node has no certificate. */

@@ -102,6 +102,7 @@ public final class RaftSubsystem implements AutoCloseable {
      * @param topology supplies the current topology, or null while it is unknown
      * @param alive returns whether a node responds to this node's heartbeats
      * @param mayLead returns false for a drained node
+     * @param dropsReports returns whether a node has recently failed to commit a RADIUS Interim-Update
      * @param fatal ends the process
      * @param timestamps supplies the timestamps of the entries that this node proposes
      * @param random generates the ids of internal commands and the retry jitter; must be thread-safe
@@ -113,6 +114,7 @@ public final class RaftSubsystem implements AutoCloseable {
             Supplier<@Nullable ClusterPlan> topology,
             Predicate<String> alive,
             Predicate<String> mayLead,
+            Predicate<String> dropsReports,
             Meters meters,
             FatalHandler fatal,
             TimestampSource timestamps,
@@ -187,7 +189,7 @@ public final class RaftSubsystem implements AutoCloseable {
                 tuning.expiry(),
                 () -> featureLevel() < FeatureLevel.LEVEL_2
                         ? null
-                        : expiryLimits.at(featureLevel(), isAnyMemberDown(dependencies)),
+                        : expiryLimits.at(featureLevel(), mayMissReports(dependencies)),
                 metrics);
         snapshots = new SnapshotScheduler(groups, tuning.snapshots(), metrics);
         supervisor = new GroupSupervisor(groups, dependencies.topology, fatal, metrics);
@@ -403,9 +405,12 @@ public final class RaftSubsystem implements AutoCloseable {
         return NodeEntry.nameOf(nodeId, peers.others());
     }
 
-    /** A node that is out of touch may be acknowledging RADIUS reports that no leader sees. */
-    private static boolean isAnyMemberDown(Dependencies dependencies) {
+    /** A node that is out of touch or overloaded may be acknowledging RADIUS reports that no leader sees. */
+    private static boolean mayMissReports(Dependencies dependencies) {
         ClusterPlan plan = dependencies.topology.get();
-        return plan != null && plan.nodes().stream().anyMatch(node -> !dependencies.alive.test(node.nodeId()));
+        return plan != null
+                && plan.nodes().stream()
+                        .anyMatch(node -> !dependencies.alive.test(node.nodeId())
+                                || dependencies.dropsReports.test(node.nodeId()));
     }
 }

@@ -12,6 +12,7 @@ import io.nexus.api.admin.verify.Auditor;
 import io.nexus.api.admin.verify.ClusterAudit;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.LocalState;
+import io.nexus.api.cluster.PeerReport;
 import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.cluster.address.PeerChannels;
 import io.nexus.api.cluster.bootstrap.PeerServer;
@@ -144,6 +145,7 @@ final class RunningNode implements AutoCloseable {
         raft.checkAuthorsBy(base.fence());
         base.searchIndex().pauseUnder(raft::cpuPressure);
         membership.reportEndedCredentials(base.fence()::recentlyEnded);
+        membership.announceDroppedReports(base.droppedReports()::isAnyRecent);
         view = membership.view();
         recovery = newRecoveryContext(handoff);
         incarnationReconciler = new IncarnationReconciler(recovery);
@@ -420,6 +422,7 @@ final class RunningNode implements AutoCloseable {
                 topology::current,
                 this::alive,
                 this::mayLead,
+                this::dropsReports,
                 base.meters(),
                 fatal,
                 leaseClock,
@@ -444,5 +447,13 @@ final class RunningNode implements AutoCloseable {
     private boolean mayLead(String nodeId) {
         NodeStanding membershipState = topology.changes().membershipState(nodeId);
         return membershipState == NodeStanding.ACTIVE || membershipState == NodeStanding.JOINING;
+    }
+
+    private boolean dropsReports(String nodeId) {
+        if (nodeId.equals(self)) {
+            return base.droppedReports().isAnyRecent();
+        }
+        PeerReport report = membership.reports().report(nodeId);
+        return report != null && report.dropsReports();
     }
 }

@@ -2945,7 +2945,7 @@ components:
         total: {type: integer, description: 'The number of matching BNGs, including those beyond the limit.'}
         as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
         answered_by: {type: string}
-        expiry_suspended: {type: boolean, description: 'A node is down, so silence ends no session.'}
+        expiry_suspended: {type: boolean, description: 'A node is down or drops reports, so silence ends no session.'}
 
     RadiusReport:
       type: object

@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -342,5 +343,9 @@ final class MemberNode {
                 }
             }
         }
+    }
+
+    MembershipSubsystem subsystem() {
+        return Objects.requireNonNull(membership);
     }
 }

@@ -69,6 +69,19 @@ final class MembershipTest {
     }
 
     @Test
+    void heartbeatReplies_announceDroppedReports() {
+        MemberNode overloaded = nodes.get(1);
+        for (boolean drops : List.of(true, false)) {
+            overloaded.subsystem().announceDroppedReports(() -> drops);
+
+            await().atMost(LONG)
+                    .until(
+                            () -> nodes.get(0).subsystem().reports().report(overloaded.nodeId()),
+                            report -> report != null && report.dropsReports() == drops);
+        }
+    }
+
+    @Test
     void owner_clockIsHoursAhead_isNotWhatLeasesAreStampedBy() {
         MemberNode wrong = nodes.get(0);
         wrong.clockOffMillis = Duration.ofHours(3).toMillis();

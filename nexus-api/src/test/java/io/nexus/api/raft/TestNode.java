@@ -89,6 +89,7 @@ public final class TestNode implements Peers, AutoCloseable {
                 cluster::plan,
                 cluster::isAlive,
                 node -> true,
+                node -> false,
                 meters,
                 this::fatal,
                 TimestampSource.of(InstantSource.system()),

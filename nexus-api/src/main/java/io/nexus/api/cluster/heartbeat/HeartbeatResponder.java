@@ -16,6 +16,7 @@ import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.ClusterPlan;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -42,6 +43,7 @@ public final class HeartbeatResponder {
     private final LeaderListener leaderListener;
     private final LeaseClock clock;
     private volatile Supplier<List<Long>> endedCredentials = List::of;
+    private volatile BooleanSupplier dropsReports = () -> false;
 
     public HeartbeatResponder(
             LocalState self,
@@ -77,6 +79,11 @@ public final class HeartbeatResponder {
         endedCredentials = ids;
     }
 
+    /** Sets the source from which heartbeat replies tell whether this node drops RADIUS reports. */
+    public void announceDroppedReports(BooleanSupplier isAnyRecent) {
+        dropsReports = isAnyRecent;
+    }
+
     /** Returns the refusal of a node that the topology does not contain. */
     public static String notAMember(String nodeId, ClusterPlan plan) {
         return "node " + nodeId + NOT_A_MEMBER + plan.version() + ": was it replaced or removed?";
@@ -104,6 +111,7 @@ public final class HeartbeatResponder {
         if (!request.getProofOnly()) {
             reply.setWallMs(clock.wallMillis()).setLeaseClockMs(clock.publishedMillis());
             reply.addAllEndedCredentials(endedCredentials.get());
+            reply.setDropsReports(dropsReports.getAsBoolean());
             topology.current().groups().forEach(segment -> addSegmentReport(segment, request.getFrom(), reply));
         }
         return reply.build();

@@ -129,7 +129,7 @@ public final class BngQueryService {
         return BngSurvey.of(pools, directory, positions, clock.millis());
     }
 
-    /** True if silence ends no session in a pool of these BNGs, because its leader misses a node. Reads the store. */
+    /** True if silence ends no session in a pool of these BNGs, because its leader may miss reports. Reads the store. */
     boolean isExpirySuspended(List<BngStatus> bngs) {
         return bngs.stream()
                 .flatMap(bng -> bng.pools().stream())

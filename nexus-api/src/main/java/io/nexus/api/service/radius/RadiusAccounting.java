@@ -1,6 +1,9 @@
 package io.nexus.api.service.radius;
 
+import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
+import io.nexus.api.error.Problems;
+import io.nexus.api.error.StatusTable;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.session.SessionLogic;
@@ -12,9 +15,11 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class RadiusAccounting {
     private final RadiusLevels levels;
+    private final DroppedReports dropped;
 
-    public RadiusAccounting(RadiusLevels levels) {
+    public RadiusAccounting(RadiusLevels levels, DroppedReports dropped) {
         this.levels = levels;
+        this.dropped = dropped;
     }
 
     /**
@@ -31,7 +36,8 @@ public final class RadiusAccounting {
             RadiusPacket packet, String space, boolean ignoresRestarts, CallContext context) {
         SessionLogic logic = levels.current(context);
         return switch (packet.text("Acct-Status-Type")) {
-            case "Start", "1", "Interim-Update", "Alive", "3" -> logic.report(packet, false, space, context);
+            case "Start", "1" -> logic.report(packet, false, space, context);
+            case "Interim-Update", "Alive", "3" -> interimUpdate(logic, packet, space, context);
             case "Stop", "2" -> logic.report(packet, true, space, context);
             case "Accounting-On", "7", "Accounting-Off", "8" ->
                 !ignoresRestarts && packet.isWholeBngRestart()
@@ -42,6 +48,21 @@ public final class RadiusAccounting {
         };
     }
 
+    private CompletableFuture<Void> interimUpdate(
+            SessionLogic logic, RadiusPacket packet, String space, CallContext context) {
+        return Futures.guarded(() -> logic.report(packet, false, space, context))
+                .whenComplete((done, thrown) -> {
+                    if (thrown != null && isFaultOfCluster(Problems.of(thrown))) {
+                        dropped.record();
+                    }
+                });
+    }
+
+    /** A caller must not be able to suspend the expiry of other tenants' sessions with an invalid report. */
+    private static boolean isFaultOfCluster(Problem failure) {
+        return StatusTable.row(failure.reason()).http() >= 500;
+    }
+
     private CompletableFuture<Void> restart(SessionLogic logic, RadiusPacket packet, CallContext context) {
         levels.replicas().requirePoolOrRecentCatalogue(context.directory().all());
         return logic.restart(packet, context);
@@ -50,5 +71,10 @@ public final class RadiusAccounting {
     /** Returns the rule for reports whose commit is late or has failed. */
     public UncommittedReports uncommitted() {
         return levels.uncommitted();
+    }
+
+    /** Returns the record of drops. A transport adds the Interim-Updates that it never passes to {@link #report}. */
+    public DroppedReports dropped() {
+        return dropped;
     }
 }

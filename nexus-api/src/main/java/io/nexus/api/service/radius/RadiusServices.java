@@ -21,10 +21,11 @@ public record RadiusServices(RadiusAccess access, RadiusAccounting accounting) {
             BngReleaseService bngReleases,
             RecordService records,
             InstantSource clock,
-            RadiusCounters counters) {
+            RadiusCounters counters,
+            DroppedReports dropped) {
         RadiusLevels levels = new RadiusLevels(
                 allocations, lookups, pools, bngReleases, new RadiusSessions(records, clock), clock, counters);
         return new RadiusServices(
-                new RadiusAccess(allocations, pools, catalogue, levels), new RadiusAccounting(levels));
+                new RadiusAccess(allocations, pools, catalogue, levels), new RadiusAccounting(levels, dropped));
     }
 }

@@ -41,7 +41,8 @@ import java.util.stream.Stream;
  *   <li>a Start or Stop whose addresses lie in no pool, if its user has no lease.
  * </ul>
  *
- * <p>This needs feature level 3, at which leaders suspend expiry by silence while a member is down. Thread-safe, never blocks.
+ * <p>This needs feature level 3, at which leaders suspend expiry by silence while a member is down or has
+ * {@link DroppedReports}. Thread-safe, never blocks.
  */
 public final class UncommittedReports {
     /** A commit is late after this time. The rest of one second is for the timer's tick and the read of the replica. */

@@ -237,6 +237,11 @@ public final class ClusterDecisions implements RadiusDecisions {
                 : reports.uncommitted().mayAcknowledge(reportOf(request), client.space(), context);
     }
 
+    @Override
+    public void onInterimUpdateDropped() {
+        reports.dropped().record();
+    }
+
     RadiusPacket reportOf(ClientPacket request) {
         Map<String, List<String>> attributes = attributesOf(request);
         String subscriber = AttributeTemplate.expand(request.client().subscriberId(), attributes);

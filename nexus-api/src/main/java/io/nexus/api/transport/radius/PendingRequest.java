@@ -29,6 +29,9 @@ final class PendingRequest {
     /** True once the report's commit has been late, has failed or was skipped. */
     boolean isOverdue;
 
+    /** The dispatcher has asked whether it may acknowledge the report without a commit. */
+    boolean isReplicaChecked;
+
     /** True once the local replica has shown that the report may be acknowledged without its commit. */
     boolean isDispensable;
     /** True once the request has been answered, replaced or given up. */

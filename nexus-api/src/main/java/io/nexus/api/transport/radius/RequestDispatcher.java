@@ -154,6 +154,7 @@ final class RequestDispatcher {
         if ((isOverloaded(isFollowUp) && !survivesOverload(request.packet)) || !makeRoom()) {
             dropsInTick++;
             drop(DropCause.OVERLOADED, request, pending.size() + " requests are pending");
+            abandonCommit(request);
         } else if (!isFollowUp && message.has(Attribute.EAP_MESSAGE) && !canServe.getAsBoolean()) {
             // The BNG must fail over now, because it will send the rest of the exchange to the node that responds.
             drop(DropCause.UNAVAILABLE, request, "this node sees no majority");
@@ -222,6 +223,7 @@ final class RequestDispatcher {
                     canServe.getAsBoolean() ? DropCause.OVERLOADED : DropCause.UNAVAILABLE,
                     request,
                     "the commit was skipped");
+            abandonCommit(request);
             checkReplica(request);
         } else {
             request.isDeciding = true;
@@ -275,6 +277,8 @@ final class RequestDispatcher {
                 var unused = Futures.guarded(() -> decide(request))
                         .whenComplete((response, thrown) -> network.execute(
                                 () -> onDecided(request, thrown == null ? response : Optional.empty(), thrown)));
+            } else {
+                abandonCommit(request);
             }
         }
         scheduleDecisions();
@@ -296,6 +300,9 @@ final class RequestDispatcher {
         if (thrown != null) {
             Problem failure = Problems.of(thrown);
             monitor.dropped(DropCause.UNAVAILABLE, request.packet.source(), failure.message(), network.nanos());
+            if (request.isReplicaChecked) {
+                abandonCommit(request); // even a rate limit may strike after the response
+            }
             request.isOverdue = true;
             if (UncommittedReports.isOutage(failure)) {
                 checkReplica(request);
@@ -308,10 +315,17 @@ final class RequestDispatcher {
         }
     }
 
+    private void abandonCommit(PendingRequest request) {
+        if (request.packet.isInterimUpdate()) {
+            decisions.onInterimUpdateDropped();
+        }
+    }
+
     /** Asks whether a report that still lacks its commit may be acknowledged without it. */
     private void checkReplica(PendingRequest request) {
         request.isOverdue = true;
         if (request.packet.isAccounting() && !request.isCommitted && !request.isEnded) {
+            request.isReplicaChecked = true;
             var unused = decisions
                     .mayAcknowledgeUncommitted(request.packet)
                     .thenAccept(isDispensable -> network.execute(() -> {

@@ -48,7 +48,7 @@ function bngTable({ bngs, total, expiry_suspended: isSuspended, as_of: asOf }) {
     link({ view: "bng", id: (countByName.get(first.name) !== 1 && addressOf(first)) || labelOf(first) }, labelOf(first) || "unnamed");
   return [
     staleness(asOf),
-    isSuspended && el("p", { class: "warn" }, "A node is down, so silence ends no session until a lease time after its return or removal."),
+    isSuspended && el("p", { class: "warn" }, "A node is down or drops reports, so silence ends no session until a lease time after its recovery or removal."),
     table(bngs, [
       ["BNG", (bng) => nameLink(bng.identities[0])],
       ["State", stateChip],

@@ -27,7 +27,7 @@ final class RadiusNode implements AutoCloseable {
 
     /** Of this node, or of another one, as far as it matters: each call makes one. */
     RadiusAccounting accounting() {
-        return new RadiusAccounting(levels());
+        return new RadiusAccounting(levels(), new DroppedReports(() -> 0));
     }
 
     private RadiusLevels levels() {

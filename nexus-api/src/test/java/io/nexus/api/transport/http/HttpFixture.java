@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nexus.api.local.LocalCluster;
+import io.nexus.api.service.radius.DroppedReports;
 import io.nexus.api.service.radius.RadiusServices;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -38,7 +39,8 @@ final class HttpFixture implements AutoCloseable {
             cluster.gateways,
             cluster.records,
             () -> Instant.ofEpochMilli(cluster.clockMillis.get()),
-            cluster.radiusCounters);
+            cluster.radiusCounters,
+            new DroppedReports(() -> 0));
     final HttpServer server;
     /** Takes the path and the body of a RADIUS request. A test may replace it to use another transport. */
     BiFunction<String, String, Answer> radiusTransport = this::post;

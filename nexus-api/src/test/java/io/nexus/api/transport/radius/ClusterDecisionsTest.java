@@ -13,6 +13,7 @@ import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.pool.IspService;
+import io.nexus.api.service.radius.DroppedReports;
 import io.nexus.api.service.radius.RadiusServices;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.transport.radius.codec.Attribute;
@@ -51,7 +52,8 @@ class ClusterDecisionsTest {
                     cluster.gateways,
                     cluster.records,
                     () -> Instant.ofEpochMilli(cluster.clockMillis.get()),
-                    cluster.radiusCounters),
+                    cluster.radiusCounters,
+                    new DroppedReports(() -> 0)),
             access,
             Duration.ofSeconds(5),
             cluster.meters,

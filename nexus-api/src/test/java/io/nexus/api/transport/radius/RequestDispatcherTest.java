@@ -53,6 +53,7 @@ final class RequestDispatcherTest {
     private RadiusClients clients = clients(RadiusClient.Mode.PROXY, false);
     private boolean canServe = true;
     private int replicaChecks;
+    private int droppedUpdates;
     /** If positive, a decision takes this much of the endpoint's thread, and the cluster is infinitely fast. */
     private Duration decisionCost = Duration.ZERO;
 
@@ -68,6 +69,11 @@ final class RequestDispatcherTest {
     private final FakeNetwork.FakeSocket accounting = listen(ACCOUNTING_REQUEST);
 
     private final class Cluster implements RadiusDecisions {
+        @Override
+        public void onInterimUpdateDropped() {
+            droppedUpdates++;
+        }
+
         @Override
         public CompletableFuture<Boolean> mayAcknowledgeUncommitted(ClientPacket request) {
             replicaChecks++;
@@ -250,6 +256,47 @@ final class RequestDispatcherTest {
         decide(0);
         decide(1);
         assertThat(decisions).hasSize(hasMajority ? backlog + 1 : backlog);
+        assertThat(droppedUpdates).isEqualTo(hasMajority ? 0 : 1);
+    }
+
+    @Test
+    void interimUpdateBehindAFullQueue_isAcknowledged_andAnnouncedAsDropped() {
+        acknowledgeUpdateBehind(RequestDispatcher.DECISIONS_MAX + RequestDispatcher.PENDING_MAX / 2);
+
+        assertThat(droppedUpdates).isOne();
+    }
+
+    @Test
+    void acknowledgedUpdateThatExpiresInTheQueue_isAnnouncedAsDropped() {
+        acknowledgeUpdateBehind(RequestDispatcher.DECISIONS_MAX);
+        assertThat(droppedUpdates).isZero();
+
+        pass(30);
+        decide(0);
+
+        assertThat(droppedUpdates).isOne();
+    }
+
+    @Test
+    void acknowledgedUpdateThatMeetsARateLimit_isAnnouncedAsDropped() {
+        acknowledgeUpdateBehind(0);
+
+        decisions
+                .get(0)
+                .completeExceptionally(
+                        Problem.of(Reason.RATE_LIMITED, "Too many.").exception());
+
+        assertThat(network.take()).isEmpty();
+        assertThat(droppedUpdates).isOne();
+    }
+
+    private void acknowledgeUpdateBehind(int backlog) {
+        clients = clients(RadiusClient.Mode.SHADOW, false);
+        sendReports(0, backlog);
+        pass(2);
+        accounting.deliver(BNG, signer.signRequest(update(1)));
+        pass(1);
+        assertThat(only(network.take()).to()).isEqualTo(BNG);
     }
 
     @Test

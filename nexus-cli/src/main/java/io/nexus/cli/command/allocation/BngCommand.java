@@ -70,7 +70,7 @@ public final class BngCommand {
             print(response.getBngsList());
             if (response.getExpirySuspended()) {
                 server.print(
-                        "warning: a node is down, so silence ends no session until a lease time after its return or removal.");
+                        "warning: a node is down or drops reports, so silence ends no session until a lease time after its recovery or removal.");
             }
             if (response.getTotal() > response.getBngsCount()) {
                 server.print("These are the first " + response.getBngsCount() + " of " + response.getTotal()

@@ -7,6 +7,7 @@ import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.pool.IspService;
+import io.nexus.api.service.radius.DroppedReports;
 import io.nexus.api.service.radius.LoginOptions;
 import io.nexus.api.service.radius.RadiusAccess;
 import io.nexus.api.service.radius.RadiusAccounting;
@@ -72,7 +73,7 @@ final class RadiusEndpoint {
                 clock,
                 new RadiusCounters(clock, () -> 0));
         access = new RadiusAccess(node.allocations, node.pools, node.catalogue, levels, loop::after);
-        accounting = new RadiusAccounting(levels);
+        accounting = new RadiusAccounting(levels, new DroppedReports(() -> 0));
         udp = usesUdp
                 ? new UdpCaller(new ClusterDecisions(
                         new RadiusServices(access, accounting),
