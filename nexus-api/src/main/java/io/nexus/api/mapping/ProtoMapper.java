@@ -95,6 +95,9 @@ public final class ProtoMapper {
                 .setGatewayId(source.attachment().gateway())
                 .setCircuitId(source.attachment().circuit())
                 .setState(source.stage().isOffer() ? "OFFERED" : "ACTIVE");
+        if (view.suspectUntilMillis() != 0) {
+            allocation.setState("SUSPECT").setExpiresAt(seconds(view.suspectUntilMillis()));
+        }
         PoolEntry pool = view.pool();
         if (pool != null) {
             Prefix gateway = pool.spec().gateway();

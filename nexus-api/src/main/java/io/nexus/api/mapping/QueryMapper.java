@@ -22,7 +22,8 @@ public final class QueryMapper {
                         request.getGatewayId(),
                         request.getCircuitId(),
                         request.getExpiringWithinSeconds())
-                .withPrefix(request.getPrefix());
+                .withPrefix(request.getPrefix())
+                .withSuspect(request.getIncludeSuspect());
     }
 
     public static ListAllocationsResponse response(Listing listing) {

@@ -10,11 +10,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param pool null if this node does not know the pool yet
  * @param subscriber the id that a response shows: the caller's spelling if the request named one, else the stored id
+ * @param suspectUntilMillis 0, unless the lease has ended and a RADIUS session may use its address until this time
  */
 public record AllocationView(
-        Allocation allocation, @Nullable PoolEntry pool, String subscriber) {
+        Allocation allocation, @Nullable PoolEntry pool, String subscriber, long suspectUntilMillis) {
     public AllocationView(Allocation allocation, @Nullable PoolEntry pool) {
-        this(allocation, pool, allocation.holder().subscriber());
+        this(allocation, pool, allocation.holder().subscriber(), 0);
     }
 
     /** The stored subscriber id if it differs from {@link #subscriber}, else empty. */
@@ -25,6 +26,8 @@ public record AllocationView(
 
     /** The same allocation in a response to a request that named this subscriber id. */
     public AllocationView requestedAs(String id) {
-        return subscriber.equals(id) ? this : new AllocationView(allocation, pool, Ids.subscriber(id));
+        return subscriber.equals(id)
+                ? this
+                : new AllocationView(allocation, pool, Ids.subscriber(id), suspectUntilMillis);
     }
 }

@@ -21,13 +21,15 @@ import org.jspecify.annotations.Nullable;
  * @param circuit a circuit id; empty for any
  * @param expiringWithinSeconds matches leases that expire within this time unless renewed; 0 for any expiry, or none
  * @param prefix matches the allocations that overlap it; null for any
+ * @param includesSuspect also matches the ended lease of a suspect address, which a RADIUS session may still use
  */
 public record AllocationFilter(
         @Nullable String poolId,
         String gateway,
         String circuit,
         long expiringWithinSeconds,
-        @Nullable Prefix prefix) {
+        @Nullable Prefix prefix,
+        boolean includesSuspect) {
     private static final long EXPIRING_WITHIN_SECONDS_MAX = TimeUnit.DAYS.toSeconds(3_660);
 
     /** Validates the criteria. Throws a {@code ProblemException} that names the invalid field. */
@@ -42,13 +44,17 @@ public record AllocationFilter(
         }
         RequestValidator.attachment(gateway, circuit);
         String pool = poolId.isEmpty() ? null : RequestValidator.pool("pool_id", poolId);
-        return new AllocationFilter(pool, gateway, circuit, expiringWithinSeconds, null);
+        return new AllocationFilter(pool, gateway, circuit, expiringWithinSeconds, null, false);
     }
 
     /** Returns this filter with the address or prefix; an empty text matches any. */
     public AllocationFilter withPrefix(String text) {
         return new AllocationFilter(
-                poolId, gateway, circuit, expiringWithinSeconds, RequestValidator.prefixFilter(text));
+                poolId, gateway, circuit, expiringWithinSeconds, RequestValidator.prefixFilter(text), includesSuspect);
+    }
+
+    public AllocationFilter withSuspect(boolean isIncluded) {
+        return new AllocationFilter(poolId, gateway, circuit, expiringWithinSeconds, prefix, isIncluded);
     }
 
     /** Returns the units of the pool that can match, or null if none can. */
@@ -81,6 +87,7 @@ public record AllocationFilter(
 
     /**
      * Returns a hash that is equal on every node. Page tokens carry it, so that they work only with their own filter.
+     * It omits {@link #includesSuspect}, because a node of an earlier release may serve the next page.
      */
     int fingerprint() {
         return Objects.hash(poolId == null ? "" : poolId, gateway, circuit, expiringWithinSeconds)

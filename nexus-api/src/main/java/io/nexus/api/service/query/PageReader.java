@@ -5,8 +5,10 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.UnitRange;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.CutoffsRow;
+import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.SegmentPool;
+import io.nexus.statemachine.rows.Suspicion;
 import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.Rows;
 import java.util.ArrayList;
@@ -125,8 +127,22 @@ final class PageReader {
                 if (filter.matches(row, nowMillis) && cutoffs.of(row) == null) {
                     found.add(new AllocationView(row.toAllocation(segmentPool.entry(), unit), segmentPool.entry()));
                 }
+            } else if (filter.includesSuspect() && !UnitRow.isAllocation(value)) {
+                addIfSuspect(FormerRow.decode(value), unit);
             }
             return true;
+        }
+
+        private void addIfSuspect(FormerRow former, long unit) {
+            Suspicion suspicion = former.suspicion();
+            if (suspicion != null && filter.matches(suspicion.lease(), nowMillis)) {
+                PoolEntry entry = segmentPool.entry();
+                found.add(new AllocationView(
+                        suspicion.lease().toAllocation(entry, unit),
+                        entry,
+                        former.holder().subscriber(),
+                        former.freeAtMillis()));
+            }
         }
     }
 }

@@ -24,6 +24,7 @@ import io.nexus.cli.transfer.BlockPages;
 import io.nexus.cli.transfer.ExportWriter;
 import io.nexus.cli.transfer.export.LeaseExport;
 import io.nexus.cli.transfer.export.LeaseFormat;
+import io.nexus.cli.transfer.export.SuspectLeases;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -130,6 +131,11 @@ public final class ExportCommand implements Callable<Integer> {
                     + " an unknown one. Default: ${DEFAULT-VALUE}.")
     long maxAgeSeconds;
 
+    @Option(
+            names = "--omit-suspect",
+            description = "Leave suspect addresses free, although a RADIUS session may still use them.")
+    boolean omitsSuspect;
+
     @Override
     public Integer call() throws IOException {
         LeaseFormat leaseFormat = leaseOptions.leaseFormat(format);
@@ -139,20 +145,29 @@ public final class ExportCommand implements Callable<Integer> {
         }
         try (NexusClient client = cluster.client()) {
             List<Pool> selected = selectPools(client);
+            ClusterSource source = new ClusterSource(client);
             if (leaseFormat != null) {
-                writeLeases(new LeaseExport(leaseFormat, selected), new ClusterSource(client));
+                writeLeases(new LeaseExport(leaseFormat, selected), source);
             } else if (to == null) {
-                write(client, selected, cluster.out(), null);
+                write(source, selected, cluster.out(), null);
                 cluster.flush();
             } else {
-                long allocated = selected.stream().mapToLong(Pool::getAllocated).sum();
+                long allocated = selected.stream()
+                        .mapToLong(pool -> pool.getAllocated() + (omitsSuspect ? 0 : pool.getSuspect()))
+                        .sum();
                 boolean terminal = Terminal.isAttached();
                 ProgressBar bar = new ProgressBar(
                         cluster.rawErr(),
                         terminal,
                         "export",
                         selected.size() + (includes(ExportWriter.Kind.ALLOCATION) ? allocated : 0));
-                AtomicFile.write(to, out -> write(client, selected, out, bar));
+                AtomicFile.write(to, out -> write(source, selected, out, bar));
+            }
+            if (source.suspectAddresses > 0) {
+                cluster.err()
+                        .println(Plurals.count(source.suspectAddresses, "suspect address", "suspect addresses")
+                                + ", which a session may still use: written as leases that end with the suspicion.");
+                cluster.err().flush();
             }
         }
         return 0;
@@ -193,6 +208,7 @@ public final class ExportCommand implements Callable<Integer> {
     /** Reads the contents of pools from the cluster. */
     private final class ClusterSource implements LeaseExport.Source {
         private final NexusClient client;
+        private long suspectAddresses;
 
         ClusterSource(NexusClient client) {
             this.client = client;
@@ -214,11 +230,14 @@ public final class ExportCommand implements Callable<Integer> {
 
         @Override
         public void forEachAllocation(String poolId, Consumer<Allocation> visitor) {
-            ListAllocationsRequest all =
-                    ListAllocationsRequest.newBuilder().setPoolId(poolId).build();
-            requireFresh(new AllocationPages(client)
-                    .forEach(all, 0, found -> visitor.accept(LeaseExport.withKeptLeaseExtended(found, Instant.now())))
-                    .getAsOfList());
+            ListAllocationsRequest all = ListAllocationsRequest.newBuilder()
+                    .setPoolId(poolId)
+                    .setIncludeSuspect(!omitsSuspect)
+                    .build();
+            SuspectLeases rows =
+                    new SuspectLeases(row -> visitor.accept(LeaseExport.withKeptLeaseExtended(row, Instant.now())));
+            requireFresh(new AllocationPages(client).forEach(all, 0, rows::add).getAsOfList());
+            suspectAddresses += rows.finish();
         }
     }
 
@@ -235,14 +254,13 @@ public final class ExportCommand implements Callable<Integer> {
         cluster.err().flush();
     }
 
-    private void write(NexusClient client, List<Pool> selected, PrintWriter out, @Nullable ProgressBar bar) {
+    private void write(ClusterSource source, List<Pool> selected, PrintWriter out, @Nullable ProgressBar bar) {
         // A node of an earlier release has no such pool, and so is never asked for blocks.
         List<Pool> withBlocks = selected.stream()
                 .filter(pool -> pool.getSpec().getBlockLength() != 0)
                 .toList();
         ExportWriter export = new ExportWriter(
                 out, format == Format.csv ? ExportWriter.Format.csv : ExportWriter.Format.jsonl, !withBlocks.isEmpty());
-        ClusterSource source = new ClusterSource(client);
         export.header(filter.kind());
         if (includes(ExportWriter.Kind.POOL)) {
             selected.forEach(pool -> export.pool(pool.getSpec()));

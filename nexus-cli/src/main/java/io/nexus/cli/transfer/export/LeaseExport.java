@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Exports pools in a {@link LeaseFormat}. Every allocation and offer gets a line, and so does every reserved address, so
+ * Exports pools in a {@link LeaseFormat}. Every allocation of the source gets a line, and so does every reserved address, so
  * that the other server gives none of them to a new subscriber.
  */
 public final class LeaseExport {
@@ -112,11 +112,6 @@ public final class LeaseExport {
         if (resting > 0) {
             notes.add(Plurals.count(resting, "address", "addresses")
                     + " on hold, quarantined or declined: free in the export.");
-        }
-        long suspect = pools.stream().mapToLong(Pool::getSuspect).sum();
-        if (suspect > 0) {
-            notes.add(Plurals.count(suspect, "suspect address", "suspect addresses")
-                    + ", which a session may still use: free in the export.");
         }
         return notes;
     }

@@ -19,14 +19,20 @@ import io.nexus.cli.transfer.AllocationPages;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,6 +45,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ExportRoundTripTest {
     private static final long SEED = Long.getLong("nexus.seed", 1);
     private static final int ROWS = 100;
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final long END_SLACK_SECONDS = 60;
     private static final List<String> FRAGMENTS = List.of(
             " ",
@@ -163,6 +171,63 @@ final class ExportRoundTripTest {
         transfer("ppp", "--format radippool --zone Asia/Tokyo --mac-format AA-BB-CC-DD-EE-FF", " --zone Asia/Tokyo");
 
         assertSameAllocations("ppp", Allocation.Builder::clearCircuitId);
+    }
+
+    /** An Accounting-On makes the addresses of ann and bob suspect. Another line of bob then starts a session. */
+    @ParameterizedTest
+    @CsvSource({
+        "jsonl,     10.1.1.,      24",
+        "csv,       10.1.2.,      24",
+        "radippool, 10.1.3.,      24",
+        "kea4,      10.1.4.,      24",
+        "kea6,      2001:db8:1::, 120"
+    })
+    void suspectAddresses_stayLeased(String format, String network, int length) throws Exception {
+        String id = "suspect-" + format;
+        PoolSpec.Builder spec = pool(id, network + "0/" + length).setPrefixLength(length + 8);
+        create(source, spec);
+        create(target, spec);
+        startSession(id, "ann", network, 2, 20);
+        startSession(id, "bob", network, 3, 20);
+        report(Map.of("Acct-Status-Type", "Accounting-On", "NAS-Identifier", id, "Acct-Delay-Time", "0"));
+        startSession(id + "-other", "bob", network, 4, 0);
+        String zone = format.equals("radippool") ? " --zone UTC" : "";
+
+        transfer(id, "--omit-suspect --format " + format + zone, zone);
+        assertThat(allocations(target, id)).map(Allocation::getIp).containsExactly(network + 4);
+
+        transfer(id, "--format " + format + zone, zone);
+        List<Allocation> imported = allocations(target, id);
+        assertThat(imported).map(Allocation::getIp).containsExactly(network + 2, network + 3, network + 4);
+        assertThat(imported).map(Allocation::getSubscriberId).containsExactly("ann", "suspect-" + network + 3, "bob");
+        assertThat(imported.subList(0, 2))
+                .allMatch(row -> row.getExpiresAt() - row.getAllocatedAt()
+                        > Duration.ofDays(6).toSeconds());
+    }
+
+    private static void startSession(String bng, String user, String network, int host, int delaySeconds)
+            throws Exception {
+        report(Map.ofEntries(
+                Map.entry("Acct-Status-Type", "Start"),
+                Map.entry("Acct-Session-Id", network + host),
+                Map.entry("Acct-Delay-Time", Integer.toString(delaySeconds)),
+                Map.entry("NAS-Identifier", bng),
+                Map.entry("User-Name", user),
+                Map.entry("Calling-Station-Id", "02:00:00:00:00:0" + host),
+                Map.entry(network.contains(":") ? "Framed-IPv6-Address" : "Framed-IP-Address", network + host)));
+    }
+
+    /** Sends an Accounting-Request to the source node, as rlm_rest does. */
+    private static void report(Map<String, String> attributes) throws Exception {
+        StringJoiner body = new StringJoiner(",", "{", "}");
+        attributes.forEach((name, value) -> body.add("\"%s\":{\"value\":[\"%s\"]}".formatted(name, value)));
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("http://" + sourceNode.http() + "/api/v1/radius/accounting"))
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(body.toString()))
+                .build();
+        HttpResponse<String> response = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(204);
     }
 
     private String text() {
